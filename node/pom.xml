@@ -53,7 +53,7 @@
             <configuration>
               <includes>
                 <include>**/Browser*.class</include>
-                <include>**/Patience*.class</include>
+                <include>**/TestTimeout*.class</include>
                 <include>**/RawClient*.class</include>
                 <include>**/Transcript*.class</include>
               </includes>

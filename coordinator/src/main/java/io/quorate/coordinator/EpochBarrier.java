@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * <p>Owned by the calling shard.
  */
 final class EpochBarrier extends TimeoutWheel.Entry {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * The nodes that may still have older metadata.
@@ -72,7 +72,7 @@ final class EpochBarrier extends TimeoutWheel.Entry {
               node.internode(),
               Verb.ADOPTED,
               replicas.nowNanos()
-                  + replicas.internode().patienceNanos(node, Verb.ADOPTED, PATIENCE_NANOS),
+                  + replicas.internode().timeoutNanos(node, Verb.ADOPTED, TIMEOUT_NANOS),
               Internode.EMPTY,
               Callback.of(
                   confirmed -> stopAwaiting(node),

@@ -20,7 +20,7 @@ class TruncationTest {
   private static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
   /** Longer than the timeout of a delivery. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(6);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(6);
 
   private final SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(1));
   private final Peer first = nodes.peer(1);
@@ -37,7 +37,7 @@ class TruncationTest {
 
   private List<Boolean> deliver(byte[] hint) {
     List<Boolean> acknowledged = first.deliver(hint, second);
-    nodes.run(PATIENCE_NANOS);
+    nodes.run(TIMEOUT_NANOS);
     return acknowledged;
   }
 

@@ -371,8 +371,8 @@ public final class RunningNode {
   }
 
   /** Hands over the batches and hints of this node, which cannot deliver them after it has left. */
-  private Procedure handOver(long patienceNanos) {
-    long deadlineNanos = node.clock().nanos() + patienceNanos;
+  private Procedure handOver(long graceNanos) {
+    long deadlineNanos = node.clock().nanos() + graceNanos;
     return steps()
         .await(ended -> parts.data().batches().finish(shard, deadlineNanos, ended))
         .await(ended -> parts.data().hints().handOver(deadlineNanos, ended));

@@ -82,7 +82,7 @@ public final class Browser implements AutoCloseable {
 
   private URI newPage(Path profile) throws Exception {
     Path portFile = profile.resolve("DevToolsActivePort");
-    Patience.await()
+    TestTimeout.await()
         .until(() -> Files.exists(portFile) && Files.readAllLines(portFile).size() == 2);
     URI uri =
         URI.create("http://127.0.0.1:" + Files.readAllLines(portFile).getFirst() + "/json/new");
@@ -125,7 +125,7 @@ public final class Browser implements AutoCloseable {
     Objects.requireNonNull(socket)
         .sendText(JSON.std.asString(Map.of("id", 1, "method", method, "params", parameters)), true)
         .get();
-    Map<String, Object> answer = answers.poll(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
+    Map<String, Object> answer = answers.poll(TestTimeout.LIMIT.toSeconds(), TimeUnit.SECONDS);
     assertThat(answer).as(method).containsKey("result");
     return (Map<?, ?>) answer.get("result");
   }
@@ -192,7 +192,7 @@ public final class Browser implements AutoCloseable {
 
   /** Waits until an assertion about the page holds. Fails at once if a script has failed. */
   public void await(ThrowingRunnable assertion) {
-    Patience.await()
+    TestTimeout.await()
         .pollInSameThread()
         .failFast(() -> assertThat(errors).isEmpty())
         .untilAsserted(assertion);
@@ -227,7 +227,8 @@ public final class Browser implements AutoCloseable {
     }
     // A process that has ended has no command, even while nobody has collected its status.
     try {
-      Patience.await().until(() -> all.stream().allMatch(each -> each.info().command().isEmpty()));
+      TestTimeout.await()
+          .until(() -> all.stream().allMatch(each -> each.info().command().isEmpty()));
     } finally {
       all.forEach(ProcessHandle::destroyForcibly);
       http.shutdownNow();

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * yet, or a statement fails because of an election.
  */
 class QueriesTest {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final SimulatedWorld world = new SimulatedWorld(1);
   private final List<Client> clients = new ArrayList<>();
@@ -110,7 +110,7 @@ class QueriesTest {
   }
 
   private Response await(List<Response> answers) {
-    world.runUntil(() -> !answers.isEmpty(), PATIENCE_NANOS);
+    world.runUntil(() -> !answers.isEmpty(), TIMEOUT_NANOS);
     assertThat(answers).hasSize(1);
     return answers.getFirst();
   }
@@ -121,7 +121,7 @@ class QueriesTest {
     }
     assertThat(
             world.runUntil(
-                () -> clients.stream().allMatch(client -> client.session != null), PATIENCE_NANOS))
+                () -> clients.stream().allMatch(client -> client.session != null), TIMEOUT_NANOS))
         .isTrue();
     assertThat(
             clients
@@ -232,7 +232,7 @@ class QueriesTest {
             .orElseThrow();
     world.links().partition(List.of("10.0.0.1"), List.of("10.0.0.2", "10.0.0.3"));
     world.links().partition(List.of("10.0.0.2"), List.of("10.0.0.3"));
-    assertThat(world.runUntil(() -> follower.raft().leader() == null, PATIENCE_NANOS)).isTrue();
+    assertThat(world.runUntil(() -> follower.raft().leader() == null, TIMEOUT_NANOS)).isTrue();
     world.links().heal();
 
     assertThat(follower.run(statement)).isNotInstanceOf(Response.Failure.class);

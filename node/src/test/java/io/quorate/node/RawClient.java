@@ -80,8 +80,8 @@ public final class RawClient implements AutoCloseable {
 
   public RawClient(SocketFactory sockets, String host, int port) throws IOException {
     socket = sockets.createSocket();
-    socket.connect(new InetSocketAddress(host, port), Patience.MILLIS);
-    socket.setSoTimeout(Patience.MILLIS);
+    socket.connect(new InetSocketAddress(host, port), TestTimeout.MILLIS);
+    socket.setSoTimeout(TestTimeout.MILLIS);
     socket.setTcpNoDelay(true);
   }
 

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One node in a simulated world, with one client session. */
 final class SimulatedNode {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /** The event that follows each statement. */
   enum Between {
@@ -119,7 +119,7 @@ final class SimulatedNode {
             });
     node = started;
     started.start();
-    assertThat(world.runUntil(() -> session != null, PATIENCE_NANOS)).isTrue();
+    assertThat(world.runUntil(() -> session != null, TIMEOUT_NANOS)).isTrue();
   }
 
   private void use() {
@@ -151,7 +151,7 @@ final class SimulatedNode {
         .shards()
         .get(1)
         .execute(() -> open.process(request, receiver));
-    world.runUntil(() -> !answers.isEmpty(), PATIENCE_NANOS);
+    world.runUntil(() -> !answers.isEmpty(), TIMEOUT_NANOS);
     assertThat(answers).as("answers to %s", request).hasSize(1);
     return answers.getFirst();
   }
@@ -174,7 +174,7 @@ final class SimulatedNode {
         host.crash();
         start();
         // The node serves clients before it leads the metadata ring again and has the last changes.
-        assertThat(world.runUntil(() -> leads() && epoch() >= epoch, PATIENCE_NANOS)).isTrue();
+        assertThat(world.runUntil(() -> leads() && epoch() >= epoch, TIMEOUT_NANOS)).isTrue();
         use();
       }
     }
@@ -199,7 +199,7 @@ final class SimulatedNode {
         .shards()
         .get(0)
         .execute(() -> engine.search(command, Callback.of(found -> ends.add(null), ends::add)));
-    assertThat(world.runUntil(() -> !ends.isEmpty(), PATIENCE_NANOS)).isTrue();
+    assertThat(world.runUntil(() -> !ends.isEmpty(), TIMEOUT_NANOS)).isTrue();
     return ends.getFirst();
   }
 
@@ -237,6 +237,6 @@ final class SimulatedNode {
                 throw new AssertionError(failure);
               }));
     }
-    assertThat(world.runUntil(() -> done.get() == tables.size(), PATIENCE_NANOS)).isTrue();
+    assertThat(world.runUntil(() -> done.get() == tables.size(), TIMEOUT_NANOS)).isTrue();
   }
 }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Leadership {
   /** Quorum checks without an answer after which a learner is dropped. It can subscribe again. */
-  private static final int LEARNER_PATIENCE_CHECKS = 20;
+  private static final int LEARNER_GRACE_CHECKS = 20;
 
   /** Entries that a new voter may lack when the change starts. It receives them in time. */
   private static final long MAX_LAG_OF_A_NEW_VOTER = 100;
@@ -238,7 +238,7 @@ final class Leadership {
     peers
         .entrySet()
         .removeIf(peer ->
-            peer.getValue().silentChecks > LEARNER_PATIENCE_CHECKS
+            peer.getValue().silentChecks > LEARNER_GRACE_CHECKS
                 && !log.configuration().isVoter(peer.getKey()));
     return isHeard;
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
   private final List<Envelope> atOnce = new ArrayList<>();
   private final List<Envelope> afterPersist = new ArrayList<>();
-  private final int commitPatienceTicks;
+  private final int commitGraceTicks;
   private int commitDirtyTicks;
   private HardState persisted;
   private @Nullable Ready outstanding;
@@ -23,11 +23,11 @@ final class Outbox {
    * Creates an outbox.
    *
    * @param persisted the hard state on disk
-   * @param commitPatienceTicks the longest time that a new commit index waits to be written
+   * @param commitGraceTicks the longest time that a new commit index waits to be written
    */
-  Outbox(HardState persisted, int commitPatienceTicks) {
+  Outbox(HardState persisted, int commitGraceTicks) {
     this.persisted = persisted;
-    this.commitPatienceTicks = commitPatienceTicks;
+    this.commitGraceTicks = commitGraceTicks;
   }
 
   /**
@@ -72,7 +72,7 @@ final class Outbox {
 
   /** Makes the next {@link #ready} write the commit index if it has changed. */
   void writeCommit() {
-    commitDirtyTicks = commitPatienceTicks;
+    commitDirtyTicks = commitGraceTicks;
   }
 
   /** The commit index on disk. */
@@ -86,7 +86,7 @@ final class Outbox {
     boolean changed =
         state.term() != persisted.term() || !Objects.equals(state.vote(), persisted.vote());
     boolean commitIsStale =
-        state.commit() != persisted.commit() && commitDirtyTicks >= commitPatienceTicks;
+        state.commit() != persisted.commit() && commitDirtyTicks >= commitGraceTicks;
     boolean writes = log.hasUnpersisted() || changed || commitIsStale;
     if (!writes && afterPersist.isEmpty()) {
       return null;

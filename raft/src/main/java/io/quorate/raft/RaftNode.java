@@ -50,12 +50,12 @@ public final class RaftNode {
   private static final int MAX_SYNCS_OF_A_COMMAND = 20;
 
   /** The election timeouts for which a sick leader keeps its role. Short troubles pass. */
-  private static final int PATIENCE_SICK_CHECKS = 20;
+  private static final int GRACE_SICK_CHECKS = 20;
 
   private static final int MAX_HAND_OVER_DOUBLINGS = 5;
 
   /** The election timeouts for which requests wait for a new leader. One vote may be split. */
-  private static final int PATIENCE_ELECTION_TIMEOUTS = 4;
+  private static final int GRACE_ELECTION_TIMEOUTS = 4;
 
   private enum Life {
     NEW,
@@ -595,7 +595,7 @@ public final class RaftNode {
   private boolean expectsLeader() {
     RaftCore running = running();
     boolean isJustLost =
-        leaderChanges > 0 && leaderlessTicks < PATIENCE_ELECTION_TIMEOUTS * config.electionTicks();
+        leaderChanges > 0 && leaderlessTicks < GRACE_ELECTION_TIMEOUTS * config.electionTicks();
     return running != null && (running.leader() != null || isJustLost);
   }
 
@@ -842,14 +842,13 @@ public final class RaftNode {
   private void leaveWhenSick(RaftCore running) {
     Collection<PeerId> sick = running.isLeader() ? sickMembers.get() : List.of();
     sickChecks = sick.contains(config.self()) ? sickChecks + 1 : 0;
-    int patience = PATIENCE_SICK_CHECKS << Math.min(handOvers, MAX_HAND_OVER_DOUBLINGS);
-    boolean hasLedForLong = tick - leaderSinceTick > (long) patience * config.electionTicks();
+    int grace = GRACE_SICK_CHECKS << Math.min(handOvers, MAX_HAND_OVER_DOUBLINGS);
+    boolean hasLedForLong = tick - leaderSinceTick > (long) grace * config.electionTicks();
     if (running.isLeader() && sickChecks == 0 && hasLedForLong) {
       handOvers = 0;
     }
     List<PeerId> fit = new ArrayList<>(running.configuration().voters());
-    fit.removeIf(
-        voter -> sickChecks < patience || sick.contains(voter) || !running.isActive(voter));
+    fit.removeIf(voter -> sickChecks < grace || sick.contains(voter) || !running.isActive(voter));
     if (!fit.isEmpty()) {
       fit.sort(Comparator.comparingLong(running::matchIndex).reversed());
       sickChecks = 0;

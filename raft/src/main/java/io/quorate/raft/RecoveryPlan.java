@@ -37,7 +37,7 @@ public record RecoveryPlan(
     List<PeerId> lost) {
 
   /** The time without a leader after which the majority counts as lost. Elections take 1 to 2 s. */
-  static final long PATIENCE_MILLIS = 10_000;
+  static final long GRACE_MILLIS = 10_000;
 
   /**
    * Makes a plan from the members' evidence.
@@ -135,12 +135,12 @@ public record RecoveryPlan(
       }
     }
     for (RingEvidence member : members) {
-      if (member.leaderlessMillis() < PATIENCE_MILLIS) {
+      if (member.leaderlessMillis() < GRACE_MILLIS) {
         return member.self()
             + " lost its leader "
             + member.leaderlessMillis() / 1_000
             + " s ago: wait "
-            + PATIENCE_MILLIS / 1_000
+            + GRACE_MILLIS / 1_000
             + " s";
       }
     }

@@ -43,7 +43,7 @@ public final class ConditionalRegisters implements Actor {
   private static final UUID TABLE_ID = new UUID(0x7265676973746572L, 3);
   private static final int REGISTERS = 6;
   private static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(2);
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final TableMetadata TABLE =
       KeyedTables.of(TABLE_ID, Registers.KEYSPACE, "conditional_registers", Scalar.BIGINT);
@@ -157,7 +157,7 @@ public final class ConditionalRegisters implements Actor {
               attempt.end(new Action.Read(value));
             },
             failure -> attempt.end(null)));
-    world.after(cluster.limit(PATIENCE_NANOS), () -> attempt.end(null));
+    world.after(cluster.limit(TIMEOUT_NANOS), () -> attempt.end(null));
   }
 
   /** Reads a register at a node. */
@@ -203,7 +203,7 @@ public final class ConditionalRegisters implements Actor {
               }
               attempt.endUnknown(swap);
             }));
-    world.after(cluster.limit(PATIENCE_NANOS), () -> attempt.endUnknown(swap));
+    world.after(cluster.limit(TIMEOUT_NANOS), () -> attempt.endUnknown(swap));
   }
 
   /** Sends a conditional update to a node. */

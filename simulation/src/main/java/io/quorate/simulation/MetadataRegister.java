@@ -33,7 +33,7 @@ final class MetadataRegister implements Actor {
   private static final UUID TABLE_ID = new UUID(0x7265676973746572L, 2);
   static final TableMetadata TABLE =
       KeyedTables.of(TABLE_ID, Registers.KEYSPACE, "metadata_register");
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
@@ -123,11 +123,11 @@ final class MetadataRegister implements Actor {
           node.core()
               .ring()
               .catchUp(
-                  cluster.deadline(PATIENCE_NANOS),
+                  cluster.deadline(TIMEOUT_NANOS),
                   () -> attempt.end(new Action.Read(value(node))),
                   failure -> attempt.end(null));
         });
-    world.after(cluster.limit(PATIENCE_NANOS), () -> attempt.end(null));
+    world.after(cluster.limit(TIMEOUT_NANOS), () -> attempt.end(null));
   }
 
   private static long value(RunningNode node) {
@@ -145,7 +145,7 @@ final class MetadataRegister implements Actor {
     cluster.propose(
         host,
         new MetadataChange.AlterTable(before, after),
-        PATIENCE_NANOS,
+        TIMEOUT_NANOS,
         Callback.of(
             outcome -> {
               boolean isApplied = outcome instanceof ChangeOutcome.Applied;
@@ -159,6 +159,6 @@ final class MetadataRegister implements Actor {
                 attempt.endUnknown(swap);
               }
             }));
-    world.after(cluster.limit(PATIENCE_NANOS), () -> attempt.endUnknown(swap));
+    world.after(cluster.limit(TIMEOUT_NANOS), () -> attempt.endUnknown(swap));
   }
 }

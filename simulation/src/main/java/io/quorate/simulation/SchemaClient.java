@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * earlier changes. It uses only a few names, so that changes conflict.
  */
 final class SchemaClient implements Actor {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int NAMES = 3;
 
   private final SimulatedCluster cluster;
@@ -107,14 +107,14 @@ final class SchemaClient implements Actor {
   }
 
   private void change(SimulatedHost host, MetadataChange change) {
-    cluster.propose(host, change, PATIENCE_NANOS, counted());
+    cluster.propose(host, change, TIMEOUT_NANOS, counted());
   }
 
   private void truncate(SimulatedHost host, TableMetadata table) {
     RingCoordinator coordinator = cluster.node(host).coordinator();
     cluster
         .shard(host, 0)
-        .execute(() -> coordinator.truncate(table, cluster.deadline(PATIENCE_NANOS), counted()));
+        .execute(() -> coordinator.truncate(table, cluster.deadline(TIMEOUT_NANOS), counted()));
   }
 
   /** Ignores a failure. Its outcome is visible in the metadata, which other checks compare. */

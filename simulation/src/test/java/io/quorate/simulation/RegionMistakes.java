@@ -58,7 +58,7 @@ final class RegionMistakes {
               "ROUNDS_HAVE_A_FIXED_TIME",
               () -> new SlowSyncsTest().withSlowSyncs(2_000),
               new Edit(
-                  QUEUE, "node.replicas().roundPatienceNanos(quorum, ROUND_NANOS)", "ROUND_NANOS")),
+                  QUEUE, "node.replicas().roundTimeoutNanos(quorum, ROUND_NANOS)", "ROUND_NANOS")),
           mistake(
               "DOWNTIME_COUNTS_WHILE_CUT_OFF",
               () -> new DowntimeTest().anOutageOfTheNetworkLeavesNobodyOutOfARound(),

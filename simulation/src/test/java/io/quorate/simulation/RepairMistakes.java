@@ -32,7 +32,8 @@ final class RepairMistakes {
               "DELIVERS_OLD_HINTS",
               2,
               List.of(Fault.BAD_HINTS),
-              new Edit("node.repair.RoundClosing", "!undelivered.isEmpty() && isPatient", "false"),
+              new Edit(
+                  "node.repair.RoundClosing", "!undelivered.isEmpty() && isInGracePeriod", "false"),
               new Edit(
                   "coordinator.replica.PurgeHorizon",
                   "plannedEpoch < metadata.repairRounds().fence()",

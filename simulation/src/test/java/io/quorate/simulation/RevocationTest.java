@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** If this breaks, a node lets a role in after the statement that removed the role has returned. */
 class RevocationTest {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final Role ANNA = Role.named(new UUID(0, 1), "anna").withStatus(true, false);
 
   @Test
@@ -98,7 +98,7 @@ class RevocationTest {
     /** Returns the nodes that were down. */
     private List<NodeInfo> change(List<Role> stored, List<String> dropped, boolean waits) {
       RingCoordinator coordinator = cluster.node(first).coordinator();
-      long deadline = world.nowNanos() + PATIENCE_NANOS;
+      long deadline = world.nowNanos() + TIMEOUT_NANOS;
       MetadataChange change =
           new MetadataChange.ChangeRoles(
               coordinator.metadata().epoch(), stored, new TreeSet<>(dropped));
@@ -125,7 +125,7 @@ class RevocationTest {
     }
 
     void await(BooleanSupplier condition) {
-      assertThat(world.runUntil(condition, PATIENCE_NANOS)).isTrue();
+      assertThat(world.runUntil(condition, TIMEOUT_NANOS)).isTrue();
     }
   }
 }

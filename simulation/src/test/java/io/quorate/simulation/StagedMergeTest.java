@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** If this breaks, a power loss between two stages of a merge loses rows, or brings some back. */
 class StagedMergeTest {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final int KEYS = 160;
 
   private final SimulatedWorld world = new SimulatedWorld(3);
@@ -73,7 +73,7 @@ class StagedMergeTest {
           .forEach(key -> run("DELETE FROM k.t WHERE k = " + key));
       flush();
     }
-    world.runFor(PATIENCE_NANOS);
+    world.runFor(TIMEOUT_NANOS);
 
     long usableBytes = EngineOptions.DEFAULT.reservedDiskBytes() + 12_000;
     host.disk().pretendSpace("/tables/", 60_000, () -> usableBytes);
@@ -82,12 +82,12 @@ class StagedMergeTest {
     long completed = maintenance.stats().completed();
     maintenance.compact(table(), Callback.ended(() -> {}));
     assertThat(
-            world.runUntil(() -> maintenance.stats().writtenBytes() > writtenBytes, PATIENCE_NANOS))
+            world.runUntil(() -> maintenance.stats().writtenBytes() > writtenBytes, TIMEOUT_NANOS))
         .isTrue();
     assertThat(maintenance.stats().completed()).as("further stages follow").isEqualTo(completed);
     host.crash();
     cluster.start(host);
-    world.runUntil(() -> cluster.serves(host), PATIENCE_NANOS);
+    world.runUntil(() -> cluster.serves(host), TIMEOUT_NANOS);
 
     List<String> found = CqlClient.lines((Response.Rows) run("SELECT k FROM k.t"));
     return keys.stream()
@@ -103,14 +103,14 @@ class StagedMergeTest {
   private void flush() {
     List<Boolean> ends = new ArrayList<>();
     cluster.node(host).engine().flush(table(), Callback.ended(() -> ends.add(true)));
-    world.runUntil(() -> !ends.isEmpty(), PATIENCE_NANOS);
+    world.runUntil(() -> !ends.isEmpty(), TIMEOUT_NANOS);
   }
 
   private Response run(String cql) {
     List<Response> responses = new ArrayList<>();
     new CqlClient(cluster)
         .send(host, cql, QueryParameters.of(ConsistencyLevel.ONE), responses::add);
-    world.runUntil(() -> !responses.isEmpty(), PATIENCE_NANOS);
+    world.runUntil(() -> !responses.isEmpty(), TIMEOUT_NANOS);
     assertThat(responses.getFirst()).as(cql).isNotInstanceOf(Response.Failure.class);
     return responses.getFirst();
   }

@@ -36,14 +36,14 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("soak")
 class VotersTest {
-  private static final long PATIENCE_MILLIS = 60_000;
+  private static final long GRACE_MILLIS = 60_000;
 
   private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedCluster cluster = new SimulatedCluster(world, 3);
   private final Registers registers = new Registers(cluster, new History());
 
   private void start() {
-    cluster.setVoterPolicy(new VoterPolicy(0, PATIENCE_MILLIS));
+    cluster.setVoterPolicy(new VoterPolicy(0, GRACE_MILLIS));
     cluster.startAll();
     registers.create(3);
   }
@@ -125,7 +125,7 @@ class VotersTest {
     join("rack1");
     SimulatedHost dead = cluster.hosts().get(1);
     dead.crash();
-    world.runFor(TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS / 2));
+    world.runFor(TimeUnit.MILLISECONDS.toNanos(GRACE_MILLIS / 2));
     assertThat(voters()).as("it may come back").contains(peer(dead)).hasSize(3);
     awaitVoters("another votes", voters -> voters.size() == 3 && !voters.contains(peer(dead)));
     // Two of the first three voters are down. Without new voters, the ring would have no majority.
@@ -177,7 +177,7 @@ class VotersTest {
     for (long seed : Seeds.of(2)) {
       SimulatedWorld other = new SimulatedWorld(seed);
       SimulatedCluster grown = new SimulatedCluster(other, 1);
-      grown.setVoterPolicy(new VoterPolicy(1, PATIENCE_MILLIS));
+      grown.setVoterPolicy(new VoterPolicy(1, GRACE_MILLIS));
       grown.startAll();
       assertThat(other.elapsedNanos()).isLessThan(TimeUnit.SECONDS.toNanos(5));
       SimulatedHost first = grown.hosts().getFirst();
@@ -301,7 +301,7 @@ class VotersTest {
     for (long seed : Seeds.of(2)) {
       SimulatedWorld other = new SimulatedWorld(seed);
       SimulatedCluster four = new SimulatedCluster(other, 4);
-      four.setVoterPolicy(new VoterPolicy(0, PATIENCE_MILLIS));
+      four.setVoterPolicy(new VoterPolicy(0, GRACE_MILLIS));
       four.startAll();
       List<SimulatedHost> voters = four.hosts().subList(0, 3);
       SimulatedHost leader =
@@ -339,7 +339,7 @@ class VotersTest {
     for (long seed : Seeds.of(2)) {
       SimulatedWorld other = new SimulatedWorld(seed);
       SimulatedCluster seven = new SimulatedCluster(other, 7);
-      seven.setVoterPolicy(new VoterPolicy(0, PATIENCE_MILLIS));
+      seven.setVoterPolicy(new VoterPolicy(0, GRACE_MILLIS));
       seven.startAll();
       assertThat(voters(seven)).hasSize(5);
       List<SimulatedHost> followers =
@@ -372,7 +372,7 @@ class VotersTest {
     join("rack1");
     cluster.hosts().get(0).crash();
     cluster.hosts().get(1).crash();
-    world.runFor(TimeUnit.MILLISECONDS.toNanos(3 * PATIENCE_MILLIS));
+    world.runFor(TimeUnit.MILLISECONDS.toNanos(3 * GRACE_MILLIS));
     assertThat(statuses())
         .allSatisfy(status ->
             assertThat(status.voters()).hasSize(3).contains(peer(cluster.hosts().get(0))));

@@ -47,7 +47,7 @@ final class CrashingEngine {
   private static final Partitioner PARTITIONER =
       (bytes, offset, length) -> bytes[offset] * 0x1555_5555_5555_5555L + Long.MIN_VALUE;
 
-  private static final long PATIENCE_NANOS = 120_000_000_000L;
+  private static final long TIMEOUT_NANOS = 120_000_000_000L;
 
   /** With so many shards and a tiny disk, several threads write each stage of a merge. */
   private static final int DIVIDING_SHARDS = 16;
@@ -195,7 +195,7 @@ final class CrashingEngine {
   boolean await(Consumer<Callback<Done, IOException>> action) {
     RecordingCallback<Done, IOException> answer = new RecordingCallback<>();
     action.accept(answer);
-    world.runUntil(() -> !answer.isOpen() || !isUp(), PATIENCE_NANOS);
+    world.runUntil(() -> !answer.isOpen() || !isUp(), TIMEOUT_NANOS);
     if (!isUp()) {
       return false;
     }
@@ -225,7 +225,7 @@ final class CrashingEngine {
   <T> boolean succeeds(Consumer<Callback<T, IOException>> action) {
     RecordingCallback<T, IOException> answer = new RecordingCallback<>();
     action.accept(answer);
-    world.runUntil(() -> !answer.isOpen() || !isUp(), PATIENCE_NANOS);
+    world.runUntil(() -> !answer.isOpen() || !isUp(), TIMEOUT_NANOS);
     if (!isUp()) {
       return false;
     }
@@ -273,7 +273,7 @@ final class CrashingEngine {
                 }
               }));
     }
-    world.runUntil(() -> pending.isEmpty() || !isUp(), PATIENCE_NANOS);
+    world.runUntil(() -> pending.isEmpty() || !isUp(), TIMEOUT_NANOS);
     assertThat(pending.isEmpty() || !isUp()).as(name + ": writes are answered").isTrue();
     return refused;
   }
@@ -292,7 +292,7 @@ final class CrashingEngine {
   }
 
   private <T> @Nullable T resultOf(RecordingCallback<T, ReadFailure> answer) {
-    world.runUntil(() -> !answer.isOpen() || !isUp(), PATIENCE_NANOS);
+    world.runUntil(() -> !answer.isOpen() || !isUp(), TIMEOUT_NANOS);
     if (!isUp()) {
       return null;
     }

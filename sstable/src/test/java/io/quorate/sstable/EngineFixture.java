@@ -57,7 +57,7 @@ public final class EngineFixture {
           0,
           ReadEffort.DEFAULT,
           RowSizes.DEFAULT);
-  private static final long PATIENCE_NANOS = 60_000_000_000L;
+  private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
   public final SimulatedWorld world;
   public final SimulatedHost host;
@@ -142,7 +142,7 @@ public final class EngineFixture {
   public <T> RecordingCallback<T, IOException> run(Consumer<Callback<T, IOException>> action) {
     RecordingCallback<T, IOException> answer = new RecordingCallback<>();
     action.accept(answer);
-    world.runUntil(() -> !answer.isOpen(), PATIENCE_NANOS);
+    world.runUntil(() -> !answer.isOpen(), TIMEOUT_NANOS);
     return answer;
   }
 
@@ -200,7 +200,7 @@ public final class EngineFixture {
 
   public ApplyOutcome put(UUID table, String key, String value) {
     List<ApplyOutcome> outcomes = send(mutation(table, key, value));
-    world.runUntil(() -> !outcomes.isEmpty(), PATIENCE_NANOS);
+    world.runUntil(() -> !outcomes.isEmpty(), TIMEOUT_NANOS);
     assertThat(outcomes).hasSize(1);
     return outcomes.getFirst();
   }
@@ -218,7 +218,7 @@ public final class EngineFixture {
     RecordingCallback<ReadResult, ReadFailure> answer = new RecordingCallback<>();
     ReadCommand command = new ReadCommand(table, token(key), bytes(key), limits);
     environment.shards().owner(command.token()).execute(() -> engine.read(command, answer));
-    world.runUntil(() -> !answer.isOpen(), PATIENCE_NANOS);
+    world.runUntil(() -> !answer.isOpen(), TIMEOUT_NANOS);
     return answer;
   }
 
@@ -245,7 +245,7 @@ public final class EngineFixture {
   public TableStats stats(UUID table) {
     AtomicReference<@Nullable TableStats> answer = new AtomicReference<>();
     engine.status().tableStats(table, answer::set);
-    world.runUntil(() -> answer.get() != null, PATIENCE_NANOS);
+    world.runUntil(() -> answer.get() != null, TIMEOUT_NANOS);
     TableStats stats = answer.get();
     if (stats == null) {
       throw new AssertionError("no metrics");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** If this breaks, an operator looks for the cause of slow requests at the wrong table. */
 class TableUseTest {
-  private static final long PATIENCE_NANOS = 60_000_000_000L;
+  private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
   private final EngineFixture fixture;
 
@@ -47,7 +47,7 @@ class TableUseTest {
                     .rowDeletion(fixture.timestamp(), 1)
                     .endRow()
                     .finish()));
-    fixture.world.runUntil(() -> !outcomes.isEmpty(), PATIENCE_NANOS);
+    fixture.world.runUntil(() -> !outcomes.isEmpty(), TIMEOUT_NANOS);
     assertThat(outcomes).containsExactly(ApplyOutcome.APPLIED);
   }
 
@@ -62,7 +62,7 @@ class TableUseTest {
             1 << 20);
     RecordingCallback<RangePage, ReadFailure> answer = new RecordingCallback<>();
     fixture.environment.shards().get(0).execute(() -> fixture.engine.readRange(all, answer));
-    fixture.world.runUntil(() -> !answer.isOpen(), PATIENCE_NANOS);
+    fixture.world.runUntil(() -> !answer.isOpen(), TIMEOUT_NANOS);
     assertThat(answer.value().liveRows()).isEqualTo(1);
   }
 

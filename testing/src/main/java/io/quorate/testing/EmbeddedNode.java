@@ -39,7 +39,7 @@ public final class EmbeddedNode implements AutoCloseable {
   @SuppressWarnings("AddressSelection") // the default loopback address may be IPv6
   static final InetAddress HOST = new InetSocketAddress("127.0.0.1", 0).getAddress();
 
-  private static final int PATIENCE_MILLIS = 120_000;
+  private static final int TIMEOUT_MILLIS = 120_000;
   private static final int POLL_MILLIS = 50;
   private static final int ATTEMPTS = 3;
 
@@ -212,7 +212,7 @@ public final class EmbeddedNode implements AutoCloseable {
     URI uri = URI.create("http://" + HOST.getHostAddress() + ":" + adminPort + "/v1/status");
     try {
       URLConnection connection = uri.toURL().openConnection(Proxy.NO_PROXY);
-      connection.setReadTimeout(PATIENCE_MILLIS);
+      connection.setReadTimeout(TIMEOUT_MILLIS);
       try (InputStream in = connection.getInputStream()) {
         return new String(in.readAllBytes(), StandardCharsets.UTF_8);
       }
@@ -223,7 +223,7 @@ public final class EmbeddedNode implements AutoCloseable {
 
   /** Polls a condition. A timeout reports the logs of the nodes. */
   static void await(List<EmbeddedNode> nodes, String event, BooleanSupplier condition) {
-    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadlineNanos > 0) {
         String logs = nodes.stream().map(EmbeddedNode::log).collect(Collectors.joining("\n"));

@@ -259,8 +259,8 @@ final class NamedRows {
         slices = slices.subList(0, maxRows());
         end = slices.getLast().end();
       }
-      long patienceNanos = replicas.nowNanos() + leftNanos() / 4;
-      read(true, patienceNanos, _ -> read(false, context.deadlineNanos(), this::failed));
+      long timeoutNanos = replicas.nowNanos() + leftNanos() / 4;
+      read(true, timeoutNanos, _ -> read(false, context.deadlineNanos(), this::failed));
     }
 
     /** Adds the regular rows of a slice that are below a bound. */

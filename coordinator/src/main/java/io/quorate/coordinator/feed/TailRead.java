@@ -107,7 +107,7 @@ final class TailRead {
    * A blocked transaction must not hold up the other rows, so the wait ends before the deadline.
    */
   private void awaitUpdates(long deadlineNanos) {
-    Timer patience =
+    Timer timeout =
         shard.schedule(
             Math.max(0, (deadlineNanos - replicas.nowNanos()) / 2),
             () -> {
@@ -123,7 +123,7 @@ final class TailRead {
             areApplied -> {
               if (!hasGivenUp) {
                 lacksUpdates = areApplied.contains(false);
-                patience.cancel();
+                timeout.cancel();
                 takeHead();
               }
             },

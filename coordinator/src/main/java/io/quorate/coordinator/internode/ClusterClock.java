@@ -45,7 +45,7 @@ public final class ClusterClock {
   private static final long EXCHANGE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /** Maximum time that a starting node waits for the readings of a majority. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** A step of the cluster clock that is passed on at once, before the next exchange. */
   private static final long STEP_MICROS = 1_000;
@@ -164,7 +164,7 @@ public final class ClusterClock {
     sendToPeers();
     hasPassedOnAStep = false;
     // Starting nodes wait for each other's readings.
-    boolean isYoung = clock.nanos() - begunNanos < PATIENCE_NANOS;
+    boolean isYoung = clock.nanos() - begunNanos < GRACE_NANOS;
     shard.schedule(isYoung ? EXCHANGE_NANOS / 10 : EXCHANGE_NANOS, this::exchange);
   }
 
@@ -346,7 +346,7 @@ public final class ClusterClock {
     hasJoined = true;
     check();
     waiting = then;
-    long left = begunNanos + PATIENCE_NANOS - clock.nanos();
+    long left = begunNanos + GRACE_NANOS - clock.nanos();
     if (hasMajority() || left <= 0) {
       runWaiting();
     } else {

@@ -373,16 +373,16 @@ public final class Internode {
    * Returns the time after which a request to a node counts as lost. It follows the times that the
    * current shard has measured for such requests, and those of the link and the node's disk.
    */
-  public long patienceNanos(NodeInfo node, Verb verb, long leastNanos) {
-    return patienceNanos(node, verb, false, leastNanos);
+  public long timeoutNanos(NodeInfo node, Verb verb, long leastNanos) {
+    return timeoutNanos(node, verb, false, leastNanos);
   }
 
-  /** As {@link #patienceNanos(NodeInfo, Verb, long)}, for {@link #askInBackground}. */
-  public long backgroundPatienceNanos(NodeInfo node, Verb verb, long leastNanos) {
-    return patienceNanos(node, verb, true, leastNanos);
+  /** As {@link #timeoutNanos(NodeInfo, Verb, long)}, for {@link #askInBackground}. */
+  public long backgroundTimeoutNanos(NodeInfo node, Verb verb, long leastNanos) {
+    return timeoutNanos(node, verb, true, leastNanos);
   }
 
-  private long patienceNanos(NodeInfo node, Verb verb, boolean isBackground, long leastNanos) {
+  private long timeoutNanos(NodeInfo node, Verb verb, boolean isBackground, long leastNanos) {
     return lane()
         .times(node.internode(), verb, isBackground)
         .timeout()
@@ -681,7 +681,7 @@ public final class Internode {
       long leastNanos,
       Decoder<T> decoder,
       Callback<T, ReplicaRefusal> answer) {
-    long deadlineNanos = clock.nanos() + backgroundPatienceNanos(to, verb, leastNanos);
+    long deadlineNanos = clock.nanos() + backgroundTimeoutNanos(to, verb, leastNanos);
     ask(to.internode(), verb, payload, plannedEpoch, deadlineNanos, true, pending(decoder, answer));
   }
 

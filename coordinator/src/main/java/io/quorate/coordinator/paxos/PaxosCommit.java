@@ -87,8 +87,8 @@ final class PaxosCommit {
     }
   }
 
-  void send(RequestQuorum all, long patienceNanos) {
-    deadlineNanos = replicas.nowNanos() + patienceNanos;
+  void send(RequestQuorum all, long timeoutNanos) {
+    deadlineNanos = replicas.nowNanos() + timeoutNanos;
     PaxosRequest commit = new PaxosRequest.Commit(partition, chosen, !waiting.isEmpty());
     // At SERIAL the distant replicas have got the update with the request to accept it.
     boolean isKnownAfar = partition.scope().isEmpty() && chosen.sizeBytes() > SMALL_BYTES;

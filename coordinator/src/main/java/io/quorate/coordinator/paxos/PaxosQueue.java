@@ -538,8 +538,8 @@ final class PaxosQueue {
   }
 
   /** Returns the time after which the messages of a round count as lost. */
-  private long patienceNanos(RequestQuorum quorum) {
-    return node.replicas().roundPatienceNanos(quorum, ROUND_NANOS);
+  private long timeoutNanos(RequestQuorum quorum) {
+    return node.replicas().roundTimeoutNanos(quorum, ROUND_NANOS);
   }
 
   /** Asks all replicas. Continues when a majority has granted the request. */
@@ -558,7 +558,7 @@ final class PaxosQueue {
             request,
             chosen,
             confirming,
-            patienceNanos(deciding),
+            timeoutNanos(deciding),
             new PaxosRound.Listener() {
               @Override
               public boolean keeps(PaxosReply reply) {
@@ -676,7 +676,7 @@ final class PaxosQueue {
         .start(
             node.acceptor(),
             new PaxosRequest.Peek(partition, new Evidence(batch.rows(), List.of(), own.digest())),
-            node.replicas().roundPatienceNanos(deciding, SHORT_ROUND_NANOS));
+            node.replicas().roundTimeoutNanos(deciding, SHORT_ROUND_NANOS));
   }
 
   // ---- prepare
@@ -885,7 +885,7 @@ final class PaxosQueue {
             new PaxosRequest.Check(partition, ballot(), predecessor(), proof.evidence()),
             chosen,
             confirming.subList(0, 1),
-            node.replicas().roundPatienceNanos(all, SHORT_ROUND_NANOS),
+            node.replicas().roundTimeoutNanos(all, SHORT_ROUND_NANOS),
             new PaxosRound.Listener() {
               @Override
               public void granted(Map<NodeInfo, PaxosReply> replies) {
@@ -945,7 +945,7 @@ final class PaxosQueue {
 
   /** A repair may be much larger than a round, so its time also grows with the failures. */
   private long repairNanos(Owners owners) {
-    return patienceNanos(owners.deciding()) << Math.min(failedRepairs, MAX_DOUBLINGS);
+    return timeoutNanos(owners.deciding()) << Math.min(failedRepairs, MAX_DOUBLINGS);
   }
 
   // ---- evaluate
@@ -1136,11 +1136,11 @@ final class PaxosQueue {
             owners.metadata.epoch(),
             accepted);
     RequestQuorum all = owners.quorum(ConsistencyLevel.ALL);
-    long patienceNanos = Math.min(patienceNanos(all), Math.max(MAX_COMMIT_NANOS, 4 * roundNanos));
+    long timeoutNanos = Math.min(timeoutNanos(all), Math.max(MAX_COMMIT_NANOS, 4 * roundNanos));
     for (Submission each : decided) {
-      patienceNanos = Math.max(patienceNanos, each.deadlineNanos - node.clock().nanos());
+      timeoutNanos = Math.max(timeoutNanos, each.deadlineNanos - node.clock().nanos());
       commit.await(owners.quorum(each.commit, each.datacenter), each);
     }
-    commit.send(all, patienceNanos);
+    commit.send(all, timeoutNanos);
   }
 }

@@ -68,7 +68,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
   private final PaxosRequest request;
   private final @Nullable Proposal predecessor;
   private final List<NodeInfo> confirming;
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private final Listener listener;
   private final Map<NodeInfo, PaxosReply> granted = new LinkedHashMap<>();
   private Ballot higher = Ballot.NONE;
@@ -93,7 +93,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
    *     needs none
    * @param confirming the replicas that need no evidence, because they are known to have its rows.
    *     A {@linkplain PaxosRequest#isStaggered staggered} request goes to them last
-   * @param patienceNanos the time after which a message counts as lost
+   * @param timeoutNanos the time after which a message counts as lost
    */
   PaxosRound(
       Replicas replicas,
@@ -103,7 +103,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
       PaxosRequest request,
       @Nullable Proposal predecessor,
       List<NodeInfo> confirming,
-      long patienceNanos,
+      long timeoutNanos,
       Listener listener) {
     this.replicas = replicas;
     this.acceptor = acceptor;
@@ -112,7 +112,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
     this.request = request;
     this.predecessor = predecessor;
     this.confirming = confirming;
-    this.patienceNanos = patienceNanos;
+    this.timeoutNanos = timeoutNanos;
     this.listener = listener;
   }
 
@@ -158,7 +158,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
 
   /** Gives a further message its time, and returns the end of that time. */
   private long prolong() {
-    long deadlineNanos = replicas.nowNanos() + patienceNanos;
+    long deadlineNanos = replicas.nowNanos() + timeoutNanos;
     if (!ended) {
       replicas.internode().timeouts().enter(this, deadlineNanos);
     }

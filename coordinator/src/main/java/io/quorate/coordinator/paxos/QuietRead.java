@@ -55,8 +55,8 @@ final class QuietRead extends TimeoutWheel.Entry {
     this.then = then;
   }
 
-  void start(Acceptor acceptor, PaxosRequest.Peek peek, long patienceNanos) {
-    long deadlineNanos = replicas.nowNanos() + patienceNanos;
+  void start(Acceptor acceptor, PaxosRequest.Peek peek, long timeoutNanos) {
+    long deadlineNanos = replicas.nowNanos() + timeoutNanos;
     replicas.internode().timeouts().enter(this, deadlineNanos);
     majority.targets().stream()
         .filter(each -> majority.weight(each) > 0 && replicas.canAnswer(each, majority))

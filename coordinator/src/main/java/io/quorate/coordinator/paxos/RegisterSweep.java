@@ -241,7 +241,7 @@ final class RegisterSweep {
         || !(replicas.isLocal(owners.getFirst()) || isVeryOld)) {
       return;
     }
-    long patienceNanos = replicas.roundPatienceNanos(all, ROUND_NANOS);
+    long timeoutNanos = replicas.roundTimeoutNanos(all, ROUND_NANOS);
     new PaxosRound(
             replicas,
             acceptor,
@@ -250,7 +250,7 @@ final class RegisterSweep {
             new Forget(partition, register.committedNumber(), false, register.promised()),
             register.committed(),
             List.of(),
-            patienceNanos,
+            timeoutNanos,
             new PaxosRound.Listener() {
               @Override
               public void granted(Map<NodeInfo, PaxosReply> replies) {
@@ -263,7 +263,7 @@ final class RegisterSweep {
                       owner,
                       last,
                       metadata.epoch(),
-                      clock.nanos() + patienceNanos,
+                      clock.nanos() + timeoutNanos,
                       Callback.ended(() -> {})); // the next sweep tries again
                 }
               }

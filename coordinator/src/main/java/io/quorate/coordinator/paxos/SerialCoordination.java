@@ -39,7 +39,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   private static final long PAUSE_NANOS = 10_000_000;
 
   /** A proposer gets half of the time that is left, but at least this many rounds. */
-  private static final int PATIENT_ROUNDS = 6;
+  private static final int TIMEOUT_ROUNDS = 6;
 
   private final Replicas replicas;
   private final CoordinationTrace trace;
@@ -138,8 +138,8 @@ final class SerialCoordination extends TimeoutWheel.Entry {
     }
     Attempt waiting = new Attempt(++attempts, hop);
     // Half of the time is left for another proposer, unless that would only disturb a slow one.
-    long patienceNanos = Math.max(left / 2, PATIENT_ROUNDS * replicas.roundNanos(quorum));
-    replicas.internode().timeouts().enter(this, now + Math.min(left, patienceNanos));
+    long timeoutNanos = Math.max(left / 2, TIMEOUT_ROUNDS * replicas.roundNanos(quorum));
+    replicas.internode().timeouts().enter(this, now + Math.min(left, timeoutNanos));
     boolean isRepetition = isRepeatable || attempts > 1;
     trace.asksProposer(next);
     if (replicas.isLocal(next)) {

@@ -366,7 +366,7 @@ public final class SerialService {
         return;
       }
       long limitNanos =
-          Math.max(SETTLE_NANOS, SETTLE_ROUNDS / 2 * replicas.roundPatienceNanos(majority, 0));
+          Math.max(SETTLE_NANOS, SETTLE_ROUNDS / 2 * replicas.roundTimeoutNanos(majority, 0));
       ReadLimits nothing = new ReadLimits(List.of(), false, false, 1, 0);
       read(
           new PartitionRead(table, partition.token(), partition.key(), nothing),

@@ -200,10 +200,10 @@ public final class Replicas {
   }
 
   /** Returns the time after which the messages of such a round count as lost. */
-  public long roundPatienceNanos(RequestQuorum majority, long leastNanos) {
+  public long roundTimeoutNanos(RequestQuorum majority, long leastNanos) {
     return Math.max(
         leastNanos,
-        ofLastNeeded(majority, replica -> internode.patienceNanos(replica, Verb.PAXOS, 0)));
+        ofLastNeeded(majority, replica -> internode.timeoutNanos(replica, Verb.PAXOS, 0)));
   }
 
   /** Returns the time of the slowest replica that a request needs. */

@@ -586,7 +586,7 @@ public final class TableRepair {
       long limitNanos = TIMEOUT_NANOS;
       for (NodeInfo replica : replicas) {
         limitNanos =
-            cluster.internode().backgroundPatienceNanos(replica, Verb.SUM_RANGE, limitNanos);
+            cluster.internode().backgroundTimeoutNanos(replica, Verb.SUM_RANGE, limitNanos);
       }
       RangeRead read =
           new RangeRead(

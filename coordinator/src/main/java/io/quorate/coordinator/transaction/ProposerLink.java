@@ -37,7 +37,7 @@ final class ProposerLink {
   static final long TICK_NANOS = 100_000_000;
 
   /** The least silence after which the next replica is asked. It doubles each time. */
-  private static final long PATIENCE_NANOS = 400_000_000;
+  private static final long TIMEOUT_NANOS = 400_000_000;
 
   private static final int MAX_DOUBLINGS = 6;
 
@@ -73,12 +73,12 @@ final class ProposerLink {
   private boolean isCrowded;
   private int changes;
 
-  /** The proposers that were silent since the last answer. Each one doubles the patience. */
+  /** The proposers that were silent since the last answer. Each one doubles the timeout. */
   private int silences;
 
   private long calledNanos;
   private long heardNanos;
-  private long patienceNanos = PATIENCE_NANOS;
+  private long timeoutNanos = TIMEOUT_NANOS;
   private long roundNanos;
   private Hop hop = Hop.FIRST;
 
@@ -122,7 +122,7 @@ final class ProposerLink {
   }
 
   private boolean isAtProposer() {
-    return step != null && replicas.nowNanos() - progressNanos < 2 * patienceNanos;
+    return step != null && replicas.nowNanos() - progressNanos < 2 * timeoutNanos;
   }
 
   /** Sends a step instead of the one before. The receiver gets its answer in a later task. */
@@ -191,8 +191,7 @@ final class ProposerLink {
     if (proposer == null || !candidates.contains(proposer)) {
       proposer = candidates.isEmpty() ? null : candidates.get(changes % candidates.size());
     }
-    patienceNanos =
-        Math.max(PATIENCE_NANOS, 4 * travelNanos()) << Math.min(silences, MAX_DOUBLINGS);
+    timeoutNanos = Math.max(TIMEOUT_NANOS, 4 * travelNanos()) << Math.min(silences, MAX_DOUBLINGS);
     return proposer;
   }
 
@@ -206,7 +205,7 @@ final class ProposerLink {
         sent,
         new LockTable.Sender(hop, Math.min(leaseNanos, ForwardedSteps.MAX_LEASE_NANOS)),
         replicas.ring().metadata().epoch(),
-        replicas.nowNanos() + Math.max(STEP_NANOS + patienceNanos, STEP_ROUNDS * roundNanos),
+        replicas.nowNanos() + Math.max(STEP_NANOS + timeoutNanos, STEP_ROUNDS * roundNanos),
         answer);
   }
 
@@ -261,10 +260,10 @@ final class ProposerLink {
       return;
     }
     long now = replicas.nowNanos();
-    if (proposer != null && now - heardNanos > patienceNanos) {
+    if (proposer != null && now - heardNanos > timeoutNanos) {
       heardNanos = now;
       isRenewing = false; // the renewal may be lost
-      if (step != null && isSent && !steps.hasAnsweredSince(proposer, now - patienceNanos)) {
+      if (step != null && isSent && !steps.hasAnsweredSince(proposer, now - timeoutNanos)) {
         silences++;
         changeProposer();
         hop = Hop.LAST; // the next one must not send the step back

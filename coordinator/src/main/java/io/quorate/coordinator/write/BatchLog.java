@@ -76,7 +76,7 @@ public final class BatchLog {
   private static final int REPLAY_PAGE_ENTRIES = 128;
 
   /** Gives a coordinator that is alive the time to replay its batches itself. */
-  private static final int COPY_PATIENCE = 3;
+  private static final int COPY_GRACE_FACTOR = 3;
 
   /** Further entries that are kept for a backup are removed by their replay. */
   private static final int MAX_DEFERRED = 1 << 18;
@@ -152,7 +152,7 @@ public final class BatchLog {
     // Twice the longest wait, because the age of an entry shrinks when the clock is set back.
     this.replayNeed =
         new ReplayNeed(
-            environment.clock(), replayAfterNanos / 2, 2 * COPY_PATIENCE * replayAfterNanos);
+            environment.clock(), replayAfterNanos / 2, 2 * COPY_GRACE_FACTOR * replayAfterNanos);
     this.logLimit = new LogLimit(environment.clock());
     this.backoff = Backoff.afterFailure(environment.random());
     internode.onRequest(
@@ -587,7 +587,7 @@ public final class BatchLog {
         entry.isCopy() && entry.partner() != null && replicas.isAlive(entry.partner());
     // After the clock was set back, the age is unknown.
     return ageMicros < 0
-        || ageMicros >= replayAfterMicros * (coordinatorMayReplay ? COPY_PATIENCE : 1);
+        || ageMicros >= replayAfterMicros * (coordinatorMayReplay ? COPY_GRACE_FACTOR : 1);
   }
 
   /**

@@ -233,24 +233,24 @@ public final class HintDelivery {
         answers.add(Internode.pending(Internode.EMPTY, copy));
       }
     }
-    long patienceNanos = leastPatienceNanos(mutation.sizeBytes());
+    long timeoutNanos = leastTimeoutNanos(mutation.sizeBytes());
     for (NodeInfo node : nodes) {
-      patienceNanos = internode.backgroundPatienceNanos(node, Verb.MUTATION, patienceNanos);
+      timeoutNanos = internode.backgroundTimeoutNanos(node, Verb.MUTATION, timeoutNanos);
     }
     internode.relay(
         nodes.stream().map(NodeInfo::internode).toList(),
         new Internode.SharedRequest(
-            Verb.MUTATION, mutation.bytes(), epoch, clock.nanos() + patienceNanos, true),
+            Verb.MUTATION, mutation.bytes(), epoch, clock.nanos() + timeoutNanos, true),
         answers);
   }
 
   private void ask(
       NodeInfo to, Verb verb, Consumer<ByteBuf> payload, int bytes, long epoch, AllOf all) {
     internode.askInBackground(
-        to, verb, payload, epoch, leastPatienceNanos(bytes), Internode.EMPTY, all);
+        to, verb, payload, epoch, leastTimeoutNanos(bytes), Internode.EMPTY, all);
   }
 
-  private static long leastPatienceNanos(int bytes) {
+  private static long leastTimeoutNanos(int bytes) {
     return TIMEOUT_NANOS + TimeUnit.SECONDS.toNanos(bytes) / SLOW_BYTES_PER_SECOND;
   }
 

@@ -162,11 +162,11 @@ public class BatchLogTest {
     assertThat(nodes.peer(1).loggedBatches()).isEqualTo(1);
   }
 
-  private List<String> finish(Peer leaving, long patienceNanos) {
+  private List<String> finish(Peer leaving, long timeoutNanos) {
     List<String> ended = new ArrayList<>();
     leaving.onShard(() ->
         leaving.batchLog.finish(
-            leaving.firstShard(), nodes.world.nowNanos() + patienceNanos, () -> ended.add("done")));
+            leaving.firstShard(), nodes.world.nowNanos() + timeoutNanos, () -> ended.add("done")));
     return ended;
   }
 

@@ -19,7 +19,7 @@ class HintDeliveryTest {
   private static final int KEY = LeavingOwner.KEY;
 
   /** Longer than the timeout of a delivery. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(6);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(6);
 
   private final LeavingOwner row = new LeavingOwner();
   private final SimulatedReplicas nodes = row.nodes;
@@ -28,7 +28,7 @@ class HintDeliveryTest {
 
   private List<Boolean> deliver(Peer target) {
     List<Boolean> acknowledged = row.second.deliver(KEY, target);
-    nodes.run(PATIENCE_NANOS);
+    nodes.run(TIMEOUT_NANOS);
     return acknowledged;
   }
 
@@ -44,7 +44,7 @@ class HintDeliveryTest {
   @Test
   void aHintIsKeptUntilTheNewOwnerHasIt() {
     row.isAnnouncedToAll();
-    row.coming.host.pause(PATIENCE_NANOS);
+    row.coming.host.pause(TIMEOUT_NANOS);
     assertThat(deliver(row.leaving)).containsExactly(false);
     assertThat(deliver(row.leaving)).containsExactly(true);
     assertThat(row.coming.has(KEY)).isTrue();

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SchemaChanges {
   /** If the ring needs longer, a CREATE without effect warns that the schema may be old. */
-  private static final long CREATE_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long CREATE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final ClusterView cluster;
   private final Clock clock;
@@ -158,7 +158,7 @@ public final class SchemaChanges {
             || statement instanceof ParsedStatement.CreateView;
     long now = clock.nanos();
     cluster.catchUp(
-        creates ? now + Math.min(deadlineNanos - now, CREATE_PATIENCE_NANOS) : deadlineNanos,
+        creates ? now + Math.min(deadlineNanos - now, CREATE_TIMEOUT_NANOS) : deadlineNanos,
         Callback.of(
             then,
             failure ->

@@ -29,7 +29,7 @@ final class LoginQueues {
   private static final int MAX_DOUBLINGS = 5;
 
   /** After this time the client of a waiting attempt has given up. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** The number of roles that one address may try at once. Each takes the time of a hash. */
   private static final int MAX_ROLES_OF_SOURCE = 8;
@@ -86,7 +86,7 @@ final class LoginQueues {
     queues.put(key.source, ofSource);
     ofSource.put(role, queue);
     waiting++;
-    queue.add(new Attempt(check, answer, clock.nanos() + PATIENCE_NANOS));
+    queue.add(new Attempt(check, answer, clock.nanos() + TIMEOUT_NANOS));
     if (queue.size() == 1) {
       checkFirst(key, queue);
     }

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class LoginStart implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(LoginStart.class);
   private static final String SUPERUSER = "admin";
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final NodeCore node;
   private final Worker worker;
@@ -66,7 +66,7 @@ public final class LoginStart implements NodeService {
   /** Takes the first step. Called when the node has read its log of the metadata. */
   @Override
   public void start() {
-    worker.start(catchUp(node.clock().nanos() + PATIENCE_NANOS).run(this::open));
+    worker.start(catchUp(node.clock().nanos() + TIMEOUT_NANOS).run(this::open));
   }
 
   private Procedure catchUp(long deadlineNanos) {

@@ -69,7 +69,7 @@ final class AdminServer {
   private static final int MAX_CONNECTIONS_A_SHARD = 256;
 
   /** Time after which a connection without a complete request is closed. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final Pattern HEALTH = Pattern.compile("/health/[a-z]+(\\?.*)?");
   private static final Reply NEEDS_TLS =
@@ -381,7 +381,7 @@ final class AdminServer {
     private final Set<HttpConnection> siblings;
     private final EmbeddedChannel codec =
         new EmbeddedChannel(new HttpServerCodec(), new HttpObjectAggregator(MAX_BODY_BYTES));
-    private Timer patience;
+    private Timer timeout;
     private boolean answering;
 
     /** False while the request that is being answered waits for its login. */
@@ -395,7 +395,7 @@ final class AdminServer {
     HttpConnection(Connection connection, Set<HttpConnection> siblings) {
       this.connection = connection;
       this.siblings = siblings;
-      this.patience = connection.shard().schedule(PATIENCE_NANOS, this::end);
+      this.timeout = connection.shard().schedule(TIMEOUT_NANOS, this::end);
     }
 
     boolean isWaiting() {
@@ -405,7 +405,7 @@ final class AdminServer {
     /** Closes the connection after the queued responses have been sent. */
     void end() {
       ended = true;
-      patience.cancel();
+      timeout.cancel();
       connection.close();
     }
 
@@ -443,7 +443,7 @@ final class AdminServer {
         }
         answering = true;
         isPermitted = false;
-        patience.cancel();
+        timeout.cancel();
         connection.setReading(false);
         boolean keepAlive = HttpUtil.isKeepAlive(request);
         try {
@@ -491,7 +491,7 @@ final class AdminServer {
         end();
         return;
       }
-      patience = connection.shard().schedule(PATIENCE_NANOS, this::end);
+      timeout = connection.shard().schedule(TIMEOUT_NANOS, this::end);
       // This runs after the connection has sent the answer, or has reported it as unsent.
       connection
           .shard()
@@ -518,7 +518,7 @@ final class AdminServer {
     public void closed() {
       ended = true;
       siblings.remove(this);
-      patience.cancel();
+      timeout.cancel();
       try {
         codec.finishAndReleaseAll();
       } catch (PrematureChannelClosureException e) {

@@ -68,10 +68,10 @@ final class ClusterRoutes {
   private static final int MAX_NAMED_MISSING = 20;
   private static final int MAX_MESSAGE_BYTES = 1 << 20;
 
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The wait for a node that has been silent. The round trip is added to both waits. */
-  private static final long SHORT_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long SHORT_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /** A single slow answer is no problem. */
   private static final int SILENT_ROUNDS = 3;
@@ -293,7 +293,7 @@ final class ClusterRoutes {
             Verb.ADMIN_QUESTION,
             out -> out.writeCharSequence(Json.write(question), StandardCharsets.UTF_8),
             node.internode().epoch(),
-            node.clock().nanos() + PATIENCE_NANOS + node.internode().peers().roundTripNanos(to),
+            node.clock().nanos() + TIMEOUT_NANOS + node.internode().peers().roundTripNanos(to),
             ClusterRoutes::text,
             Callback.of(
                 answer::succeeded,
@@ -442,13 +442,13 @@ final class ClusterRoutes {
           Callback.of(
               body -> thread.execute(() -> heard(next, () -> add(next, body))),
               why -> thread.execute(() -> heard(next, () -> refused(next, why))));
-      long patienceNanos =
-          (topic.silentRounds.containsKey(next.hostId()) ? SHORT_PATIENCE_NANOS : PATIENCE_NANOS)
-              + Math.min(node.internode().peers().roundTripNanos(next), PATIENCE_NANOS);
+      long timeoutNanos =
+          (topic.silentRounds.containsKey(next.hostId()) ? SHORT_TIMEOUT_NANOS : TIMEOUT_NANOS)
+              + Math.min(node.internode().peers().roundTripNanos(next), TIMEOUT_NANOS);
       node.shard()
           .execute(() -> {
             ask(next, question, answer);
-            node.shard().schedule(patienceNanos, () -> thread.execute(() -> expired(next)));
+            node.shard().schedule(timeoutNanos, () -> thread.execute(() -> expired(next)));
           });
     }
 

@@ -401,11 +401,11 @@ final class OwnershipApi {
   }
 
   private void change(MetadataChange change, Supplier<Record> done, Consumer<Reply> reply) {
-    long patienceNanos = TimeUnit.MILLISECONDS.toNanos(node.config().metadataTimeoutMillis());
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(node.config().metadataTimeoutMillis());
     node.ring()
         .change(
             change,
-            node.clock().nanos() + patienceNanos,
+            node.clock().nanos() + timeoutNanos,
             Callback.of(
                 outcome -> {
                   reply.accept(

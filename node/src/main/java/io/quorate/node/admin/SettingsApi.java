@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SettingsApi {
   /** Not {@code metadata_request_timeout_ms}: a value that is too short could not be reset. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final NodeCore node;
   private final RingCoordinator coordinator;
@@ -62,7 +62,7 @@ final class SettingsApi {
     node.ring()
         .change(
             new ChangeSetting(key, text == null ? null : node.settings().checked(key, text)),
-            node.clock().nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
+            node.clock().nanos() + node.ring().timeoutNanos(TIMEOUT_NANOS),
             Callback.of(
                 outcome -> {
                   if (outcome instanceof ChangeOutcome.Invalid invalid) {
@@ -81,7 +81,7 @@ final class SettingsApi {
 
   private void awaitNodes(String key, Consumer<Reply> reply) {
     coordinator.awaitAdoption(
-        node.clock().nanos() + node.ring().patienceNanos(PATIENCE_NANOS),
+        node.clock().nanos() + node.ring().timeoutNanos(TIMEOUT_NANOS),
         Callback.of(
             down -> reply.accept(changed(key, down.isEmpty() ? null : later(down))),
             failure -> reply.accept(changed(key, failure.message()))));

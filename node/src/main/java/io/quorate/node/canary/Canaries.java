@@ -55,7 +55,7 @@ public final class Canaries implements NodeFeature {
   private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The time limit of a request. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** The pause after a first late row. It is short, because a second late row is a problem. */
   private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -139,7 +139,7 @@ public final class Canaries implements NodeFeature {
       long begunNanos = node.clock().nanos();
       byte[] mutation = row.mutation(version, node.clock().wallSeconds());
       RequestContext quorum =
-          new RequestContext(ConsistencyLevel.QUORUM, begunNanos + PATIENCE_NANOS);
+          new RequestContext(ConsistencyLevel.QUORUM, begunNanos + TIMEOUT_NANOS);
       return steps()
           .<Done, RequestFailure>ask(
               answer -> coordinator.write(CanaryTable.TABLE, mutation, quorum, answer),
@@ -158,7 +158,7 @@ public final class Canaries implements NodeFeature {
       long begunNanos = node.clock().nanos();
       return steps()
           .<RowVersion, String>ask(
-              answer -> readThrough(reader, begunNanos + PATIENCE_NANOS, answer),
+              answer -> readThrough(reader, begunNanos + TIMEOUT_NANOS, answer),
               why -> why,
               found -> {
                 checkTime(begunNanos);

@@ -51,7 +51,7 @@ public final class CqlServer {
   private static final long DRAIN_QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /** Time after which a draining connection is closed even if it is still sending requests. */
-  private static final long DRAIN_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long DRAIN_GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long DRAIN_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -419,11 +419,11 @@ public final class CqlServer {
 
   private void drain(Shard shard, long beginNanos, AtomicInteger open, Runnable done) {
     long tookNanos = environment.clock().nanos() - beginNanos;
-    boolean isPatient = tookNanos < DRAIN_PATIENCE_NANOS;
+    boolean isInGracePeriod = tookNanos < DRAIN_GRACE_NANOS;
     boolean isLate = tookNanos >= DRAIN_LIMIT_NANOS;
     for (CqlConnection connection : List.copyOf(connectionsByShard.get(shard.index()))) {
       boolean quiet = connection.wasQuiet();
-      if (isLate || (isPatient ? quiet : connection.isIdle())) {
+      if (isLate || (isInGracePeriod ? quiet : connection.isIdle())) {
         connection.end();
       }
     }
@@ -434,7 +434,7 @@ public final class CqlServer {
       }
     } else {
       shard.schedule(
-          isPatient ? DRAIN_QUIET_NANOS : DRAIN_POLL_NANOS,
+          isInGracePeriod ? DRAIN_QUIET_NANOS : DRAIN_POLL_NANOS,
           () -> drain(shard, beginNanos, open, done));
     }
   }

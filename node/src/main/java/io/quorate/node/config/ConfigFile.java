@@ -414,10 +414,10 @@ public final class ConfigFile {
 
   private VoterPolicy voterPolicy() {
     String count = values.oneOf("metadata_voter_count", "auto", "1", "3", "5", "7");
-    long patienceMillis =
+    long graceMillis =
         values.number(
-            "metadata_voter_patience_ms", VoterPolicy.DEFAULT.patienceMillis(), 1_000, 604_800_000);
-    return new VoterPolicy(count.equals("auto") ? 0 : Integer.parseInt(count), patienceMillis);
+            "metadata_voter_patience_ms", VoterPolicy.DEFAULT.graceMillis(), 1_000, 604_800_000);
+    return new VoterPolicy(count.equals("auto") ? 0 : Integer.parseInt(count), graceMillis);
   }
 
   private @Nullable String replaced() {

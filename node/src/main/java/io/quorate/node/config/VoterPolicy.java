@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
  * the ring uses it, so it has to be the same on all nodes.
  *
  * @param count number of voters; 0 to derive it from the size of the cluster ({@link #votersOf})
- * @param patienceMillis time after which a silent voter is replaced
+ * @param graceMillis time after which a silent voter is replaced
  */
-public record VoterPolicy(int count, long patienceMillis) {
+public record VoterPolicy(int count, long graceMillis) {
   /** The default policy. */
   public static final VoterPolicy DEFAULT = new VoterPolicy(0, TimeUnit.MINUTES.toMillis(5));
 

@@ -56,7 +56,7 @@ public record NodeCore(
     Internode internode,
     Membership membership) {
 
-  /** The limit with fast disks and links; see {@link RaftMetadataRing#patienceNanos}. */
+  /** The limit with fast disks and links; see {@link RaftMetadataRing#timeoutNanos}. */
   private static final long RING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** Creates the metadata, the messages between nodes, and gossip. */
@@ -196,7 +196,7 @@ public record NodeCore(
 
   /** Returns the deadline for a request to the metadata ring that begins now. */
   public long ringDeadlineNanos() {
-    return clock().nanos() + ring.patienceNanos(RING_NANOS);
+    return clock().nanos() + ring.timeoutNanos(RING_NANOS);
   }
 
   /** Waits until this node has all committed metadata. Fails without a majority of the ring. */

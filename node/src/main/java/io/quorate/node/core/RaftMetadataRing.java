@@ -56,7 +56,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private static final Logger log = LoggerFactory.getLogger(RaftMetadataRing.class);
 
   /** An operation on the metadata may take as long as this many writes. */
-  private static final int PATIENCE_WRITES = 20;
+  private static final int TIMEOUT_WRITES = 20;
 
   /** The time limit of an attempt of {@link #awaitRecovery}, and the pause after it. */
   private static final long RECOVERY_NANOS = 10_000_000_000L;
@@ -163,10 +163,10 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
    * Returns the time limit of an operation that waits for the ring and for the disks of the nodes.
    * It exceeds {@code leastNanos} if the disks or the links are slow.
    */
-  public long patienceNanos(long leastNanos) {
+  public long timeoutNanos(long leastNanos) {
     // The commit logs of an idle cluster measure nothing. A write may wait for another one.
     long nanos = Math.max(writeNanos.getAsLong(), 2 * raft().writeNanos());
-    return Math.max(leastNanos, Math.min(PATIENCE_WRITES * nanos, RetryTimeout.MAX_NANOS));
+    return Math.max(leastNanos, Math.min(TIMEOUT_WRITES * nanos, RetryTimeout.MAX_NANOS));
   }
 
   /** Returns this node's member of the ring. */
@@ -300,8 +300,8 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
       Waiter waiter = new Waiter(epoch, caller, then);
       waiters.add(waiter);
       if (deadlineNanos != Long.MAX_VALUE) {
-        long patience = Math.max(0, deadlineNanos - environment.clock().nanos());
-        waiter.timeout = shard.schedule(patience, () -> waiters.remove(waiter));
+        long leftNanos = Math.max(0, deadlineNanos - environment.clock().nanos());
+        waiter.timeout = shard.schedule(leftNanos, () -> waiters.remove(waiter));
       }
     });
   }

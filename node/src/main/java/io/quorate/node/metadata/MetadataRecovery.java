@@ -71,9 +71,9 @@ public final class MetadataRecovery {
       this.done = done;
     }
 
-    void start(RecoveryMessage.Body body, long patienceNanos) {
+    void start(RecoveryMessage.Body body, long timeoutNanos) {
       polls.put(question, this);
-      timer = shard.schedule(patienceNanos, this::end);
+      timer = shard.schedule(timeoutNanos, this::end);
       byte[] message = new RecoveryMessage(question, body).encode();
       List.copyOf(open)
           .forEach(peer -> {
@@ -197,13 +197,13 @@ public final class MetadataRecovery {
    *
    * @param then receives the answers that arrived in time
    */
-  void ask(Set<PeerId> peers, long patienceNanos, Consumer<Map<PeerId, RingEvidence>> then) {
+  void ask(Set<PeerId> peers, long timeoutNanos, Consumer<Map<PeerId, RingEvidence>> then) {
     if (peers.isEmpty()) {
       then.accept(Map.of());
       return;
     }
     new Poll(peers, poll -> then.accept(evidence(poll)))
-        .start(new RecoveryMessage.Ask(), patienceNanos);
+        .start(new RecoveryMessage.Ask(), timeoutNanos);
   }
 
   private static Map<PeerId, RingEvidence> evidence(Poll poll) {

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class MetadataVoters implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(MetadataVoters.class);
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
    * Time for which the choice must be stable before it is applied: three heartbeats. By then the
@@ -128,13 +128,13 @@ public final class MetadataVoters implements NodeService {
     missedSinceNanos.keySet().retainAll(voters);
     missedSinceNanos.keySet().removeAll(present);
     long now = core.clock().nanos();
-    long patienceNanos = TimeUnit.MILLISECONDS.toNanos(policy.patienceMillis());
+    long graceNanos = TimeUnit.MILLISECONDS.toNanos(policy.graceMillis());
     Set<PeerId> lost = new TreeSet<>();
     for (PeerId voter : voters) {
       if (!present.contains(voter)) {
         long since = missedSinceNanos.computeIfAbsent(voter, v -> now);
         boolean isOut = !members.contains(voter) && !metadata.removed().isEmpty();
-        if (isOut || now - since >= patienceNanos) {
+        if (isOut || now - since >= graceNanos) {
           lost.add(voter);
         }
       }
@@ -167,7 +167,7 @@ public final class MetadataVoters implements NodeService {
   }
 
   private void change(Set<PeerId> wanted) {
-    long deadlineNanos = core.clock().nanos() + PATIENCE_NANOS;
+    long deadlineNanos = core.clock().nanos() + TIMEOUT_NANOS;
     changes.start(
         steps()
             .<ConfigurationOutcome>receive(

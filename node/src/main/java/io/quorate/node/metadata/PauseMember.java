@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class PauseMember implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(PauseMember.class);
 
-  /** The limit with fast disks and links; see {@link RaftMetadataRing#patienceNanos}. */
+  /** The limit with fast disks and links; see {@link RaftMetadataRing#timeoutNanos}. */
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** The limit while the cut of a node that is down is awaited. It may just have started. */
@@ -161,7 +161,7 @@ public final class PauseMember implements NodeService {
 
   /** Fails with the reason if a pause would not drain, and would hold up clients in vain. */
   public Procedure checkUnblocked(TransactionPause pause) {
-    long blockedNanos = Math.max(BLOCKED_NANOS, node.ring().patienceNanos(0) / 3);
+    long blockedNanos = Math.max(BLOCKED_NANOS, node.ring().timeoutNanos(0) / 3);
     return withIntents(
         pause,
         held ->
@@ -206,7 +206,7 @@ public final class PauseMember implements NodeService {
     boolean leavesOut = pause.step() == TransactionPause.Step.DRAINING && !down.isEmpty();
     long limitNanos =
         down.isEmpty() || leavesOut
-            ? node.ring().patienceNanos(MAX_PAUSE_NANOS)
+            ? node.ring().timeoutNanos(MAX_PAUSE_NANOS)
             : MAX_PAUSE_FOR_DOWN_NANOS;
     limitNanos <<= down.isEmpty() ? doublings(metadata, pause) : 0;
     boolean isOverdue = nowNanos - seenNanos >= limitNanos;

@@ -41,10 +41,10 @@ final class RingBootstrap {
    */
   private static final long LISTEN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /** A node that seems silent may be far away, so some questions stay open for this long. */
-  private static final long LONG_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long LONG_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final int ROUNDS_PER_LONG_QUESTION = 5;
 
@@ -103,7 +103,7 @@ final class RingBootstrap {
     Set<PeerId> asked = others.isEmpty() ? liveMembers.get() : others;
     recovery.ask(
         asked,
-        PATIENCE_NANOS,
+        TIMEOUT_NANOS,
         answers -> {
           decide(asked, answers);
           if (!isDecided) {
@@ -114,7 +114,7 @@ final class RingBootstrap {
 
   private void askAgain(Set<PeerId> asked) {
     if (rounds % ROUNDS_PER_LONG_QUESTION == 0) {
-      recovery.ask(asked, LONG_PATIENCE_NANOS, answers -> decide(asked, answers));
+      recovery.ask(asked, LONG_TIMEOUT_NANOS, answers -> decide(asked, answers));
     }
     if (++rounds % ROUNDS_PER_LOG_LINE == 0) {
       log.info("waiting for all configured voters to form the metadata ring; missing: {}", missing);

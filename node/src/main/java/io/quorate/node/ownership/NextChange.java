@@ -47,7 +47,7 @@ public final class NextChange {
   static final long DEAD_MILLIS = 10_000;
 
   /** A node whose own change is lost without it gets this many times the usual time to return. */
-  private static final int LONG_PATIENCE = 10;
+  private static final int LONG_GRACE_FACTOR = 10;
 
   private final ClusterMetadata metadata;
   private final OwnershipPolicy policy;
@@ -92,7 +92,7 @@ public final class NextChange {
     long[] limitsMillis = {
       DEAD_MILLIS,
       policy.leaveOutMillis(),
-      LONG_PATIENCE * policy.leaveOutMillis(),
+      LONG_GRACE_FACTOR * policy.leaveOutMillis(),
       policy.removeMillis()
     };
     Map<UUID, Long> passedLimits = new TreeMap<>();
@@ -128,7 +128,7 @@ public final class NextChange {
         for (UUID needed : metadata.needed(transition)) {
           MetadataChange change = new LeaveOutOfTransition(transition.number(), needed);
           // A node that leaves still has its hints, and would be refused for good.
-          long factor = transition.leaving().contains(needed) ? LONG_PATIENCE : 1;
+          long factor = transition.leaving().contains(needed) ? LONG_GRACE_FACTOR : 1;
           if (downMillis.applyAsLong(needed) >= factor * policy.leaveOutMillis()
               && applies(change)) {
             return Optional.of(change);
@@ -148,8 +148,8 @@ public final class NextChange {
       Transition joining = metadata.transitionOf(hostId);
       boolean isAlone =
           metadata.newcomers().size() == 1 && joining != null && joining.absent().isEmpty();
-      long patienceMillis = policy.leaveOutMillis() * (isAlone ? LONG_PATIENCE : 1);
-      if (downMillis.applyAsLong(hostId) >= patienceMillis && applies(new DropNewcomer(hostId))) {
+      long graceMillis = policy.leaveOutMillis() * (isAlone ? LONG_GRACE_FACTOR : 1);
+      if (downMillis.applyAsLong(hostId) >= graceMillis && applies(new DropNewcomer(hostId))) {
         return Optional.of(new DropNewcomer(hostId));
       }
     }
@@ -219,11 +219,11 @@ public final class NextChange {
    * for a dead node, which can be removed only after the catch-up.
    */
   private Optional<MetadataChange> giveWay() {
-    long patienceMillis = LONG_PATIENCE * policy.leaveOutMillis();
+    long graceMillis = LONG_GRACE_FACTOR * policy.leaveOutMillis();
     return metadata.transitions().stream()
         .filter(Transition::addsNodes)
         .filter(each ->
-            metadata.obstacle(each, id -> downMillis.applyAsLong(id) >= patienceMillis) != null)
+            metadata.obstacle(each, id -> downMillis.applyAsLong(id) >= graceMillis) != null)
         .findFirst()
         .map(stuck -> new CancelTransition(stuck.number(), true));
   }

@@ -62,7 +62,7 @@ final class SharedFetch {
   private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The neighbours are given up when they have failed for so long. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final Clock clock;
   private final Shard shard;
@@ -234,12 +234,12 @@ final class SharedFetch {
         Verb.FETCHED_RANGES,
         request -> request.writeLong(number),
         internode.epoch(),
-        clock.nanos() + PATIENCE_NANOS / 10,
+        clock.nanos() + TIMEOUT_NANOS / 10,
         SharedFetch::readRanges,
         Callback.of(
             ranges -> answered(neighbour, ranges),
             refusal -> {
-              if (clock.nanos() - heardNanos < PATIENCE_NANOS) {
+              if (clock.nanos() - heardNanos < TIMEOUT_NANOS) {
                 shard.schedule(LOOK_EVERY_NANOS, () -> ask(neighbour, heardNanos));
               } else {
                 turnToSources(neighbour.node().internode() + ": " + refusal.why());
@@ -270,7 +270,7 @@ final class SharedFetch {
       return;
     }
     String trouble = now.bytes() == before.bytes() ? now.trouble() : null;
-    if (trouble != null && clock.nanos() - sinceNanos >= PATIENCE_NANOS) {
+    if (trouble != null && clock.nanos() - sinceNanos >= TIMEOUT_NANOS) {
       turnToSources(trouble);
     } else {
       long progressNanos = trouble == null ? clock.nanos() : sinceNanos;

@@ -126,13 +126,13 @@ final class RoundClosing {
 
   private Procedure awaitHintsAndRefills() {
     ClusterMetadata metadata = node.metadata();
-    boolean isPatient = node.clock().nanos() - beginNanos < rounds.patienceNanos();
+    boolean isInGracePeriod = node.clock().nanos() - beginNanos < rounds.graceNanos();
     SortedSet<UUID> undelivered = undelivered(metadata);
-    if (!undelivered.isEmpty() && isPatient) {
+    if (!undelivered.isEmpty() && isInGracePeriod) {
       return fail("the delivery of hints");
     }
     if (rounds.hasDamage()) {
-      if (!isPatient) {
+      if (!isInGracePeriod) {
         rounds.leaveRound();
       }
       return fail("rows of damaged SSTables");

@@ -145,7 +145,7 @@ public final class RoundMember implements NodeService {
 
   /** Returns whether no round was completed for three intervals. Safe for any thread. */
   public boolean isLate() {
-    long expected = LATE_INTERVALS * services.intervalNanos() + RoundServices.MAX_PATIENCE_NANOS;
+    long expected = LATE_INTERVALS * services.intervalNanos() + RoundServices.MAX_GRACE_NANOS;
     return lagSeconds() > TimeUnit.NANOSECONDS.toSeconds(expected);
   }
 
@@ -337,8 +337,8 @@ public final class RoundMember implements NodeService {
         newest.step() == RepairRound.Step.COMPARING && !newest.absent().contains(node.hostId());
     if (isComparing && services.hasDamage()) {
       // The others cannot compare these rows.
-      boolean isPatient = now - stepSinceNanos < services.patienceNanos();
-      if (!isPatient) {
+      boolean isInGracePeriod = now - stepSinceNanos < services.graceNanos();
+      if (!isInGracePeriod) {
         services.leaveRound();
       }
     }
@@ -392,7 +392,7 @@ public final class RoundMember implements NodeService {
     SortedSet<UUID> absent = new TreeSet<>(metadata.missed().nodes());
     for (NodeInfo each : metadata.nodes()) {
       boolean isKnown = metadata.repairRounds().absences().containsKey(each.hostId());
-      if (downtime.isAtLeast(each.hostId(), isKnown ? 0 : services.patienceNanos())) {
+      if (downtime.isAtLeast(each.hostId(), isKnown ? 0 : services.graceNanos())) {
         absent.add(each.hostId());
       }
     }
@@ -402,7 +402,7 @@ public final class RoundMember implements NodeService {
   private void leaveOutLate(ClusterMetadata metadata, long now) {
     RepairRound newest = metadata.repairRounds().newest();
     long stepNanos = now - stepSinceNanos;
-    if (!isFirst(metadata) || stepNanos < services.patienceNanos()) {
+    if (!isFirst(metadata) || stepNanos < services.graceNanos()) {
       return;
     }
     SortedSet<UUID> present = new TreeSet<>();
@@ -413,7 +413,7 @@ public final class RoundMember implements NodeService {
         continue;
       }
       present.add(host);
-      boolean isDown = downtime.isAtLeast(host, services.patienceNanos());
+      boolean isDown = downtime.isAtLeast(host, services.graceNanos());
       boolean isStuck =
           newest.step() == RepairRound.Step.CLOSING
               && newest.awaits(host)

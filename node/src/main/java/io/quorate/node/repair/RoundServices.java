@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /** The parts of a node that repair rounds use, and the rules that their classes share. */
 record RoundServices(NodeCore node, DataParts data) {
   /** The longest time for which a round waits for a node that is down or stuck. */
-  static final long MAX_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
+  static final long MAX_GRACE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /** Returns the regular pause between two rounds. */
   long intervalNanos() {
@@ -24,8 +24,8 @@ record RoundServices(NodeCore node, DataParts data) {
   }
 
   /** Returns the time after which a round continues without a node. */
-  long patienceNanos() {
-    return Math.min(MAX_PATIENCE_NANOS, intervalNanos());
+  long graceNanos() {
+    return Math.min(MAX_GRACE_NANOS, intervalNanos());
   }
 
   /** Returns whether this node has damaged rows that it can fetch from other replicas. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.node.Browser;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.node.admin.AdminServer.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -161,7 +161,7 @@ class ConsolePageTest {
       browser.evaluate(
           "document.head.append(Object.assign(document.createElement('style'), {textContent: 'p {}'}))");
       Awaitility.await("negative control: a violation is noticed")
-          .atMost(Patience.LIMIT)
+          .atMost(TestTimeout.LIMIT)
           .until(() -> !browser.errors().isEmpty());
     } finally {
       server.stop(0);

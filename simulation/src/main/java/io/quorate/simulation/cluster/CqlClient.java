@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends CQL statements to simulated nodes, without a connection. */
 public final class CqlClient {
   /** Longer than the time limits of the nodes, so it ends only requests to nodes that stop. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(6);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(6);
 
   private static final Response NO_ANSWER = new Response.Failure(ErrorCode.OVERLOADED, "no answer");
   private static final int MEMORY_BYTES = 1 << 20;
@@ -64,7 +64,7 @@ public final class CqlClient {
       QueryParameters parameters,
       Consumer<Response> then) {
     Once<Response> once = new Once<>(then);
-    once.timeOut(cluster, PATIENCE_NANOS, NO_ANSWER);
+    once.timeOut(cluster, TIMEOUT_NANOS, NO_ANSWER);
     QueryProcessor processor = cluster.node(host).queries().processor();
     ClientState client =
         new ClientState(

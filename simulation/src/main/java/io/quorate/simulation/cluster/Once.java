@@ -12,8 +12,8 @@ final class Once<T> implements Consumer<T> {
   }
 
   /** Passes on a result after some time, unless there was one before. */
-  void timeOut(SimulatedCluster cluster, long patienceNanos, T result) {
-    cluster.world().after(cluster.limit(patienceNanos), () -> accept(result));
+  void timeOut(SimulatedCluster cluster, long timeoutNanos, T result) {
+    cluster.world().after(cluster.limit(timeoutNanos), () -> accept(result));
   }
 
   @Override

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Operator {
   private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
   private static final int MAX_NODES = 9;
   private static final int MAX_TOGETHER = 3;
   private static final int MAX_PLANS = 3;
@@ -705,7 +705,7 @@ public final class Operator {
     cluster.propose(
         via,
         change,
-        PATIENCE_NANOS,
+        TIMEOUT_NANOS,
         Callback.of(
             outcome -> {
               if (outcome instanceof ChangeOutcome.Invalid invalid) {

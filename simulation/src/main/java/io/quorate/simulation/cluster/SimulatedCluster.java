@@ -561,10 +561,10 @@ public final class SimulatedCluster {
   public void propose(
       SimulatedHost via,
       MetadataChange change,
-      long patienceNanos,
+      long timeoutNanos,
       Callback<ChangeOutcome, RequestFailure> answer) {
     RingCoordinator coordinator = node(via).coordinator();
-    shard(via, 0).execute(() -> coordinator.change(change, deadline(patienceNanos), answer));
+    shard(via, 0).execute(() -> coordinator.change(change, deadline(timeoutNanos), answer));
   }
 
   /** Returns the time on the wall clock of a host's process. */

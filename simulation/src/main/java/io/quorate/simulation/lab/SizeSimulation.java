@@ -62,7 +62,7 @@ public final class SizeSimulation {
   private static final long REGISTRATION_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(3);
-  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   /** The conditions look at all nodes, so they are not checked after each event. */
   private static final long CHECK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -222,7 +222,7 @@ public final class SizeSimulation {
     long startNanos = world.nowNanos() + nodes * REGISTRATION_NANOS;
     while (cluster.hosts().size() < nodes) {
       SimulatedHost host = startNewNode();
-      world.runUntil(() -> cluster.process(host) != null, PATIENCE_NANOS);
+      world.runUntil(() -> cluster.process(host) != null, TIMEOUT_NANOS);
       NodeInfo node = Objects.requireNonNull(cluster.process(host)).core().self();
       host.pause(startNanos - world.nowNanos());
       List<Long> tokens = Stream.generate(world.random()::nextLong).limit(TOKENS).toList();
@@ -336,7 +336,7 @@ public final class SizeSimulation {
   }
 
   private void await(String otherwise, BooleanSupplier condition) {
-    long deadlineNanos = world.nowNanos() + PATIENCE_NANOS;
+    long deadlineNanos = world.nowNanos() + TIMEOUT_NANOS;
     while (!condition.getAsBoolean()) {
       if (world.nowNanos() > deadlineNanos) {
         throw new Violation(otherwise + " after five minutes");

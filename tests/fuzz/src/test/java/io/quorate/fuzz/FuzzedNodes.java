@@ -48,7 +48,7 @@ import java.util.function.UnaryOperator;
  * exception in any task of a node is thrown to the caller.
  */
 final class FuzzedNodes {
-  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+  private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   final SimulatedWorld world = new SimulatedWorld(1);
   final List<SimulatedHost> hosts = new ArrayList<>();
@@ -157,7 +157,7 @@ final class FuzzedNodes {
   }
 
   void await(BooleanSupplier condition) {
-    if (!world.runUntil(condition, PATIENCE_NANOS)) {
+    if (!world.runUntil(condition, TIMEOUT_NANOS)) {
       throw new AssertionError("the nodes hang for two simulated minutes");
     }
   }

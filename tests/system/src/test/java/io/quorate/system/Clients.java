@@ -6,7 +6,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.tools.Quorate;
 import io.quorate.tools.cli.AdminClient;
 import java.io.PrintWriter;
@@ -39,7 +39,7 @@ public final class Clients {
   }
 
   public static AdminClient admin(String address) {
-    return new AdminClient(address, 7080, Patience.MILLIS);
+    return new AdminClient(address, 7080, TestTimeout.MILLIS);
   }
 
   /** Runs nodetool, which must exit with the given code, and returns its output. */

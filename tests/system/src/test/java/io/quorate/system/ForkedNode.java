@@ -3,7 +3,7 @@ package io.quorate.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.NodeProcess;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +82,7 @@ public final class ForkedNode extends TestNode {
 
   @Override
   public ForkedNode awaitReady() {
-    Patience.await()
+    TestTimeout.await()
         .failFast(() -> assertThat(process.isAlive()).as("%s%s", errors(), output()).isTrue())
         .untilAsserted(() -> assertThat(output()).contains("ready: CQL at "));
     return this;
@@ -96,7 +96,7 @@ public final class ForkedNode extends TestNode {
 
   /** Waits for the end of the process, and returns its exit code. */
   public int awaitExit() {
-    return process.onExit().orTimeout(Patience.MILLIS, TimeUnit.MILLISECONDS).join().exitValue();
+    return process.onExit().orTimeout(TestTimeout.MILLIS, TimeUnit.MILLISECONDS).join().exitValue();
   }
 
   public Process process() {

@@ -7,8 +7,8 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.real.RealEnvironment;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.node.Node;
-import io.quorate.node.Patience;
 import io.quorate.node.RunningNode;
+import io.quorate.node.TestTimeout;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
@@ -73,7 +73,7 @@ public final class InProcessNode extends TestNode {
 
   @Override
   public InProcessNode awaitReady() {
-    ready.orTimeout(Patience.MILLIS, TimeUnit.MILLISECONDS).join();
+    ready.orTimeout(TestTimeout.MILLIS, TimeUnit.MILLISECONDS).join();
     return this;
   }
 
@@ -115,7 +115,7 @@ public final class InProcessNode extends TestNode {
     CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     node.stop(() -> stopped.complete(true));
     try {
-      stopped.orTimeout(Patience.MILLIS, TimeUnit.MILLISECONDS).join();
+      stopped.orTimeout(TestTimeout.MILLIS, TimeUnit.MILLISECONDS).join();
       assertNoTaskFailed();
     } finally {
       kill();

@@ -1,6 +1,6 @@
 package io.quorate.system;
 
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -63,7 +63,7 @@ public final class Subnet {
 
   /** Waits for the range that existing files of nodes name. The caller must release it. */
   public static Subnet await(String prefix) {
-    return Patience.await()
+    return TestTimeout.await()
         .alias("another test uses " + prefix + "*")
         .ignoreException(BindException.class)
         .until(() -> new Subnet(prefix), _ -> true);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import io.quorate.client.Session;
 import io.quorate.environment.Environment;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -136,7 +136,7 @@ public final class TestCluster implements AutoCloseable {
    * JVM must also have completed all changes of ownership.
    */
   public void awaitSettled() {
-    Patience.await()
+    TestTimeout.await()
         .until(() -> nodes.values().stream().allMatch(node -> node.isSettled(nodes.size())));
   }
 

@@ -1,7 +1,7 @@
 // Requests to the admin port. The records in io.quorate.node.api describe the answers.
 
-const PATIENCE_MILLIS = 5000;
-const STATEMENT_PATIENCE_MILLIS = 90_000;
+const TIMEOUT_MILLIS = 5000;
+const STATEMENT_TIMEOUT_MILLIS = 90_000;
 const MAX_BODY_BYTES = 1 << 16;
 
 // The address of the page may contain a login, which fetch refuses. The browser remembers it.
@@ -11,7 +11,7 @@ const urlOf = path => new URL('v1/' + path, location.origin + location.pathname)
 export function ask(path, parameters = {}) {
   const url = urlOf(path);
   url.search = new URLSearchParams(parameters);
-  return send(url, {signal: AbortSignal.timeout(PATIENCE_MILLIS)}, 'the node is not responding');
+  return send(url, {signal: AbortSignal.timeout(TIMEOUT_MILLIS)}, 'the node is not responding');
 }
 
 /** Executes a statement, and returns like ask. QueryApi describes the query and its result. */
@@ -21,7 +21,7 @@ export async function execute(query) {
     return {failure: 'the statement is longer than 64 KiB; use the shell for it'};
   }
   const options = {method: 'POST', headers: {'Content-Type': 'application/json'}, body,
-    signal: AbortSignal.timeout(STATEMENT_PATIENCE_MILLIS)};
+    signal: AbortSignal.timeout(STATEMENT_TIMEOUT_MILLIS)};
   return send(urlOf('query'), options, 'the node is not responding; the statement may have run');
 }
 
@@ -29,7 +29,7 @@ export async function execute(query) {
 export function command(path, parameters) {
   const url = urlOf('cluster/' + path);
   url.search = new URLSearchParams(parameters);
-  return send(url, {method: 'POST', signal: AbortSignal.timeout(PATIENCE_MILLIS)},
+  return send(url, {method: 'POST', signal: AbortSignal.timeout(TIMEOUT_MILLIS)},
     'the node is not responding; the command may have run');
 }
 

@@ -2,7 +2,7 @@ package io.quorate.system.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.node.state.NodeState;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
@@ -55,8 +55,8 @@ class AdminServerTest {
 
   private Socket connect() throws IOException {
     Socket socket = new Socket();
-    socket.connect(new InetSocketAddress(SUBNET.address(1), 7080), Patience.MILLIS);
-    socket.setSoTimeout(Patience.MILLIS);
+    socket.connect(new InetSocketAddress(SUBNET.address(1), 7080), TestTimeout.MILLIS);
+    socket.setSoTimeout(TestTimeout.MILLIS);
     return socket;
   }
 
@@ -168,7 +168,7 @@ class AdminServerTest {
         idle.add(socket);
       }
       // While many connections are being closed, a new one may be refused.
-      Patience.await()
+      TestTimeout.await()
           .ignoreExceptionsInstanceOf(IOException.class)
           .until(() -> ask("GET /health/live", "Host: localhost").startsWith(OK));
       assertThat(isClosed(idle.getFirst())).as("the oldest is closed").isTrue();
@@ -220,7 +220,7 @@ class AdminServerTest {
         }
       }
       client.configureBlocking(true);
-      client.socket().setSoTimeout(Patience.MILLIS);
+      client.socket().setSoTimeout(TestTimeout.MILLIS);
       BufferedReader answers =
           new BufferedReader(
               new InputStreamReader(client.socket().getInputStream(), StandardCharsets.US_ASCII));

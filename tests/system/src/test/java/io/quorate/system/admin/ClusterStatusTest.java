@@ -3,7 +3,7 @@ package io.quorate.system.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
@@ -25,7 +25,7 @@ class ClusterStatusTest {
   }
 
   private static void awaitStatus(InProcessNode node, String... expected) {
-    Patience.await().untilAsserted(() -> assertThat(node.tool(0, "status")).contains(expected));
+    TestTimeout.await().untilAsserted(() -> assertThat(node.tool(0, "status")).contains(expected));
   }
 
   @Test
@@ -69,7 +69,7 @@ class ClusterStatusTest {
       assertThat(down.tool(0, "drain")).isEqualTo("drained\n");
       awaitStatus(up, "1 of 2 nodes up");
       session.execute("INSERT INTO app.t (k) VALUES (1)");
-      Patience.await().until(() -> up.tool(0, "info").contains("1 pending"));
+      TestTimeout.await().until(() -> up.tool(0, "info").contains("1 pending"));
       assertThat(up.tool(0, "truncatehints", SUBNET.address(2))).isEqualTo("deleted 1 hint\n");
       assertThat(up.tool(0, "info")).contains("0 pending");
     }

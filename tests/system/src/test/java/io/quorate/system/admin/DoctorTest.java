@@ -2,7 +2,7 @@ package io.quorate.system.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.node.api.CheckupAnswers.Checkup;
 import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.system.Clients;
@@ -72,13 +72,16 @@ class DoctorTest {
   private AdminClient admin() {
     String host = subnet.address(1);
     return new AdminClient(
-        host, 7080, Patience.MILLIS, InstalledNode.read(yaml(1)).loginAt(host, 7080).credentials());
+        host,
+        7080,
+        TestTimeout.MILLIS,
+        InstalledNode.read(yaml(1)).loginAt(host, 7080).credentials());
   }
 
   /** Most alerts depend on the disk and the load of the machine that runs the test. */
   private void awaitProblems(String... names) {
     AdminClient admin = admin();
-    Patience.await()
+    TestTimeout.await()
         .untilAsserted(() ->
             assertThat(admin.get("/v1/checkup", Checkup.class).problems())
                 .extracting(SeenProblem::problem)

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.gossip.Membership;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import java.net.URI;
@@ -69,10 +69,10 @@ class MaintenanceApiTest {
       String second = SUBNET.address(2) + ":7000";
       String version =
           cluster.node(1).running().coordinator().metadata().schemaVersion().toString();
-      Patience.await()
+      TestTimeout.await()
           .until(() -> schemaVersions().get(version) instanceof List<?> all && all.size() == 2);
       UUID other = new UUID(1, 2);
-      Patience.await()
+      TestTimeout.await()
           .until(() -> {
             Membership membership = cluster.node(2).running().core().membership();
             membership.updateSelf(self -> self.withSchemaVersion(other));

@@ -8,7 +8,7 @@ import com.datastax.oss.driver.api.core.cql.BatchStatementBuilder;
 import com.datastax.oss.driver.api.core.cql.BatchType;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import io.quorate.client.Session;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.JsonValue;
@@ -253,7 +253,7 @@ class NodeToolTest {
           .extracting(row -> row.getLong(0))
           .containsExactly(3_000L);
 
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() ->
               assertThat(session.execute(add.bind(Set.of(1))).getExecutionInfo().getWarnings())
                   .anyMatch(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
@@ -145,14 +145,14 @@ class RunbookTest {
   void aRepairCoversOnlyTheSelectedTokensAndReplicas() throws IOException {
     cluster.stop(3);
     assertThat(tool(1, "repair shop c")).contains("not compared");
-    Patience.await().untilAsserted(() -> tool("repair -force shop c"));
+    TestTimeout.await().untilAsserted(() -> tool("repair -force shop c"));
     try (Session session = cluster.connect(1)) {
       // The token of this key is -4069959284402364209.
       session.execute(
           Statement.of("INSERT INTO shop.c (k) VALUES (1)")
               .withConsistency(ConsistencyLevel.QUORUM));
     }
-    Patience.await().until(() -> tool("listpendinghints").contains(cluster.address(3)));
+    TestTimeout.await().until(() -> tool("listpendinghints").contains(cluster.address(3)));
     tool("truncatehints");
     cluster.start(3).awaitSettled();
 
@@ -200,7 +200,7 @@ class RunbookTest {
         .post("/v1/compact", Map.of("keyspace", "shop", "table", "c", "wait", "false"));
     assertThat(tool("stop SCRUB")).contains("no such task");
     assertThat(tool("stop COMPACTION")).contains("cancel");
-    Patience.await()
+    TestTimeout.await()
         .untilAsserted(() ->
             assertThat(tool("tasks list")).containsPattern("major_compaction +shop.c +CANCELLED"));
     tool("setcompactionthroughput 0");

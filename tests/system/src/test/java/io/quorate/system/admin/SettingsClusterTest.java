@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.TestCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -35,7 +35,7 @@ class SettingsClusterTest {
   }
 
   private static void awaitPause(TestCluster cluster, int node, boolean isPaused) {
-    Patience.await()
+    TestTimeout.await()
         .until(() ->
             cluster.node(node).running().engine().maintenance().options().isAutomatic()
                 != isPaused);

@@ -6,7 +6,7 @@ import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.node.api.ClusterAnswers.Epochs;
 import io.quorate.node.api.SnapshotAnswers.FoundBackup;
 import io.quorate.system.Clients;
@@ -119,7 +119,7 @@ class ClusterBackupTest {
     assertThat(node(1).tool(0, "backup", "monday", "app"))
         .contains("backup monday is complete: 3 nodes");
     assertThat(node(2).tool(1, "backup", "monday")).contains("backup monday already exists");
-    Patience.await().until(() -> node(2).tool(0, "listsnapshots").equals("no snapshots\n"));
+    TestTimeout.await().until(() -> node(2).tool(0, "listsnapshots").equals("no snapshots\n"));
     String manifest = node(1).tool(0, "-o", "json", "backup", "tuesday", "app");
     assertThat(manifest)
         .contains(SUBNET.address(1), SUBNET.address(2), SUBNET.address(3), "\"app.t\"");

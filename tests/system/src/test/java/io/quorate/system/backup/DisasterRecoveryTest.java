@@ -8,7 +8,7 @@ import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.environment.Bucket;
 import io.quorate.environment.real.SeaweedFs;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.ForkedNode;
 import io.quorate.system.Subnet;
@@ -78,7 +78,7 @@ class DisasterRecoveryTest {
             "CREATE KEYSPACE app WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
         session.execute("CREATE TABLE app.orders (k int PRIMARY KEY, v blob)");
         Thread load = Thread.ofPlatform().start(() -> write(session));
-        Patience.await().until(() -> acknowledged.size() >= 100);
+        TestTimeout.await().until(() -> acknowledged.size() >= 100);
         killDuringAnUpload();
 
         EveryFeature.write(session, 3, 6, ALL);
@@ -87,12 +87,12 @@ class DisasterRecoveryTest {
         expected = withoutOrders(session);
         time = Instant.now();
         int written = acknowledged.size();
-        Patience.await().until(() -> acknowledged.size() > written + 10);
+        TestTimeout.await().until(() -> acknowledged.size() > written + 10);
         session.execute("DROP TABLE app.orders");
         isWriting = false;
         load.join();
         Instant dropped = Instant.now();
-        Patience.await().until(() -> isArchived(dropped));
+        TestTimeout.await().until(() -> isArchived(dropped));
       }
       killAll();
 
@@ -131,21 +131,21 @@ class DisasterRecoveryTest {
   private void killDuringAnUpload() throws IOException {
     tool(OLD, "settings", "set", "backup_throughput", "1");
     tool(OLD, "backup", "schedule", "--every", "1h", "--keep", "2");
-    Patience.await()
+    TestTimeout.await()
         .pollInterval(Duration.ofSeconds(1))
         .until(() -> toolAt(OLD, 3, "tasks", "list").matches("(?si).*export[^\\n]*running.*"));
     nodes.get(2).kill();
     // The killed node may have led the metadata ring, which stores the settings.
-    Patience.await()
+    TestTimeout.await()
         .untilAsserted(() ->
             assertThat(tool(OLD, "status"))
                 .containsAnyOf(", leader " + OLD.address(1), ", leader " + OLD.address(2)));
     tool(OLD, "settings", "reset", "backup_throughput");
-    Patience.await()
+    TestTimeout.await()
         .pollInterval(Duration.ofSeconds(1))
         .until(() -> tool(OLD, "backup", "list").contains("2 of 3"));
     nodes.get(2).restart().awaitReady();
-    Patience.await().until(() -> tool(OLD, "status").contains("\n3 of "));
+    TestTimeout.await().until(() -> tool(OLD, "status").contains("\n3 of "));
   }
 
   private void start(Subnet subnet, int count, Bucket bucket) throws IOException {
@@ -180,7 +180,7 @@ class DisasterRecoveryTest {
       nodes.add(new ForkedNode(directory, address, settings));
     }
     nodes.forEach(ForkedNode::awaitReady);
-    Patience.await().until(() -> tool(subnet, "status").contains("\n" + count + " of "));
+    TestTimeout.await().until(() -> tool(subnet, "status").contains("\n" + count + " of "));
   }
 
   private static String password(Subnet subnet) {

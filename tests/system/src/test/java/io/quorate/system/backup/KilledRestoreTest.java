@@ -3,7 +3,7 @@ package io.quorate.system.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
@@ -37,7 +37,7 @@ class KilledRestoreTest {
         session.execute("DROP KEYSPACE ks");
       }
 
-      Patience.await().until(() -> ring(cluster).voters().size() == 3);
+      TestTimeout.await().until(() -> ring(cluster).voters().size() == 3);
       String leaderAddress = String.valueOf(ring(cluster).leader());
       int leader =
           IntStream.rangeClosed(1, 3)
@@ -62,7 +62,7 @@ class KilledRestoreTest {
               .redirectOutput(output.toFile())
               .start();
       try {
-        Patience.await()
+        TestTimeout.await()
             .untilAsserted(() ->
                 assertThat(output).content().contains("waiting for " + cluster.address(slow)));
         assertThat(Clients.tool(other, 0, "tasks", "list"))
@@ -76,9 +76,9 @@ class KilledRestoreTest {
       }
 
       // The two other nodes create the schema, and then wait for the killed one.
-      Patience.await().until(() -> status(other).contains("verifying at 1 node"));
+      TestTimeout.await().until(() -> status(other).contains("verifying at 1 node"));
       cluster.start(killed);
-      Patience.await().until(() -> status(other).startsWith("restored one at 3 nodes: 1 table"));
+      TestTimeout.await().until(() -> status(other).startsWith("restored one at 3 nodes: 1 table"));
       cluster.awaitSettled();
       try (Session session = cluster.connect(killed)) {
         assertThat(session.execute("SELECT k FROM ks.t").rows()).hasSize(ROWS);

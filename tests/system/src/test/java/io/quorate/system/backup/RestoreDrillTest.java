@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import io.quorate.client.Session;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.JsonValue;
@@ -114,7 +114,7 @@ class RestoreDrillTest {
       // The drill allows for clocks that differ by a second.
       Thread.sleep(1_100);
       assertThat(run("nodetool", "-h", ADDRESS, "backup", "monday")).as("%s", err).isZero();
-      Patience.await().untilAsserted(() -> assertThat(lastDrill()).isZero());
+      TestTimeout.await().untilAsserted(() -> assertThat(lastDrill()).isZero());
 
       session.execute("INSERT INTO app.t (k, c, v) VALUES (1, 100, 'new')");
       session.execute("UPDATE app.t SET v = 'b' WHERE k = 0 AND c = 0");
@@ -146,7 +146,7 @@ class RestoreDrillTest {
       assertThat(table.number("newer")).isEqualTo(4);
       assertThat(table.number("deleted")).isEqualTo(1);
       assertThat(table.number("lost")).isZero();
-      Patience.await().untilAsserted(() -> assertThat(lastDrill()).isPositive());
+      TestTimeout.await().untilAsserted(() -> assertThat(lastDrill()).isPositive());
       double good = lastDrill();
       assertThat(good).isBetween((double) begunSeconds, System.currentTimeMillis() / 1e3);
 

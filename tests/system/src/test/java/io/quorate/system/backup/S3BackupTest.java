@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Bucket;
 import io.quorate.environment.real.SeaweedFs;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
@@ -111,6 +111,6 @@ class S3BackupTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Patience.await().pollInterval(Duration.ofMillis(500)).until(condition);
+    TestTimeout.await().pollInterval(Duration.ofMillis(500)).until(condition);
   }
 }

@@ -6,7 +6,7 @@ import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.config.ProgrammaticDriverConfigLoaderBuilder;
 import io.quorate.node.Browser;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ abstract class ConsoleFixture {
     CqlSessionBuilder builder = cluster.driver();
     ProgrammaticDriverConfigLoaderBuilder options =
         DriverConfigLoader.programmaticBuilder()
-            .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Patience.LIMIT);
+            .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, TestTimeout.LIMIT);
     configure(builder, options);
     session = builder.withConfigLoader(options.build()).build();
   }

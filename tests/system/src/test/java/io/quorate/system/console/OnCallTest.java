@@ -12,7 +12,7 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import io.quorate.client.Session;
 import io.quorate.node.Browser;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
 import java.nio.file.Files;
@@ -82,7 +82,7 @@ class OnCallTest {
 
     void awaitSuccesses(int more) {
       long wanted = successes.get() + more;
-      Patience.await().until(() -> successes.get() >= wanted);
+      TestTimeout.await().until(() -> successes.get() >= wanted);
     }
   }
 
@@ -129,7 +129,7 @@ class OnCallTest {
                     + "sum(log(price)), ".repeat(10)
                     + "count(*) FROM shop.sales USING TIMEOUT 10m")
             .setIdempotent(true)
-            .setTimeout(Patience.LIMIT);
+            .setTimeout(TestTimeout.LIMIT);
     reports = new Application("reports", "analyst", 1, it -> it.execute(scan));
   }
 
@@ -173,13 +173,13 @@ class OnCallTest {
   }
 
   private void assertScanIsCancelled() {
-    Patience.await().until(() -> reports.isStopped);
+    TestTimeout.await().until(() -> reports.isStopped);
     assertThat(reports.lastError).contains("cancelled by an operator");
-    Patience.await().until(() -> !nodetool("queries").contains("shop.sales"));
+    TestTimeout.await().until(() -> !nodetool("queries").contains("shop.sales"));
   }
 
   private void assertOnlyTheMailerIsBlocked() {
-    Patience.await().until(() -> mailer.lastError.contains("NoNodeAvailable"));
+    TestTimeout.await().until(() -> mailer.lastError.contains("NoNodeAvailable"));
     long before = mailer.successes.get();
     assertThatThrownBy(() -> new Application("mailer", "jobs", 1, _ -> {}))
         .hasMessageContaining("An operator has blocked this client");
@@ -190,7 +190,7 @@ class OnCallTest {
 
   @Test
   void fromNodetoolAlone() {
-    Patience.await()
+    TestTimeout.await()
         .untilAsserted(() ->
             assertThat(nodetool("top --once").replaceAll("\\s+", " "))
                 .contains(PARTITION, "CPU wait"));
@@ -198,7 +198,7 @@ class OnCallTest {
         .containsSubsequence(POLL, MAILER, "storefront", PARTITION)
         .doesNotContain("customer");
 
-    Patience.await().until(() -> nodetool("queries -k 1").contains("reports (role analyst)"));
+    TestTimeout.await().until(() -> nodetool("queries -k 1").contains("reports (role analyst)"));
     String id = nodetool("queries -k 1").split(" ")[0];
     SimpleStatement inCql =
         SimpleStatement.newInstance(
@@ -287,18 +287,18 @@ class OnCallTest {
         it -> it.execute("SELECT id FROM shop.jobs WHERE queue = 'outbox' AND id = 0"));
     List<String> commands = List.of("statements", "queries", "toppartitions", "largest");
     for (String command : commands) {
-      Patience.await().until(() -> nodetool(command).contains("outbox"));
+      TestTimeout.await().until(() -> nodetool(command).contains("outbox"));
       awaitMasked(command);
     }
     awaitMasked("top --once");
     admin.execute("GRANT UNMASK ON shop.jobs TO monitoring");
     for (String command : commands) {
-      Patience.await().until(() -> nodetool("monitoring", 0, command).contains("outbox"));
+      TestTimeout.await().until(() -> nodetool("monitoring", 0, command).contains("outbox"));
     }
   }
 
   private void awaitMasked(String command) {
-    Patience.await()
+    TestTimeout.await()
         .untilAsserted(() ->
             assertThat(nodetool("monitoring", 0, command))
                 .contains("****")

@@ -12,8 +12,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.PemFiles;
 import io.quorate.node.Browser;
-import io.quorate.node.Patience;
 import io.quorate.node.RawClient;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
@@ -133,7 +133,7 @@ class QueryEditorTest {
       assertThat(ask("clerk", statement).error()).as(statement).contains("UNAUTHORIZED");
     }
     String event = "\"kind\":\"%s\",\"role\":\"clerk\",\"from\":\"127[0-9.:]+\",\"action\":\"%s";
-    Patience.await()
+    TestTimeout.await()
         .untilAsserted(() ->
             assertThat(audit())
                 .containsPattern(event.formatted("login", "log in"))
@@ -183,7 +183,7 @@ class QueryEditorTest {
     }
 
     create("slow", "ALTER ROLE slow WITH OPTIONS = {'requests_per_second': 1}");
-    Patience.await().until(() -> ask("slow", CARD).error().contains("OVERLOADED"));
+    TestTimeout.await().until(() -> ask("slow", CARD).error().contains("OVERLOADED"));
 
     create("remote", "ALTER ROLE remote WITH ACCESS FROM CIDRS {'10.0.0.0/8'}");
     assertThat(ask("remote", CARD).body()).contains("do not have access from this IP");
@@ -269,7 +269,7 @@ class QueryEditorTest {
     for (Socket socket : sockets) {
       assertThat(read(socket).status()).isIn(200, 429);
     }
-    Patience.await()
+    TestTimeout.await()
         .untilAsserted(() ->
             assertThat(ask("admin", "SELECT driver_name FROM system_views.clients").body())
                 .containsOnlyOnce("query editor"));
@@ -395,7 +395,7 @@ class QueryEditorTest {
     }
     assertThat(filesWith(profile, HOST + ":7080")).as("negative control: the history").isNotEmpty();
     assertThat(filesWith(profile, secret)).isEmpty();
-    Patience.await().until(() -> audit().contains("CREATE ROLE fresh"));
+    TestTimeout.await().until(() -> audit().contains("CREATE ROLE fresh"));
     assertThat(filesWith(cluster.directory(1).resolve("audit"), secret)).isEmpty();
     assertThat(log.list).noneMatch(event -> event.getFormattedMessage().contains(secret));
     Answer traces = ask("admin", "SELECT parameters FROM system_traces.sessions");
@@ -492,7 +492,8 @@ class QueryEditorTest {
 
   /** Unlike {@link Browser#await}, tolerates the errors with which a browser stops an attack. */
   private static void awaitValue(Browser browser, String expression, Object value) {
-    Patience.await().untilAsserted(() -> assertThat(browser.evaluate(expression)).isEqualTo(value));
+    TestTimeout.await()
+        .untilAsserted(() -> assertThat(browser.evaluate(expression)).isEqualTo(value));
   }
 
   private static Browser openEditor(Browser browser) throws Exception {
@@ -598,7 +599,7 @@ class QueryEditorTest {
     // The node closes the connection after the head of a request that is too long.
     String rest = "Content-Length: " + length + "\r\n\r\n" + (length > 1 << 16 ? "" : body);
     Socket socket = sockets.createSocket(host, 7080);
-    socket.setSoTimeout((int) Patience.LIMIT.toMillis());
+    socket.setSoTimeout((int) TestTimeout.LIMIT.toMillis());
     socket.getOutputStream().write((head + headers + type + rest).getBytes(UTF_8));
     return socket;
   }

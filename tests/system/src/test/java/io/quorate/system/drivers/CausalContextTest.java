@@ -19,7 +19,7 @@ import com.datastax.oss.driver.api.core.servererrors.ProtocolError;
 import io.netty.buffer.ByteBuf;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.TestCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -219,7 +219,7 @@ class CausalContextTest {
                     .setNode(node(session, 3))));
     UUID host = cluster.node(3).running().coordinator().localHostId();
     cluster.stop(3);
-    Patience.await().until(() -> !cluster.node(1).running().coordinator().isAlive(host));
+    TestTimeout.await().until(() -> !cluster.node(1).running().coordinator().isAlive(host));
     Statement<?> read = select(20).setNode(node(session, 1));
     assertThat(session.execute(read).all()).as("without a context").isEmpty();
     assertThatThrownBy(() -> session.execute(read.setCustomPayload(written)))

@@ -13,7 +13,7 @@ import io.quorate.client.PrimaryKey;
 import io.quorate.client.Row;
 import io.quorate.client.ServerException;
 import io.quorate.client.Session;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.SharedNode;
 import io.quorate.system.TestCluster;
@@ -227,9 +227,9 @@ class ChangeFeedTest {
       cluster.stop(1);
       FutureTask<List<Change>> changes = new FutureTask<>(() -> catchUp(feed));
       Thread.startVirtualThread(changes);
-      Patience.await().until(() -> retries.getCount() == 0 || changes.isDone());
+      TestTimeout.await().until(() -> retries.getCount() == 0 || changes.isDone());
       cluster.start(1);
-      Patience.await().until(changes::isDone);
+      TestTimeout.await().until(changes::isDone);
       assertThat(changes.get()).extracting(change -> "" + change.key()).containsOnly("(1)");
     }
   }

@@ -17,7 +17,7 @@ import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
 import io.quorate.client.StatementObserver;
 import io.quorate.client.Uuids;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.types.CqlDuration;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.system.Clients;
@@ -255,7 +255,7 @@ class DriverFeaturesTest {
       Collector cancelled = new Collector(own.publish(query));
       assertThat(pages).hasValue(0);
       cancelled.subscription.request(15);
-      Patience.await().until(() -> cancelled.values.size() == 15);
+      TestTimeout.await().until(() -> cancelled.values.size() == 15);
       cancelled.subscription.cancel();
       cancelled.subscription.request(100);
       assertThat(pages).hasValue(2);
@@ -263,7 +263,7 @@ class DriverFeaturesTest {
       Collector all = new Collector(own.publish(query));
       all.requestsNext = true;
       all.subscription.request(1);
-      all.end.get(Patience.MILLIS, TimeUnit.MILLISECONDS);
+      all.end.get(TestTimeout.MILLIS, TimeUnit.MILLISECONDS);
       assertThat(all.values).isEqualTo(IntStream.range(0, 1_000).boxed().toList());
       assertThat(cancelled.values).hasSize(15);
       assertThat(cancelled.end).isNotDone();
@@ -281,7 +281,7 @@ class DriverFeaturesTest {
           Collector collector = new Collector(session.publish(Statement.of(query)));
           collector.subscription.request(Long.MAX_VALUE);
           collector.subscription.request(Long.MAX_VALUE);
-          assertThatThrownBy(() -> collector.end.get(Patience.MILLIS, TimeUnit.MILLISECONDS))
+          assertThatThrownBy(() -> collector.end.get(TestTimeout.MILLIS, TimeUnit.MILLISECONDS))
               .hasCauseInstanceOf(error);
         });
     Collector misusing = new Collector(session.publish(Statement.of("SELECT v FROM t")));

@@ -15,7 +15,7 @@ import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
 import io.quorate.system.ForkedNode;
@@ -112,7 +112,7 @@ class DriverTest {
 
   /** Waits until the session sends requests to a node. */
   private void awaitUse(String address) {
-    Patience.await()
+    TestTimeout.await()
         .until(() ->
             IntStream.range(0, 4)
                 .mapToObj(i -> session.execute("SELECT rpc_address FROM system.local").first())
@@ -205,7 +205,7 @@ class DriverTest {
   @Test
   void aReadIsSentToAReplica() {
     PreparedStatement read = session.prepare("SELECT v FROM pairs.t WHERE k = ?");
-    Patience.await()
+    TestTimeout.await()
         .untilAsserted(() -> {
           int before = rowRequests.get();
           for (int k = 0; k < 200; k++) {
@@ -249,7 +249,7 @@ class DriverTest {
     /** Waits until some more requests have been answered. */
     void awaitProgress() {
       int goal = count.get() + 50;
-      Patience.await().until(() -> count.get() > goal || requests.isDone());
+      TestTimeout.await().until(() -> count.get() > goal || requests.isDone());
     }
 
     /** Fails if a request has failed. */
@@ -267,7 +267,7 @@ class DriverTest {
       load.awaitProgress();
       third.kill();
       load.awaitProgress();
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() ->
               assertThatThrownBy(() -> only.execute("SELECT key FROM system.local"))
                   .isInstanceOf(ConnectionException.class)
@@ -278,7 +278,7 @@ class DriverTest {
       third.restart().awaitReady();
       awaitUse(SUBNET.address(3));
       load.awaitProgress();
-      Patience.await()
+      TestTimeout.await()
           .ignoreExceptionsInstanceOf(ConnectionException.class)
           .until(() -> only.execute("SELECT key FROM system.local").rows().size() == 1);
     }
@@ -358,7 +358,7 @@ class DriverTest {
       assertThat(session.nodes()).hasSize(4);
       load.awaitProgress();
       fourth.tool(0, "decommission");
-      Patience.await().until(() -> session.nodes().size() == 3);
+      TestTimeout.await().until(() -> session.nodes().size() == 3);
       load.awaitProgress();
     }
   }

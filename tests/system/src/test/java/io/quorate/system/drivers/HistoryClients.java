@@ -16,7 +16,7 @@ import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.simulation.model.AppendHistory;
@@ -140,7 +140,7 @@ final class HistoryClients implements AutoCloseable {
   private void await(Predicate<Client> isExempt, Function<Client, AtomicInteger> counter) {
     clients.forEach(client -> counter.apply(client).set(0));
     for (Client client : clients) {
-      Patience.await()
+      TestTimeout.await()
           .alias("progress of " + client.promise)
           .until(() -> {
             for (Future<?> loop : loops) {
@@ -477,7 +477,7 @@ final class HistoryClients implements AutoCloseable {
     List<String> anomalies() {
       List<String> found = wrongRequests(Set.of(Outcome.OK, Outcome.REFUSED));
       if (found.isEmpty()) {
-        Patience.await()
+        TestTimeout.await()
             .alias("the replay of the batch log")
             .until(() -> wrongRequests(Set.of(Outcome.UNKNOWN)).isEmpty());
       }
@@ -536,7 +536,7 @@ final class HistoryClients implements AutoCloseable {
     List<String> anomalies() {
       // When this row has gone, all earlier ones have expired too.
       send(Statement.of(removal, next)).join();
-      Patience.await().until(() -> !storedKeys(promise).contains(next));
+      TestTimeout.await().until(() -> !storedKeys(promise).contains(next));
       return storedKeys(promise).stream()
           .filter(removed::contains)
           .map(key -> "row " + key + " is back")

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.NodeMetrics;
 import io.quorate.environment.Clock;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.system.InProcessNode;
@@ -146,7 +146,7 @@ public final class HistoryStory implements Callable<List<String>> {
   private void cut(List<Integer> nodes) {
     cutOff = nodes;
     InProcessNode east = cluster.node(1);
-    Patience.await()
+    TestTimeout.await()
         .until(() ->
             east.metadata().nodes().stream()
                     .filter(each -> !east.running().coordinator().isAlive(each.hostId()))

@@ -26,7 +26,7 @@ import com.datastax.oss.driver.api.core.type.DataTypes;
 import com.datastax.oss.driver.api.core.type.TupleType;
 import com.datastax.oss.driver.api.core.type.UserDefinedType;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.TestCluster;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -369,7 +369,7 @@ class JavaDriverTest {
     session.execute("INSERT INTO app.expiring (k, v) VALUES (2, 1) USING TIMESTAMP 9");
     assertThat(one("SELECT v FROM app.expiring WHERE k = 2").getInt(0)).isEqualTo(2);
     session.execute("INSERT INTO app.expiring (k, v) VALUES (3, 3) USING TTL 1");
-    Patience.await()
+    TestTimeout.await()
         .until(() -> session.execute("SELECT * FROM app.expiring WHERE k = 3").one() == null);
   }
 
@@ -405,7 +405,7 @@ class JavaDriverTest {
             .orElseThrow();
     assertThat(table.getColumn("b")).isPresent();
     session.execute("DROP TABLE app.altered");
-    Patience.await()
+    TestTimeout.await()
         .until(() ->
             session
                 .getMetadata()
@@ -496,7 +496,7 @@ class JavaDriverTest {
             }));
       }
       for (Future<?> each : done) {
-        each.get(Patience.MILLIS, TimeUnit.MILLISECONDS);
+        each.get(TestTimeout.MILLIS, TimeUnit.MILLISECONDS);
       }
     } finally {
       clients.shutdownNow();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.TestCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -123,7 +123,7 @@ class SpringDataTest {
             }));
       }
       for (Future<?> each : done) {
-        each.get(Patience.MILLIS, TimeUnit.MILLISECONDS);
+        each.get(TestTimeout.MILLIS, TimeUnit.MILLISECONDS);
       }
     } finally {
       clients.shutdownNow();

@@ -23,7 +23,7 @@ import io.quorate.client.Statement;
 import io.quorate.client.TransactionBuilder;
 import io.quorate.client.TransactionBuilder.Condition;
 import io.quorate.client.TransactionBuilder.Value;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
@@ -212,7 +212,7 @@ class TransactionDriversTest {
       assertThatThrownBy(() -> clerk.execute(block("DELETE FROM app.t WHERE k IN (21, 22);")))
           .isInstanceOf(UnauthorizedException.class);
     }
-    Patience.await()
+    TestTimeout.await()
         .ignoreExceptions()
         .until(() ->
             Files.readString(directory.resolve(SUBNET.address(1) + "/audit/access.log"))

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.servererrors.WriteFailureException;
-import io.quorate.node.Patience;
 import io.quorate.node.RawClient;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.system.Clients;
 import io.quorate.system.ForkedNode;
@@ -171,7 +171,7 @@ class BadDiskTest {
       assertThat(get("/v1/info").body()).contains("writes are refused: ");
 
       Files.delete(ballast);
-      Patience.await().ignoreExceptions().until(() -> get("/health/ready").statusCode() == 200);
+      TestTimeout.await().ignoreExceptions().until(() -> get("/health/ready").statusCode() == 200);
       for (int key = 10_000; key < 10_010; key++) {
         session.execute(insert.bind(key, value(key)));
         acknowledged.add(key);
@@ -207,7 +207,7 @@ class BadDiskTest {
     }
     assertThat(refusedWrite().errorMessage()).contains("the disk is full");
     Files.delete(fill());
-    Patience.await().until(() -> get("/health/ready").statusCode() == 200);
+    TestTimeout.await().until(() -> get("/health/ready").statusCode() == 200);
     try (CqlSession session = connect()) {
       session.execute("INSERT INTO app.t (k, v) VALUES (2, ?)", value(2));
       assertAllThere(session, List.of(1, 2));

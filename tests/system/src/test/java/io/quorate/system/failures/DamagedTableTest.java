@@ -7,8 +7,8 @@ import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.ReadFailureException;
-import io.quorate.node.Patience;
 import io.quorate.node.RawClient;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.system.ForkedNode;
 import io.quorate.system.Subnet;
@@ -108,7 +108,7 @@ class DamagedTableTest {
       RawClient.Answer refused = query("SELECT v FROM app.t WHERE k = 1");
       assertThat(refused.errorCode()).isEqualTo(ErrorCode.READ_FAILURE.code());
       // The file is moved to the quarantine after the answer.
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() ->
               assertThat(ask("GET", "/metrics"))
                   .contains("\nquorate_sstables_quarantined 1.0\n")
@@ -120,7 +120,7 @@ class DamagedTableTest {
       ask("POST", "/v1/scrub?keyspace=app&table=t");
       assertThat(ask("GET", "/v1/info"))
           .contains("token ranges with lost rows: 1", "this node refuses reads");
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(
               () -> assertThat(ask("GET", "/v1/tasks")).contains("no other node has them"));
     }
@@ -149,7 +149,7 @@ class DamagedTableTest {
             SimpleStatement.newInstance("SELECT sum(v) FROM app.t")
                 .setConsistencyLevel(ConsistencyLevel.ALL);
         assertThatThrownBy(() -> session.execute(all)).isInstanceOf(ReadFailureException.class);
-        Patience.await()
+        TestTimeout.await()
             .ignoreExceptionsInstanceOf(ReadFailureException.class)
             .untilAsserted(() ->
                 assertThat(Objects.requireNonNull(session.execute(all).one()).getInt(0))

@@ -7,7 +7,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.TestCluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -106,7 +106,7 @@ class KillNineTest {
       List<Integer> hinted =
           load.acknowledged.stream().filter(key -> !byVictim.contains(key)).toList();
       assertThat(hinted).hasSizeGreaterThan(4_000);
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() ->
               assertThat(missing(session, hinted, ConsistencyLevel.LOCAL_ONE, back)).isEmpty());
       // For writes that the killed node coordinated, the two other replicas may have answered
@@ -147,7 +147,7 @@ class KillNineTest {
 
   /** While ALL is refused, some node still reports another one as down. */
   private static void awaitAllAlive(CqlSession session) {
-    Patience.await()
+    TestTimeout.await()
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptions()
         .until(() -> {
@@ -263,7 +263,7 @@ class KillNineTest {
     }
 
     void awaitAcknowledged(int count) {
-      Patience.await()
+      TestTimeout.await()
           .pollInterval(Duration.ofMillis(10))
           .until(() -> acknowledged.size() >= count);
     }

@@ -11,7 +11,7 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.metadata.NodeState;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.TestCluster;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -37,7 +37,8 @@ class NodeDownTest {
       session.execute("CREATE TABLE app.t (k int PRIMARY KEY, v int)");
       insert(session, 1, ConsistencyLevel.ALL);
       cluster.stop(3).awaitSettled();
-      Patience.await().until(() -> node(session, cluster.contact(3)).getState() == NodeState.DOWN);
+      TestTimeout.await()
+          .until(() -> node(session, cluster.contact(3)).getState() == NodeState.DOWN);
       for (int i = 0; i < 50; i++) {
         insert(session, i, ConsistencyLevel.QUORUM);
       }
@@ -51,7 +52,7 @@ class NodeDownTest {
       cluster.start(3);
       cluster.awaitSettled();
       Node back = node(session, cluster.contact(3));
-      Patience.await()
+      TestTimeout.await()
           .ignoreExceptionsInstanceOf(AllNodesFailedException.class)
           .until(() -> {
             Row count =

@@ -3,7 +3,7 @@ package io.quorate.system.failures;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
@@ -26,7 +26,7 @@ class RepairTest {
   }
 
   private static void awaitUp(InProcessNode node, int count) {
-    Patience.await()
+    TestTimeout.await()
         .untilAsserted(() -> assertThat(node.tool(0, "status")).contains(count + " of 2 nodes up"));
   }
 

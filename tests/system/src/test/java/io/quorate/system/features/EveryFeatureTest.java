@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.Session;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
@@ -215,7 +215,7 @@ class EveryFeatureTest {
       Contents expected = Contents.of(cluster.session(), QUORUM);
       cluster.atEachNode("truncatehints");
       cluster.start(3).awaitSettled();
-      Patience.await()
+      TestTimeout.await()
           .pollInterval(Duration.ofSeconds(1))
           .untilAsserted(() -> assertEachReplicaHas(expected, cluster));
 

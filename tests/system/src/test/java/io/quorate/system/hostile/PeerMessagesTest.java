@@ -13,7 +13,7 @@ import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Environment;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.system.Clients;
@@ -125,7 +125,7 @@ class PeerMessagesTest {
     RequestContext request =
         new RequestContext(
             io.quorate.protocol.ConsistencyLevel.ALL,
-            environment.clock().nanos() + Patience.LIMIT.toNanos());
+            environment.clock().nanos() + TestTimeout.LIMIT.toNanos());
     CountDownLatch ended = new CountDownLatch(1);
     environment
         .shards()
@@ -161,7 +161,7 @@ class PeerMessagesTest {
     // The rows of accepted messages are flushed, and reads merge them.
     CountDownLatch flushed = new CountDownLatch(1);
     cluster.node(1).running().engine().flushAll(Callback.ended(flushed::countDown));
-    assertThat(flushed.await(Patience.MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+    assertThat(flushed.await(TestTimeout.MILLIS, TimeUnit.MILLISECONDS)).isTrue();
     theClusterServes();
   }
 
@@ -181,7 +181,8 @@ class PeerMessagesTest {
     // By then, requests that received a wrong answer have ended.
     Thread.sleep(500);
     // Forged gossip may say that a node is down, until it refutes that.
-    Patience.await().until(() -> cluster.tool(0, "status"), status -> status.contains("\n3 of "));
+    TestTimeout.await()
+        .until(() -> cluster.tool(0, "status"), status -> status.contains("\n3 of "));
     for (int node = 1; node <= 3; node++) {
       try (CqlSession direct = Clients.apache(cluster.address(node)).build()) {
         for (int k = 0; k < 20; k++) {
@@ -213,7 +214,7 @@ class PeerMessagesTest {
       Thread.sleep(1_000);
       assertThat(answered).isNotDone();
       say(stranger, gossip, read);
-      assertThat(answered).succeedsWithin(Patience.LIMIT);
+      assertThat(answered).succeedsWithin(TestTimeout.LIMIT);
     }
   }
 

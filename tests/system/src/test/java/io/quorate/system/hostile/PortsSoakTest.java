@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.quorate.node.Patience;
 import io.quorate.node.RawClient;
 import io.quorate.node.RawClient.Answer;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.Compression;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.FrameEncoder;
@@ -126,7 +126,7 @@ class PortsSoakTest {
                 directory, HOST, TestCluster.settings(SUBNET, 3), TestLauncher.javaThatFindsLeaks())
             .awaitReady();
     // On a busy machine, the node may be ready before it has heard of the others.
-    Patience.await().untilAsserted(PortsSoakTest::assertReadsAtQuorum);
+    TestTimeout.await().untilAsserted(PortsSoakTest::assertReadsAtQuorum);
   }
 
   private static void assertReadsAtQuorum() throws IOException {
@@ -192,7 +192,7 @@ class PortsSoakTest {
     for (Thread attacker : attackers) {
       attacker.join();
     }
-    Patience.await().untilAsserted(PortsSoakTest::assertReadsAtQuorum);
+    TestTimeout.await().untilAsserted(PortsSoakTest::assertReadsAtQuorum);
     latencyMicros.sort(null);
     long p99Micros = latencyMicros.get(latencyMicros.size() * 99 / 100);
     System.out.printf(

@@ -1,6 +1,6 @@
 package io.quorate.system.kafka;
 
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import java.io.File;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -65,7 +65,7 @@ final class BareTask implements AutoCloseable {
   }
 
   void pollUntil(BooleanSupplier condition) {
-    Patience.await()
+    TestTimeout.await()
         .pollInSameThread()
         .until(() -> {
           poll();

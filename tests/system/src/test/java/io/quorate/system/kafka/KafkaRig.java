@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.client.Session;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.Response;
 import io.quorate.system.JsonValue;
 import io.quorate.system.Subnet;
@@ -219,7 +219,7 @@ final class KafkaRig implements AutoCloseable {
 
   /** Waits for a condition, as long as no process has ended by itself. */
   ConditionFactory await() {
-    return Patience.await()
+    return TestTimeout.await()
         .failFast(() ->
             processes.forEach((name, process) ->
                 assertThat(process.isAlive()).as("%s runs; see %s", name, logs).isTrue()));

@@ -3,7 +3,7 @@ package io.quorate.system.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.SharedNode;
 import java.io.IOException;
@@ -75,7 +75,7 @@ class KafkaTaskTest {
     Map<Object, Object> first = Map.copyOf(task.offsets);
     task.pollUntil(() -> !task.rows.isEmpty());
     session.execute("UPDATE store.t USING TTL 20 SET v = 2 WHERE k = 2"); // ends after the entry
-    Patience.await()
+    TestTimeout.await()
         .until(() -> session.execute("SELECT k FROM store.t").stream().findAny().isEmpty());
     task.offsets.putAll(first);
     start(Map.of());

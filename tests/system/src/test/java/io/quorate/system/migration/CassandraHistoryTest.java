@@ -9,7 +9,7 @@ import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.data.UdtValue;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
@@ -101,7 +101,7 @@ class CassandraHistoryTest {
   /** The driver does not wait for a node that it believes to be down. */
   private static void awaitBothNodes() {
     SimpleStatement query = SimpleStatement.newInstance("SELECT schema_version FROM system.local");
-    Patience.await()
+    TestTimeout.await()
         .ignoreExceptions()
         .until(() -> {
           List<UUID> versions =

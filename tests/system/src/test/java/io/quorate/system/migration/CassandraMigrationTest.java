@@ -9,7 +9,7 @@ import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
@@ -286,7 +286,7 @@ class CassandraMigrationTest {
       for (String search : EveryFeature.SEARCHES) {
         List<String> found = rows(original, search);
         // A new index is built in the background.
-        Patience.await()
+        TestTimeout.await()
             .ignoreExceptions()
             .untilAsserted(() ->
                 assertThat(rows(superuser, search)).containsExactlyInAnyOrderElementsOf(found));
@@ -373,7 +373,7 @@ class CassandraMigrationTest {
     /** Sends SIGKILL soon after a checkpoint has the text and a position within its pass. */
     String killWithin(String checkpoint, String text) throws IOException, InterruptedException {
       Path file = directory.resolve("state").resolve(checkpoint);
-      Patience.await()
+      TestTimeout.await()
           .until(() -> {
             String state = Files.exists(file) ? Files.readString(file) : "";
             return !process.isAlive() || (state.contains(text) && state.contains("\nat."));

@@ -13,7 +13,7 @@ import io.quorate.migrate.rows.StoredItem;
 import io.quorate.migrate.rows.StoredRows;
 import io.quorate.migrate.rows.TableLayout;
 import io.quorate.migrate.rows.TableMerge;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
@@ -86,7 +86,7 @@ class MigrateFilesTest {
       expected.execute(KEYSPACE);
       run(expected, "schema.cql", "first.cql", "second.cql");
       nodes = List.of(new InProcessNode(data, TO, "").awaitReady());
-      Patience.await()
+      TestTimeout.await()
           .until(() -> expected.execute("SELECT k FROM old.scalars WHERE k = 4").first() == null);
       ofFiles = Contents.withoutSearches(expected, ONE);
       run(expected, "newer.cql", "older.cql");
@@ -167,7 +167,7 @@ class MigrateFilesTest {
    */
   private static void assertTargetHas(Contents expected, String leftOut) {
     // If the target had this row, its expired marker was written with one second to live.
-    Patience.await()
+    TestTimeout.await()
         .until(() -> target.execute("SELECT k FROM old.scalars WHERE k = 4").first() == null);
     Contents found = Contents.withoutSearches(target, ONE);
     assertThat(found.values()).containsExactlyEntriesOf(without(expected.values(), leftOut));
@@ -330,7 +330,7 @@ class MigrateFilesTest {
     Object[] slowly = Stream.concat(Stream.of(words), Stream.of("--parallel", 1)).toArray();
     CompletableFuture<String> first =
         CompletableFuture.supplyAsync(() -> migrate(1, slowly), Thread::startVirtualThread);
-    Patience.await()
+    TestTimeout.await()
         .pollInterval(Duration.ofMillis(5))
         .until(() -> first.isDone() || Files.exists(scratch.resolve("state/files-checkpoint")));
     readers().forEach(ProcessHandle::destroyForcibly);

@@ -9,7 +9,7 @@ import io.quorate.client.Row;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.client.WholeRows;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
@@ -162,7 +162,7 @@ class MigrateRowsTest {
         .containsPattern("source's 1 rows.* Not compared: .* Accepted: row-lifetimes $");
     assertThat(migrateStrictly(4, "verify", "--only", "shop.members")).contains("not complete");
     target.execute("INSERT INTO shop.members (team, person) VALUES (2, 2)");
-    Patience.await()
+    TestTimeout.await()
         .until(() -> target.execute("SELECT * FROM shop.members WHERE team = 2").first() == null);
     assertThat(target.execute("SELECT * FROM shop.members").first()).isNotNull();
   }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import java.io.IOException;
@@ -121,7 +121,7 @@ class DashboardTest {
       session.execute("CREATE TABLE app.t (k int PRIMARY KEY, v int)");
       List<Query> queries = queries();
       assertThat(queries).hasSizeGreaterThan(15);
-      Patience.await()
+      TestTimeout.await()
           .pollInterval(Duration.ofMillis(500))
           .ignoreExceptionsInstanceOf(IOException.class) // it has not started yet
           .untilAsserted(() -> {

@@ -8,7 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
@@ -147,7 +147,7 @@ class OverviewTest {
   @Test
   void oneNodeShowsTheMetricsOfAll() throws Exception {
     try (CqlSession session = Clients.apache(cluster.address(2)).build()) {
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() -> {
             for (int k = 0; k < 300; k++) {
               session.execute("INSERT INTO app.t (k) VALUES (" + k + ")");
@@ -188,7 +188,7 @@ class OverviewTest {
 
   /** Returns the first overview in which a node has a state. */
   private Map<?, ?> awaitState(String host, String state) {
-    return Patience.await()
+    return TestTimeout.await()
         .until(() -> overview(1), overview -> state.equals(node(overview, host).get("state")));
   }
 
@@ -199,10 +199,10 @@ class OverviewTest {
     awaitState(cluster.address(2), "UP");
     String problem = "no answer within a second from " + hanging;
     assertThat(first.get("problems")).asString().as("one slow answer").doesNotContain(problem);
-    Patience.await()
+    TestTimeout.await()
         .untilAsserted(() -> assertThat(overview(1).get("problems")).asString().contains(problem));
     // A request that waited for the node would outlast its round, and the next one would ask again.
-    Patience.await()
+    TestTimeout.await()
         .untilAsserted(() -> {
           int before = questions.get();
           for (int i = 0; i < 5; i++) {
@@ -218,7 +218,7 @@ class OverviewTest {
   @Test
   void aNodeOfAnOlderVersionIsShownWithoutMetrics() throws Exception {
     old = cluster.address(3);
-    Patience.await()
+    TestTimeout.await()
         .untilAsserted(() -> {
           Map<?, ?> node = node(overview(1), old);
           assertThat(node.get("state")).isEqualTo("UP");

@@ -8,7 +8,7 @@ import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
 import java.net.URI;
@@ -80,14 +80,14 @@ class ProblemsTest {
       assertThat(problems(cluster))
           .doesNotContainKeys("QuorateNodeDown", "QuorateNoMetadataLeader");
       cluster.stop(3);
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() ->
               assertThat(problems(cluster))
                   .containsEntry(
                       "QuorateNodeDown", cluster.address(3) + " is down or unreachable"));
       assertThat(problems(cluster)).doesNotContainKey("QuorateNoMetadataLeader");
       cluster.stop(2);
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(
               () -> assertThat(problems(cluster)).containsKey("QuorateNoMetadataLeader"));
       assertThat(get(cluster, "/metrics"))
@@ -106,17 +106,17 @@ class ProblemsTest {
           "CREATE KEYSPACE thin WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
       session.execute("CREATE TABLE thin.t (k int PRIMARY KEY)");
       cluster.stop(3);
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() ->
               assertThat(get(cluster, "/v1/problems"))
                   .contains("one more voter", "one more replica fails, rows in app lose"));
       cluster.begin(4, "");
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() ->
               assertThat(problems(cluster).get("QuorateChangeStalled"))
                   .contains("keyspace thin", cluster.address(3)));
       cluster.start(3);
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() ->
               assertThat(problems(cluster))
                   .doesNotContainKeys("QuorateChangeStalled", "QuorateQuorumAtRisk"));
@@ -139,7 +139,7 @@ class ProblemsTest {
           .singleElement()
           .asString()
           .startsWith("Guardrail maximum_timestamp violated");
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() ->
               assertThat(cluster.tool(0, "status"))
                   .contains("app.flushed has timestamps", "app.fresh has timestamps")
@@ -156,7 +156,7 @@ class ProblemsTest {
         session.execute("INSERT INTO app.t (k, v) VALUES (" + k + ", 1)");
       }
       cluster.stop(3);
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() -> {
             session.execute("INSERT INTO app.t (k, v) VALUES (0, 2)");
             assertThat(problems(cluster)).containsKeys("QuorateNodeDown", "QuorateHintsRefused");
@@ -178,7 +178,7 @@ class ProblemsTest {
       cluster.awaitSettled();
       assertThat(problems(cluster)).doesNotContainKeys("QuorateNodeDown", "QuorateHintsRefused");
 
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() -> {
             Map<?, ?> repair = repair(cluster);
             assertThat(repair.get("equal_until_millis"))
@@ -229,7 +229,7 @@ class ProblemsTest {
               "QuorateHotPartition", "QuorateTombstones", "QuorateOverloaded", "QuorateDiskSlow");
       disk.delayMillis = 100;
       try (Load _ = new Load(session)) {
-        Patience.await()
+        TestTimeout.await()
             .untilAsserted(() ->
                 assertThat(problems(cluster))
                     .containsEntry(

@@ -8,7 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.TestCluster;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,7 +65,7 @@ class SlowStatementTest {
       String expected =
           ".*shop.orders, range at LOCAL_ONE, 1,000 rows, 1,000 deleted rows, from search at 127[.0-9]+:"
               + " SELECT . FROM shop.orders WHERE v = . ALLOW FILTERING";
-      Patience.await()
+      TestTimeout.await()
           .until(() -> {
             assertThat(session.execute(select.bind("secret")).all()).hasSize(1_000);
             return lines().stream().anyMatch(line -> line.matches(expected));

@@ -15,7 +15,7 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.cql.TraceEvent;
 import com.datastax.oss.driver.api.core.metadata.Node;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.TestCluster;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -204,6 +204,6 @@ class TracingClusterTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Patience.await().until(condition);
+    TestTimeout.await().until(condition);
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.TestCluster;
 import java.io.IOException;
@@ -55,7 +55,7 @@ class WorkTablesTest {
       String status =
           "SELECT status FROM system_distributed.view_build_status WHERE keyspace_name = 'app' AND view_name = 'by_v'";
       String hints = "SELECT status FROM system_views.pending_hints";
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() -> {
             assertThat(column(session, status))
                 .containsExactlyInAnyOrder("SUCCESS", "SUCCESS", "STARTED");
@@ -64,7 +64,7 @@ class WorkTablesTest {
       assertThat(column(session, "SELECT * FROM system.view_builds_in_progress")).isEmpty();
 
       cluster.start(3);
-      Patience.await()
+      TestTimeout.await()
           .untilAsserted(() -> {
             assertThat(column(session, status)).containsExactly("SUCCESS", "SUCCESS", "SUCCESS");
             assertThat(column(session, hints)).isEmpty();

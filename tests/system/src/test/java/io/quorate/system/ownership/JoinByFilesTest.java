@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import io.quorate.system.TestNode;
@@ -82,11 +82,11 @@ class JoinByFilesTest {
 
       setLimit(4);
       TestNode joining = cluster.begin(2, "");
-      Patience.await().until(() -> tableBytes(2) > 3 * MIB);
+      TestTimeout.await().until(() -> tableBytes(2) > 3 * MIB);
       setLimit(1);
       long loweredNanos = System.nanoTime();
       long before = tableBytes(2);
-      Patience.await().until(() -> tableBytes(2) > Math.min(before + 14 * MIB, 50 * MIB));
+      TestTimeout.await().until(() -> tableBytes(2) > Math.min(before + 14 * MIB, 50 * MIB));
       // Only a stream that is too fast fails here. Some MiB were on their way at the change.
       assertThat((tableBytes(2) - before) / MIB)
           .as("MiB at 1 MiB/s")
@@ -95,7 +95,7 @@ class JoinByFilesTest {
       joining.awaitReady();
 
       long allBytes = (long) ROWS * ROW_BYTES;
-      Patience.await().until(() -> tableBytes(1) + tableBytes(2) < allBytes + 2 * MIB);
+      TestTimeout.await().until(() -> tableBytes(1) + tableBytes(2) < allBytes + 2 * MIB);
       for (int row = 0; row < ROWS; row++) {
         Row found = session.execute("SELECT v FROM app.t WHERE k = ?", row).one();
         assertThat(found.getByteBuffer(0)).isEqualTo(value(row));

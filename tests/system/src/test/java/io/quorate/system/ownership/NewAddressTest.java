@@ -8,7 +8,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.ForkedNode;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestLauncher;
@@ -65,7 +65,7 @@ class NewAddressTest {
 
   /** Changes the schema. On a busy machine the metadata ring can be without a leader at first. */
   private void change(String statement) {
-    Patience.await().ignoreExceptions().until(() -> session.execute(statement).wasApplied());
+    TestTimeout.await().ignoreExceptions().until(() -> session.execute(statement).wasApplied());
   }
 
   @AfterEach
@@ -110,7 +110,7 @@ class NewAddressTest {
   /** Waits until the driver uses a node at its present address. */
   private void awaitUse(int node) {
     InetSocketAddress address = client(Objects.requireNonNull(addresses.get(node)));
-    Patience.await()
+    TestTimeout.await()
         // The open connection may be the control connection, while the pool still has none.
         .ignoreExceptionsInstanceOf(AllNodesFailedException.class)
         .untilAsserted(() -> {
@@ -130,7 +130,7 @@ class NewAddressTest {
   }
 
   private void writeToAll() {
-    Patience.await()
+    TestTimeout.await()
         .ignoreExceptions()
         .until(() ->
             session

@@ -8,7 +8,7 @@ import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.ForkedNode;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
@@ -84,13 +84,13 @@ class NodesUnderLoadTest {
               session.prepare("INSERT INTO app.t (k, v) VALUES (?, ?)"),
               session.prepare("SELECT v FROM app.t WHERE k = ?"));
       cluster.start(4);
-      Patience.await().until(() -> session.getMetadata().getNodes().size() == 4);
+      TestTimeout.await().until(() -> session.getMetadata().getNodes().size() == 4);
       int before = served.get();
-      Patience.await().until(() -> served.get() > before + 50);
+      TestTimeout.await().until(() -> served.get() > before + 50);
 
       assertThat(ask("POST", "/v1/decommission")).contains("LEAVE");
-      Patience.await().until(() -> ask("GET", "/v1/info").contains("DECOMMISSIONED"));
-      Patience.await().until(() -> session.getMetadata().getNodes().size() == 3);
+      TestTimeout.await().until(() -> ask("GET", "/v1/info").contains("DECOMMISSIONED"));
+      TestTimeout.await().until(() -> session.getMetadata().getNodes().size() == 3);
       working.set(false);
       load.join(60_000);
       assertThat(failures).isEmpty();

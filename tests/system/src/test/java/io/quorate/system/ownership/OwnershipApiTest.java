@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import java.net.ConnectException;
@@ -75,7 +75,7 @@ class OwnershipApiTest {
               + SUBNET.address(2)
               + ","
               + SUBNET.address(3);
-      Patience.await().until(() -> ask("GET", 1, both).body().contains("may be lost"));
+      TestTimeout.await().until(() -> ask("GET", 1, both).body().contains("may be lost"));
       assertThat(ask("GET", 1, both + "&accept_data_loss=true").statusCode()).isEqualTo(200);
       refused(1, "/v1/transition/cancel", "no change of ownership is in progress");
       assertThat(ask("GET", 1, "/v1/transition/plan?kind=replace&node=" + SUBNET.address(2)).body())
@@ -99,10 +99,10 @@ class OwnershipApiTest {
       assertThat(transition(4)).containsEntry("state", "NORMAL");
       // A change waits for some time while a participant is down, and can be cancelled.
       cluster.stop(3);
-      Patience.await()
+      TestTimeout.await()
           .until(() -> ask("GET", 4, "/v1/status").body().contains("\"status\":\"DOWN\""));
       // The stopped node may have been the leader of the metadata ring.
-      Patience.await()
+      TestTimeout.await()
           .until(() -> {
             ask("POST", 4, "/v1/decommission");
             return isChanging(1);
@@ -119,17 +119,18 @@ class OwnershipApiTest {
       refused(1, "/v1/transition/cancel?change=" + SUBNET.address(1), "no change of ownership of");
       assertThat(ask("POST", 1, "/v1/transition/cancel?change=" + SUBNET.address(4)).statusCode())
           .isEqualTo(200);
-      Patience.await().until(() -> !isChanging(4));
+      TestTimeout.await().until(() -> !isChanging(4));
 
       cluster.start(3);
       cluster.stop(4);
-      Patience.await()
+      TestTimeout.await()
           .until(
               () -> ask("POST", 1, "/v1/removenode?node=" + SUBNET.address(4)).statusCode() == 200);
-      Patience.await().until(() -> !ask("GET", 1, "/v1/status").body().contains(SUBNET.address(4)));
+      TestTimeout.await()
+          .until(() -> !ask("GET", 1, "/v1/status").body().contains(SUBNET.address(4)));
       // A node that was removed while it was down learns this when it returns.
       cluster.begin(4, "");
-      Patience.await()
+      TestTimeout.await()
           .ignoreExceptionsInstanceOf(ConnectException.class) // until it listens
           .until(() ->
               cluster.node(4).hasFailedToStart()
@@ -137,9 +138,9 @@ class OwnershipApiTest {
 
       // A leaving voter is replaced by a node that stays.
       cluster.start(5);
-      Patience.await().until(() -> ask("POST", 2, "/v1/decommission").statusCode() == 200);
-      Patience.await().until(() -> "DECOMMISSIONED".equals(transition(2).get("state")));
-      Patience.await()
+      TestTimeout.await().until(() -> ask("POST", 2, "/v1/decommission").statusCode() == 200);
+      TestTimeout.await().until(() -> "DECOMMISSIONED".equals(transition(2).get("state")));
+      TestTimeout.await()
           .until(() ->
               voters(1).contains(SUBNET.address(5))
                   && !voters(1).contains(SUBNET.address(2) + ":"));

@@ -8,8 +8,8 @@ import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.CertifiedKey;
 import io.quorate.environment.real.PemFiles;
-import io.quorate.node.Patience;
 import io.quorate.node.RawClient;
+import io.quorate.node.TestTimeout;
 import io.quorate.node.Transcript;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
@@ -589,7 +589,7 @@ class AttackTest {
     admin.ask(query("SELECT id FROM shop.orders WHERE id = 314"));
     assertThat(status("POST /v1/flush", basic("admin"))).isEqualTo(200);
 
-    Patience.await()
+    TestTimeout.await()
         .untilAsserted(() -> {
           assertThat(audit("changes.log"))
               .containsPattern(event("schema", "admin", "CREATE TABLE shop.orders"))

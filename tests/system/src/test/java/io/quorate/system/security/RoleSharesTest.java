@@ -6,7 +6,7 @@ import io.quorate.client.PreparedStatement;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
 import java.io.IOException;
@@ -56,7 +56,7 @@ class RoleSharesTest {
     } else {
       cluster.startNodes(count);
     }
-    admin = Patience.await().ignoreExceptions().until(() -> open(as("admin")), _ -> true);
+    admin = TestTimeout.await().ignoreExceptions().until(() -> open(as("admin")), _ -> true);
     admin.execute(
         "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': "
             + count
@@ -107,7 +107,7 @@ class RoleSharesTest {
     start(new TestCluster(directory), 2, 10_000);
     Session greedy = open(as("greedy").onlyContactPoints());
     List<? extends CompletableFuture<?>> scans = beginSlowScans(greedy);
-    Patience.await().until(RoleSharesTest::isComputing);
+    TestTimeout.await().until(RoleSharesTest::isComputing);
     assertThat(count(open(as("web").onlyContactPoints()))).isEqualTo(10_000);
     assertThat(count(open(as("web").onlyContactPoints().batchWorkload()))).isEqualTo(10_000);
     assertThat(scans).noneMatch(CompletableFuture::isDone);
@@ -117,9 +117,9 @@ class RoleSharesTest {
     assertThat(count(greedy)).as("the places of the role are free").isEqualTo(10_000);
 
     beginSlowScans(greedy);
-    Patience.await().until(RoleSharesTest::isComputing);
+    TestTimeout.await().until(RoleSharesTest::isComputing);
     admin.execute("DROP ROLE greedy");
-    Patience.await().during(Duration.ofSeconds(1)).until(() -> !isComputing());
+    TestTimeout.await().during(Duration.ofSeconds(1)).until(() -> !isComputing());
   }
 
   private static boolean isComputing() {

@@ -14,7 +14,7 @@ import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.CertifiedKey;
 import io.quorate.environment.real.PemFiles;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import java.io.IOException;
@@ -96,11 +96,11 @@ class TlsTest {
     CertifiedKey ending = issue(Duration.ofMinutes(5));
     ending.write(directory, "next");
     replace("next.crt", "node.crt");
-    Patience.await().until(() -> problems().contains("node.key is not the key of"));
+    TestTimeout.await().until(() -> problems().contains("node.key is not the key of"));
     assertThat(served()).isEqualTo(first);
 
     replace("next.key", "node.key");
-    Patience.await().until(() -> problems().startsWith("the certificate 'CN=" + FIRST));
+    TestTimeout.await().until(() -> problems().startsWith("the certificate 'CN=" + FIRST));
     assertThat(served()).isEqualTo(ending.certificate());
     double end = (double) ending.certificate().getNotAfter().toInstant().getEpochSecond();
     assertThat(get(SocketFactory.getDefault(), FIRST, "/metrics"))
@@ -108,7 +108,7 @@ class TlsTest {
         .contains("quorate_problems{problem=\"QuorateCertificateExpires\"} 1");
 
     issue(YEAR).write(directory, "node");
-    Patience.await().until(() -> problems().isEmpty());
+    TestTimeout.await().until(() -> problems().isEmpty());
 
     cluster.stop(1);
     issue(Duration.ofMinutes(-1)).write(directory, "node");
@@ -188,7 +188,7 @@ class TlsTest {
         cluster.start(node);
         cluster.awaitSettled();
         int enough = written.get() + 20;
-        Patience.await()
+        TestTimeout.await()
             .until(() -> load.isDone() || (written.get() > enough && knowsAll(session)));
         if (node < 3 && settings.endsWith("internode_tls: optional")) {
           assertThat(get(SocketFactory.getDefault(), FIRST, "/v1/info"))

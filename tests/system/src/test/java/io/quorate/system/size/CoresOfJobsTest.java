@@ -2,7 +2,7 @@ package io.quorate.system.size;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
 import java.io.IOException;
@@ -48,7 +48,7 @@ class CoresOfJobsTest {
     for (String keyspace : keyspaces) {
       cluster.shell("CREATE INDEX ON " + keyspace + ".rows (value)");
     }
-    Patience.await()
+    TestTimeout.await()
         .pollInterval(Duration.ofMillis(500))
         .failFast(() -> assertThat(cluster.forkedNode(1).log()).doesNotContain("OutOfMemoryError"))
         .until(() ->
@@ -91,11 +91,12 @@ class CoresOfJobsTest {
       cluster.stop(1).forked("-Xmx3g", OPTIMIZED, CORES).start(1, "shards: 64");
       measure("compaction", cluster, () -> cluster.tool(0, "compact", "bench", "rows"));
       cluster.begin(2, "shards: 64");
-      Patience.await().until(() -> cluster.forkedNode(2).log().contains("fetching the rows"));
+      TestTimeout.await().until(() -> cluster.forkedNode(2).log().contains("fetching the rows"));
       measure(
           "join",
           cluster,
-          () -> Patience.await().until(() -> cluster.forkedNode(2).log().contains("fetched all")));
+          () ->
+              TestTimeout.await().until(() -> cluster.forkedNode(2).log().contains("fetched all")));
       cluster.forkedNode(2).awaitReady();
       cluster.awaitSettled();
       measure("repair", cluster, () -> cluster.tool(0, "repair", "bench", "rows"));

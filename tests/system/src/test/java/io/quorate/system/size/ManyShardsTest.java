@@ -6,7 +6,7 @@ import io.quorate.client.PreparedStatement;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.environment.real.Impairment;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.node.api.CheckupAnswers.Checkup;
 import io.quorate.node.config.Machine;
 import io.quorate.protocol.ConsistencyLevel;
@@ -63,7 +63,7 @@ class ManyShardsTest {
     report("filled");
 
     INDEXED.forEach(table -> session.execute("CREATE INDEX ON " + table + " (tags)"));
-    Patience.await()
+    TestTimeout.await()
         .until(() -> {
           load(SHARDS);
           return session.execute("SELECT * FROM system.\"IndexInfo\"").rows().size()
@@ -78,7 +78,7 @@ class ManyShardsTest {
     awaitBothReplicas();
 
     new Impairment(0, Set.of(), 30_000).write(impairment);
-    Patience.await().until(() -> large.output().contains("sync_ms 30000"));
+    TestTimeout.await().until(() -> large.output().contains("sync_ms 30000"));
     load(WRITES_PER_FAULT);
     assertThat(report("hanging disk")).as("failed requests").isPositive();
     Impairment.NONE.write(impairment);
@@ -181,7 +181,7 @@ class ManyShardsTest {
 
   /** Waits for all requests of a phase, and returns the number of failed ones. */
   private int report(String phase) throws IOException {
-    Patience.await().until(() -> inFlight.availablePermits() == 4 * SHARDS);
+    TestTimeout.await().until(() -> inFlight.availablePermits() == 4 * SHARDS);
     System.out.printf(
         "%s: %d of %d writes acknowledged, %d requests failed, peak %d MiB resident%n",
         phase, acknowledged.size(), nextKey, failed.get(), peakBytes() >> 20);
@@ -194,14 +194,14 @@ class ManyShardsTest {
   }
 
   private void awaitBothReplicas() {
-    Patience.await()
+    TestTimeout.await()
         .ignoreExceptions()
         .untilAsserted(() -> keys("UPDATE ks.blobs SET n = 2 WHERE k = -1"));
   }
 
   private void checkRows() {
     assertThat(acknowledged).hasSizeGreaterThan(1_000);
-    Patience.await()
+    TestTimeout.await()
         .ignoreExceptions()
         .untilAsserted(() -> {
           assertThat(keys("SELECT k FROM ks.blobs").containsAll(acknowledged))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestLauncher;
@@ -43,12 +43,12 @@ class LatencyTest {
           "CREATE KEYSPACE k WITH replication ="
               + " {'class': 'NetworkTopologyStrategy', 'datacenter1': 1, 'datacenter2': 1}");
       session.execute("CREATE TABLE k.t (id int PRIMARY KEY)");
-      Patience.await().until(() -> readMillis(session, ConsistencyLevel.LOCAL_QUORUM) < 100);
+      TestTimeout.await().until(() -> readMillis(session, ConsistencyLevel.LOCAL_QUORUM) < 100);
       for (int i = 0; i < 5; i++) {
         assertThat(readMillis(session, ConsistencyLevel.ALL)).isGreaterThanOrEqualTo(100);
       }
       assertThat(up("--latency=0")).doesNotContain("round trip", "not applied");
-      Patience.await().until(() -> readMillis(session, ConsistencyLevel.ALL) < 100);
+      TestTimeout.await().until(() -> readMillis(session, ConsistencyLevel.ALL) < 100);
     }
   }
 

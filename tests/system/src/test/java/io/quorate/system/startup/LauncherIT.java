@@ -4,7 +4,7 @@ import static java.lang.ProcessBuilder.Redirect.DISCARD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Subnet;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
@@ -145,7 +145,7 @@ class LauncherIT {
       for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
         if (process.info().commandLine().orElse("").contains(home + "/.quorate/node1/")) {
           process.destroy();
-          process.onExit().get(Patience.MILLIS, TimeUnit.MILLISECONDS);
+          process.onExit().get(TestTimeout.MILLIS, TimeUnit.MILLISECONDS);
         }
       }
     }

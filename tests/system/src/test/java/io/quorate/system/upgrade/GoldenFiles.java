@@ -9,7 +9,7 @@ import io.quorate.client.ChangeFeed;
 import io.quorate.client.FeedPage;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.node.api.Json;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.protocol.ConsistencyLevel;
@@ -191,7 +191,7 @@ record GoldenFiles(
         ForkedNode second = new ForkedNode(directory, subnet.address(2), settings);
         ForkedNode third = new ForkedNode(directory, subnet.address(3), settings)) {
       Stream.of(first, second, third).forEach(ForkedNode::awaitReady);
-      Patience.await().until(() -> first.tool(0, "status").contains("\n3 of "));
+      TestTimeout.await().until(() -> first.tool(0, "status").contains("\n3 of "));
       try (Session session = Clients.connect(subnet.address(1))) {
         EveryFeature.write(session, 4, 5, ALL);
         byte[] cursor = catchUp(session.changes(BALANCES), new HashMap<>());
@@ -200,11 +200,11 @@ record GoldenFiles(
         first.tool(0, "snapshot", "--tag", "kept");
         first.tool(0, "backup", "encrypted");
         first.tool(0, "backup", "schedule", "--every", "30d", "--keep", "5");
-        Patience.await().until(() -> first.tool(0, "backup", "status").contains("3 backups"));
+        TestTimeout.await().until(() -> first.tool(0, "backup", "status").contains("3 backups"));
 
         // The last rows are only in the commit logs of two nodes, in their hints and the archive.
         third.kill();
-        Patience.await().until(() -> first.tool(0, "status").contains("\n2 of "));
+        TestTimeout.await().until(() -> first.tool(0, "status").contains("\n2 of "));
         EveryFeature.write(session, 3, 7, QUORUM);
         transfer(session, 4, 5, QUORUM);
         session.execute("ALTER TYPE shop.phone ADD extension int");

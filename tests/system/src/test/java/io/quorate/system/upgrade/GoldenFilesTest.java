@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.Session;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.protocol.ConsistencyLevel;
@@ -74,7 +74,7 @@ class GoldenFilesTest {
       assertHas(golden.atEnd(), cluster.session(), QUORUM);
       assertThat(pendingHints(cluster)).isPositive();
       cluster.start(3).awaitSettled();
-      Patience.await().until(() -> pendingHints(cluster) == 0);
+      TestTimeout.await().until(() -> pendingHints(cluster) == 0);
 
       byte[] state = HexFormat.of().parseHex(golden.pagingState());
       assertThat(cluster.session().execute(GoldenFiles.PAGED.withPagingState(state)).first())

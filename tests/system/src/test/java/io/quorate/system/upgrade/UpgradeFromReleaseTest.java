@@ -10,7 +10,7 @@ import io.quorate.client.ChangeFeed;
 import io.quorate.client.FeedPage;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.system.Clients;
 import io.quorate.system.ForkedNode;
@@ -277,7 +277,7 @@ class UpgradeFromReleaseTest {
     for (int number = 1; number <= nodes.size(); number++) {
       int asked = number;
       String allUp = "\n%1$d of %1$d ".formatted(nodes.size());
-      Patience.await().until(() -> tool(asked, 0, "status").contains(allUp));
+      TestTimeout.await().until(() -> tool(asked, 0, "status").contains(allUp));
     }
   }
 

@@ -14,7 +14,7 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestLauncher;
@@ -105,7 +105,7 @@ class ContendingClientsTest {
         3,
         network == null ? Subnet.reserve().address(1) : network.address(1),
         Map.of("allow_anonymous", "true"),
-        Patience.LIMIT);
+        TestTimeout.LIMIT);
     session =
         CqlSession.builder()
             .addContactPoints(cluster.nodes().stream().map(node -> cql(node)).toList())
@@ -291,7 +291,7 @@ class ContendingClientsTest {
     }
     isWorking = false;
     for (Thread client : clients) {
-      assertThat(client.join(Patience.LIMIT)).as("a client has ended").isTrue();
+      assertThat(client.join(TestTimeout.LIMIT)).as("a client has ended").isTrue();
     }
     System.out.printf(
         "%d locks, %d names, %d sales, %d visits and %d unknown ones%n",
@@ -309,7 +309,7 @@ class ContendingClientsTest {
       case KILLED -> {
         cluster.kill(node);
         pause(2_000);
-        cluster.start(List.of(node), Patience.LIMIT);
+        cluster.start(List.of(node), TestTimeout.LIMIT);
       }
       case SUSPENDED -> {
         node.pause(true);
@@ -327,13 +327,13 @@ class ContendingClientsTest {
       }
       case ALL_KILLED -> {
         cluster.kill(cluster.nodes());
-        cluster.start(cluster.nodes(), Patience.LIMIT);
+        cluster.start(cluster.nodes(), TestTimeout.LIMIT);
       }
     }
     Set<UUID> waiting = Set.copyOf(undecided);
-    Patience.await()
+    TestTimeout.await()
         .alias(fault + " " + node.name() + ", seed " + seed)
-        .atMost(IS_LONG ? Duration.ofSeconds(10) : Patience.LIMIT)
+        .atMost(IS_LONG ? Duration.ofSeconds(10) : TestTimeout.LIMIT)
         .until(() -> Collections.disjoint(waiting, undecided) && sold.get() > before);
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.quorate.client.Statement;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.JsonValue;
 import io.quorate.system.Subnet;
@@ -168,7 +168,7 @@ class DrillTest {
             report)) {
       SteadyLoad load = stage.load();
       stage.warmUp();
-      Patience.await().until(() -> !load.acknowledged().isEmpty());
+      TestTimeout.await().until(() -> !load.acknowledged().isEmpty());
       load.close();
       long key = load.acknowledged().getFirst();
       stage
@@ -213,7 +213,7 @@ class DrillTest {
         try {
           assertThat(stage.stepElect(node, paused)).isNotNull();
           // An election that has ended before the fault is neither awaited nor measured.
-          Patience.await()
+          TestTimeout.await()
               .untilAsserted(() -> assertThat(stage.stepElect(node, System.nanoTime())).isZero());
         } finally {
           node.pause(false);

@@ -2,7 +2,7 @@ package io.quorate.tools.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
 import io.quorate.system.SharedNode;
@@ -49,7 +49,7 @@ class CompletionsTest {
         CREATE MATERIALIZED VIEW mail.sent AS SELECT * FROM mail.letters
             WHERE sender IS NOT NULL AND id IS NOT NULL PRIMARY KEY (sender, id);
         """);
-    Patience.await().until(() -> complete("SELECT * FROM mail.|").contains("mail.sent"));
+    TestTimeout.await().until(() -> complete("SELECT * FROM mail.|").contains("mail.sent"));
   }
 
   @AfterAll
@@ -169,10 +169,10 @@ class CompletionsTest {
   @Test
   void aNewTableIsSuggested() {
     interpreter.runAll("USE shop; CREATE TABLE visits (page text PRIMARY KEY);");
-    Patience.await().until(() -> complete("SELECT * FROM |").contains("visits"));
+    TestTimeout.await().until(() -> complete("SELECT * FROM |").contains("visits"));
     assertThat(complete("SELECT pa|")).contains("page", "customer");
     interpreter.runAll("DROP TABLE visits; USE system;");
-    Patience.await().until(() -> !complete("SELECT * FROM shop.|").contains("shop.visits"));
+    TestTimeout.await().until(() -> !complete("SELECT * FROM shop.|").contains("shop.visits"));
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.ServerException;
 import io.quorate.client.Session;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
 import io.quorate.system.SharedNode;
@@ -68,7 +68,7 @@ class CopyTest {
         CREATE TABLE orders (id int PRIMARY KEY, item text, amount int);
         """);
     // A new cluster refuses TRUNCATE until all nodes are known to support it.
-    Patience.await()
+    TestTimeout.await()
         .ignoreExceptionsInstanceOf(ServerException.class)
         .until(() -> run("TRUNCATE orders;").isEmpty());
   }
@@ -231,7 +231,8 @@ class CopyTest {
     Thread shell = Thread.currentThread();
     Thread.startVirtualThread(() -> {
       try (Session session = Clients.connect(ADDRESS)) {
-        Patience.await().until(() -> session.execute("SELECT id FROM shop.orders").first() != null);
+        TestTimeout.await()
+            .until(() -> session.execute("SELECT id FROM shop.orders").first() != null);
         shell.interrupt();
       }
     });

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.Session;
-import io.quorate.node.Patience;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
@@ -350,7 +350,7 @@ class InterpreterTest {
   private String watch(String command, String... statements) {
     printed.getBuffer().setLength(0);
     Thread.startVirtualThread(() -> {
-      Patience.await().until(() -> printed.toString().contains("watching"));
+      TestTimeout.await().until(() -> printed.toString().contains("watching"));
       try (Session session = Clients.connect(ADDRESS)) {
         Stream.of(statements).forEach(session::execute);
       }

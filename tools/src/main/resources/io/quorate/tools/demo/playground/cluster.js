@@ -5,7 +5,7 @@ import {get, say, sleep} from './page.js';
 export const NAMES = [...'ABCDE'];
 export const LINKS = NAMES.flatMap((one, index) => NAMES.slice(index + 1).map((other) => one + other));
 
-const PATIENCE_MILLIS = 180_000;
+const TIMEOUT_MILLIS = 180_000;
 const WORDS = 'lamp book sofa desk mug bike kite vase drum hat pen rug tent fan cup map bell sock'.split(' ');
 
 export const stage = {
@@ -38,7 +38,7 @@ export async function refreshed() {
 
 /** Says what the page waits for, until a condition holds. The text may depend on the state. */
 export async function until(what, condition) {
-  const deadline = Date.now() + PATIENCE_MILLIS;
+  const deadline = Date.now() + TIMEOUT_MILLIS;
   const text = () => typeof what === 'string' ? what : what(stage.state);
   say(`Waiting for ${text()}`, 'waiting');
   await refreshed();

@@ -5,14 +5,14 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /** The time limit of tests against hangs. Other work on the machine may stop a node for seconds. */
-public final class Patience {
+public final class TestTimeout {
   /** The limit for events that must happen. Only a test that fails waits for so long. */
   public static final Duration LIMIT =
-      Duration.ofSeconds(Long.getLong("quorate.patience.seconds", 300));
+      Duration.ofSeconds(Long.getLong("quorate.timeout.seconds", 300));
 
   public static final int MILLIS = Math.toIntExact(LIMIT.toMillis());
 
-  private Patience() {}
+  private TestTimeout() {}
 
   /** Waits for a condition. It is checked at once, and then less and less often. */
   public static ConditionFactory await() {
