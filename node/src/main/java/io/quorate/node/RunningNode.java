@@ -174,7 +174,7 @@ public final class RunningNode {
     long epoch = node.metadata().epoch();
     parts
         .watch()
-        .look(
+        .check(
             node.engine(),
             () -> {
               long load = parts.watch().metrics().tableBytes();
@@ -182,7 +182,7 @@ public final class RunningNode {
                   .updateSelf(self -> self.withLoadBytes(load).withMetadataEpoch(epoch));
             });
     publishBuiltViews();
-    problemWatch.look();
+    problemWatch.check();
     shard.schedule(LOAD_EVERY_NANOS, this::publishLoad);
   }
 

@@ -117,7 +117,7 @@ public final class Simulation {
     story.tell("workloads: " + recipe.all(Workload.class));
     story.tell("faults: " + recipe.all(Fault.class));
     story.tell("settings: " + recipe.all(Setting.class));
-    afterEachStep(metadataChecker::look);
+    afterEachStep(metadataChecker::check);
     cluster.startAll();
     recipe.all(Workload.class).forEach(workload -> actors.add(workload.newActor(this)));
     actors.forEach(actor -> actor.create(this));

@@ -170,7 +170,7 @@ class PacedWritesTest {
     assertThat((double) windows.getMin()).isGreaterThan(windows.getAverage() / 3);
     assertThat(other.longestNanos).isLessThan(SECOND / 10);
     ProblemWatch watch = new ProblemWatch(cluster.node(cluster.hosts().getFirst()).parts());
-    cluster.shard(cluster.hosts().getFirst(), 0).execute(watch::look);
+    cluster.shard(cluster.hosts().getFirst(), 0).execute(watch::check);
     world.runFor(SECOND);
     assertThat(watch.all().toString())
         .contains("writes to ks.t are slowed down, because compaction is behind")

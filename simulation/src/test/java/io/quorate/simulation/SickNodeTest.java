@@ -62,7 +62,7 @@ class SickNodeTest {
   private List<String> problemsAfter(int seconds) {
     regions.runSeconds(seconds - 1);
     for (int i = 0; i < watches.size(); i++) {
-      cluster.shard(cluster.hosts().get(i), 0).execute(watches.get(i)::look);
+      cluster.shard(cluster.hosts().get(i), 0).execute(watches.get(i)::check);
     }
     regions.runSeconds(1);
     return watches.stream()

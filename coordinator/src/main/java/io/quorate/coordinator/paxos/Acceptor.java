@@ -223,7 +223,7 @@ public final class Acceptor {
     if (isDamaged(token) || isDamaged(RegisterFloor.PARTITION.token())) {
       answer.succeeded(Done.DONE); // the registers cannot be read before all are restored
     } else {
-      owner.look(partitions(fetched), answer);
+      owner.inspect(partitions(fetched), answer);
     }
   }
 
@@ -285,9 +285,9 @@ public final class Acceptor {
    *
    * @param answer told on the shard that owns the partition
    */
-  void look(Partition partition, Callback<Done, ReplicaRefusal> answer) {
+  void inspect(Partition partition, Callback<Done, ReplicaRefusal> answer) {
     Shard owner = shards.owner(partition.token());
-    owner.execute(() -> parts.get(owner.index()).look(List.of(partition), answer));
+    owner.execute(() -> parts.get(owner.index()).inspect(List.of(partition), answer));
   }
 
   /** Tells that a partition has skipped a proposal before the restart. Called on any shard. */
@@ -404,7 +404,7 @@ public final class Acceptor {
       // This node may have lost the partition since its intents were noted.
       Runnable recover =
           () -> intents.old(partition).forEach(old -> intentRules.recover(partition, old));
-      look(List.of(partition), Callback.ended(recover));
+      inspect(List.of(partition), Callback.ended(recover));
     }
 
     @Override
@@ -431,7 +431,7 @@ public final class Acceptor {
     }
 
     /** Looks whether partitions have open proposals. */
-    void look(List<Partition> partitions, Callback<Done, ReplicaRefusal> answer) {
+    void inspect(List<Partition> partitions, Callback<Done, ReplicaRefusal> answer) {
       if (partitions.isEmpty()) {
         answer.succeeded(Done.DONE);
         return;
@@ -445,7 +445,7 @@ public final class Acceptor {
             if (partitions.size() == 1) {
               answer.succeeded(Done.DONE);
             } else { // in a new task, because a key may have registers in thousands of tables
-              shard.execute(() -> look(partitions.subList(1, partitions.size()), answer));
+              shard.execute(() -> inspect(partitions.subList(1, partitions.size()), answer));
             }
           });
     }

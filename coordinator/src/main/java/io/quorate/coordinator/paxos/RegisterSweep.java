@@ -109,7 +109,7 @@ final class RegisterSweep {
   private void noteOpen(List<Partition> open, RangePosition from, @Nullable RangePosition next) {
     if (!open.isEmpty()) {
       List<Partition> others = open.subList(1, open.size());
-      acceptor.look(
+      acceptor.inspect(
           open.getFirst(),
           Callback.of(
               done -> shard.execute(() -> noteOpen(others, from, next)),
@@ -189,7 +189,8 @@ final class RegisterSweep {
         acceptor.drop(partition, () -> isAbandoned(partition, table));
       }
     } else if (!register.isSettled()) {
-      acceptor.look(partition, Callback.ended(() -> {})); // if it fails, the next sweep looks again
+      acceptor.inspect(
+          partition, Callback.ended(() -> {})); // if it fails, the next sweep looks again
     } else {
       long ageMicros = clock.wallMicros() - usedMicros(register);
       if (ageMicros > idleMicros) {

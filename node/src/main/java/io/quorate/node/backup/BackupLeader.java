@@ -69,10 +69,10 @@ public final class BackupLeader implements NodeService {
 
   @Override
   public void start() {
-    proposals.every(TimeUnit.SECONDS.toNanos(1), this::look);
+    proposals.every(TimeUnit.SECONDS.toNanos(1), this::reconcile);
   }
 
-  private void look() {
+  private void reconcile() {
     upSeconds++;
     ClusterMetadata metadata = node.metadata();
     RunningBackup running = metadata.backups().running();

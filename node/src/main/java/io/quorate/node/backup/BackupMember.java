@@ -115,18 +115,18 @@ public final class BackupMember implements NodeService {
 
   @Override
   public void start() {
-    node.onMetadata(this::look);
+    node.onMetadata(this::reconcile);
     worker.every(
         TimeUnit.SECONDS.toNanos(1),
         () -> {
-          look();
+          reconcile();
           if (job != null) {
             job.countSilence();
           }
         });
   }
 
-  private void look() {
+  private void reconcile() {
     BackupState state = node.metadata().backups();
     RunningBackup running = state.running();
     boolean hasWork = running != null && running.workers().contains(node.hostId());
@@ -240,7 +240,7 @@ public final class BackupMember implements NodeService {
     }
 
     private void work() {
-      look();
+      reconcile();
       if (!isWanted()) {
         return;
       }

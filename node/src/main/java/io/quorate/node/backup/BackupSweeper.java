@@ -50,10 +50,10 @@ public final class BackupSweeper implements NodeService {
 
   @Override
   public void start() {
-    worker.every(TimeUnit.SECONDS.toNanos(1), this::look);
+    worker.every(TimeUnit.SECONDS.toNanos(1), this::reconcile);
   }
 
-  private void look() {
+  private void reconcile() {
     if (node.metadata().backups().sweepEpoch() == 0 || !isChosen()) {
       failures = 0;
       problem = null;

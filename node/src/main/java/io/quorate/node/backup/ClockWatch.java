@@ -53,7 +53,7 @@ final class ClockWatch {
   }
 
   /** Judges the time since the last call. */
-  void look() {
+  void check() {
     long nanos = clock.nanos();
     long wall = nanos / 1_000 + clock.wallLeadMicros();
     long elapsed = (nanos - lastNanos) / 1_000;

@@ -73,11 +73,11 @@ final class FolderHeartbeat implements NodeService {
   @Override
   public void start() {
     if (!node.config().isWitness()) {
-      worker.every(TimeUnit.SECONDS.toNanos(1), this::look);
+      worker.every(TimeUnit.SECONDS.toNanos(1), this::reconcile);
     }
   }
 
-  private void look() {
+  private void reconcile() {
     BackupState state = node.metadata().backups();
     UUID id = state.folderId();
     if (id == null || !worker.isIdle() || node.life().isDraining()) {

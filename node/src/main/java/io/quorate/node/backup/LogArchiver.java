@@ -157,7 +157,7 @@ public final class LogArchiver implements NodeService {
       return;
     }
     if (isClockWatched) {
-      clockWatch.look();
+      clockWatch.check();
     } else {
       isClockWatched = true;
       worker.every(TimeUnit.SECONDS.toNanos(1), this::watchClock);
@@ -189,7 +189,7 @@ public final class LogArchiver implements NodeService {
   /** A drained node has closed its log, and hears no other clock. */
   private void watchClock() {
     if (!node.life().isDraining()) {
-      clockWatch.look();
+      clockWatch.check();
     }
   }
 

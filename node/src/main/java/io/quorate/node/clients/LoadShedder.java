@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * answered after that time on average.
  *
  * <p>While a shard has few requests in flight, none of them can be refused. Then the shard looks
- * only once per window, because each look may wake it up. After a busy window it looks often again,
- * because a single look that is late says little.
+ * only once per window, because each probe may wake it up. After a busy window it looks often
+ * again, because a single look that is late says little.
  *
  * <p>Example: a shard answers 10,000 requests a second, and clients send 20,000. The requests in
  * flight grow until the timer is late. Now the shard takes 1,000 at once, the most that it answers
@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * Then only their memory limits the requests in flight.
  */
 final class LoadShedder {
-  private static final long LOOK_NANOS = 10_000_000;
+  private static final long PROBE_INTERVAL_NANOS = 10_000_000;
   private static final long WINDOW_NANOS = 100_000_000;
 
   /** The mean lateness of the timer that makes a window a busy one. */
@@ -125,7 +125,7 @@ final class LoadShedder {
   final class OfShard {
     private final Shard shard;
     private final ShardStats stats;
-    private final Runnable look = this::look;
+    private final Runnable look = this::probe;
     private int inFlight;
 
     /** The workloads that have had requests in this window. */
@@ -136,7 +136,7 @@ final class LoadShedder {
 
     private boolean looks;
 
-    /** True if the next look ends a whole window. */
+    /** True if the next probe ends a whole window. */
     private boolean looksSeldom;
 
     private @Nullable Timer timer;
@@ -202,7 +202,7 @@ final class LoadShedder {
     /** Calls a connection whose request was refused when it may be read again. */
     void afterRest(Runnable wakeUp) {
       resting.add(new Resting(clock.nanos() + REST_NANOS, wakeUp));
-      startLooking();
+      startProbing();
     }
 
     /** The requests of one workload. */
@@ -232,7 +232,7 @@ final class LoadShedder {
       void started(int weight) {
         own += weight;
         inFlight += weight;
-        startLooking();
+        startProbing();
       }
 
       /**
@@ -246,25 +246,25 @@ final class LoadShedder {
       }
     }
 
-    private void startLooking() {
+    private void startProbing() {
       if (!looks) {
         looks = true;
         beginWindow(clock.nanos());
-        lookAgain(windowBeganNanos);
+        probeAgain(windowBeganNanos);
       } else if (looksSeldom && !isQuiet()) {
-        lookEarlier(clock.nanos());
+        probeEarlier(clock.nanos());
       }
     }
 
-    /** A look that is already due stays, because its lateness counts. */
-    private void lookEarlier(long now) {
+    /** A probe that is already due stays, because its lateness counts. */
+    private void probeEarlier(long now) {
       if (timer != null && now - dueNanos < 0) {
         timer.cancel();
-        lookAgain(now);
+        probeAgain(now);
       }
     }
 
-    /** Returns whether one look per window is enough. */
+    /** Returns whether one probe per window is enough. */
     private boolean isQuiet() {
       return inFlight < FEW_REQUESTS
           && resting.isEmpty()
@@ -272,14 +272,14 @@ final class LoadShedder {
           && overloadedShards.get() == 0;
     }
 
-    private void lookAgain(long now) {
+    private void probeAgain(long now) {
       looksSeldom = isQuiet();
-      long pauseNanos = looksSeldom ? WINDOW_NANOS : LOOK_NANOS;
+      long pauseNanos = looksSeldom ? WINDOW_NANOS : PROBE_INTERVAL_NANOS;
       dueNanos = now + pauseNanos;
       timer = shard.schedule(pauseNanos, look);
     }
 
-    private void look() {
+    private void probe() {
       long now = clock.nanos();
       looksInWindow++;
       lateNanosInWindow += now - dueNanos;
@@ -294,7 +294,7 @@ final class LoadShedder {
       }
       looks = !isIdle || inFlight > 0 || overloaded || !resting.isEmpty();
       if (looks) {
-        lookAgain(now);
+        probeAgain(now);
       } else {
         busyInARow = 0;
       }

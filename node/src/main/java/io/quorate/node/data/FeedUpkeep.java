@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class FeedUpkeep implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(FeedUpkeep.class);
   private static final UUID TABLE = InternalTable.FEED.id();
-  private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long RECONCILE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long WINDOW_NANOS = TimeUnit.HOURS.toNanos(1);
 
   /**
@@ -90,7 +90,7 @@ public final class FeedUpkeep implements NodeService {
 
   @Override
   public void start() {
-    storing.every(LOOK_EVERY_NANOS, this::look);
+    storing.every(RECONCILE_INTERVAL_NANOS, this::reconcile);
   }
 
   /**
@@ -113,12 +113,13 @@ public final class FeedUpkeep implements NodeService {
             log.warn(
                 "an import finished after its table got a change feed; consumers may have to start over");
             countAsLost();
-            look();
+            reconcile();
           }
           node.worker()
               .start(
                   steps()
-                      .until(() -> entries.state().floor() >= floorOfDamage, LOOK_EVERY_NANOS)
+                      .until(
+                          () -> entries.state().floor() >= floorOfDamage, RECONCILE_INTERVAL_NANOS)
                       .on(thread, this::forgetImport)
                       .ifFailed(why -> log.warn("cannot record the end of an import: {}", why)));
         });
@@ -134,7 +135,7 @@ public final class FeedUpkeep implements NodeService {
     floorOfDamage = entries.nextStamp() + marginNanos();
   }
 
-  private void look() {
+  private void reconcile() {
     FeedState state = entries.state();
     long now = entries.nextStamp();
     long expired = expiredBelow(state, now);
@@ -198,7 +199,7 @@ public final class FeedUpkeep implements NodeService {
           Set<Long> files = damage.quarantinedFiles(TABLE);
           countAsLost();
           return steps()
-              .until(() -> entries.state().floor() >= floorOfDamage, LOOK_EVERY_NANOS)
+              .until(() -> entries.state().floor() >= floorOfDamage, RECONCILE_INTERVAL_NANOS)
               .io(answer -> damage.forgetQuarantined(TABLE, files, answer));
         })
         .orElse(why -> pauseAfter("cannot give up the damaged entries of the change feed", why));

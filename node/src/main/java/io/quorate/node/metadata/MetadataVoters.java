@@ -75,11 +75,11 @@ public final class MetadataVoters implements NodeService {
   @Override
   public void start() {
     // React at once: a leaving node may be gone within a second.
-    core.onMetadata(this::look);
-    changes.every(CHECK_INTERVAL_NANOS, this::look);
+    core.onMetadata(this::reconcile);
+    changes.every(CHECK_INTERVAL_NANOS, this::reconcile);
   }
 
-  private void look() {
+  private void reconcile() {
     RaftStatus status = raft.status();
     if (status.role() != RaftRole.LEADER) {
       missedSinceNanos.clear();
@@ -159,7 +159,7 @@ public final class MetadataVoters implements NodeService {
     if (!wanted.equals(considered)) {
       considered = wanted;
       consideredSinceNanos = now;
-      core.shard().schedule(stableNanos, this::look);
+      core.shard().schedule(stableNanos, this::reconcile);
     } else if (now - consideredSinceNanos >= stableNanos) {
       considered = Set.of();
       change(wanted);

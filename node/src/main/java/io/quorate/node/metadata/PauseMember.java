@@ -86,13 +86,13 @@ public final class PauseMember implements NodeService {
     node.ring()
         .onMetadata(newer -> {
           if (!newer.transactions().pauses().isEmpty()) {
-            node.shard().execute(this::look);
+            node.shard().execute(this::reconcile);
           }
         });
-    look();
+    reconcile();
   }
 
-  private void look() {
+  private void reconcile() {
     for (TransactionPause pause : node.metadata().transactions().pauses()) {
       if (!pause.isInForce()) {
         continue;

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class VotingRight {
   private static final Logger log = LoggerFactory.getLogger(VotingRight.class);
-  private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final NodeCore core;
   private final Worker settling;
@@ -120,7 +120,7 @@ public final class VotingRight {
    */
   public Procedure awaitVoteTransfer(long deadlineNanos) {
     return steps()
-        .until(() -> !isVoter() || core.clock().nanos() - deadlineNanos >= 0, LOOK_AGAIN_NANOS);
+        .until(() -> !isVoter() || core.clock().nanos() - deadlineNanos >= 0, CHECK_INTERVAL_NANOS);
   }
 
   private boolean isVoter() {

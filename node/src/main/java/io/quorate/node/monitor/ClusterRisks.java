@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterRisks {
   /** A minute, so that the restart of a node does not count. */
-  private static final int STALLED_LOOKS = 7;
+  private static final int STALLED_CHECKS = 7;
 
   private final NodeCore node;
   private final Transitions transitions;
   private final RaftProblems raft = new RaftProblems();
-  private final LastingProblems stalls = new LastingProblems(STALLED_LOOKS);
+  private final LastingProblems stalls = new LastingProblems(STALLED_CHECKS);
   private Map<Long, Streaming.Progress> lastProgress = Map.of();
   private @Nullable Availability lastAvailability;
   private List<String> keyspacesAtRisk = List.of();

@@ -160,7 +160,7 @@ public final class HistoryRecorder {
     if (node.life().isNormal()) {
       compareProblems();
     }
-    workLog.look();
+    workLog.check();
     history.save();
     node.shard().execute(this::scheduleSample);
   }

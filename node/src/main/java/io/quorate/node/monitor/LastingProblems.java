@@ -5,20 +5,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Passes on the problems that several looks in a row have found. Not thread-safe. */
+/** Passes on the problems that several checks in a row have found. Not thread-safe. */
 final class LastingProblems {
-  private final int neededLooks;
-  private Map<Problem, Integer> looks = Map.of();
+  private final int neededChecks;
+  private Map<Problem, Integer> checks = Map.of();
 
-  LastingProblems(int neededLooks) {
-    this.neededLooks = neededLooks;
+  LastingProblems(int neededChecks) {
+    this.neededChecks = neededChecks;
   }
 
-  /** Takes the problems of one look, and returns those that have lasted. */
+  /** Takes the problems of one check, and returns those that have lasted. */
   List<Problem> among(List<Problem> found) {
     Map<Problem, Integer> next = new HashMap<>();
-    found.forEach(each -> next.put(each, looks.getOrDefault(each, 0) + 1));
-    looks = next;
-    return found.stream().filter(each -> next.getOrDefault(each, 0) >= neededLooks).toList();
+    found.forEach(each -> next.put(each, checks.getOrDefault(each, 0) + 1));
+    checks = next;
+    return found.stream().filter(each -> next.getOrDefault(each, 0) >= neededChecks).toList();
   }
 }

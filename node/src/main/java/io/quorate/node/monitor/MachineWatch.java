@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Samples what Linux reports about this process and its machine. One thread calls {@link #look};
+ * Samples what Linux reports about this process and its machine. One thread calls {@link #check};
  * any thread may read the results.
  */
 final class MachineWatch {
@@ -39,7 +39,7 @@ final class MachineWatch {
   }
 
   /** Takes a sample. Blocks. */
-  void look(long nowNanos) {
+  void check(long nowNanos) {
     Matcher resident = RESIDENT.matcher(text("/proc/self/status"));
     if (!resident.find()) {
       return; // not Linux

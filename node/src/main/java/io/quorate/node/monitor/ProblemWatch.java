@@ -41,9 +41,9 @@ import java.util.stream.Stream;
 /**
  * The problems of this node and of its cluster, as this node sees them. Some problems are visible
  * at any moment, for example that a node is down. Others are visible only in changes of the
- * counters: {@link #look} compares the counters with their values at its last call.
+ * counters: {@link #check} compares the counters with their values at its last call.
  *
- * <p>A problem that {@link #look} has found is reported for 25 s, so that it does not appear and
+ * <p>A problem that {@link #check} has found is reported for 25 s, so that it does not appear and
  * disappear with each call. Safe for concurrent use.
  *
  * <p>The counters are read on a separate thread, because this can take long: a node may have
@@ -80,18 +80,18 @@ public final class ProblemWatch {
   private long noCompactionNanos;
   private final Map<String, Found> found = new TreeMap<>();
 
-  /** The problems of one kind that {@link #look} has found. */
+  /** The problems of one kind that {@link #check} has found. */
   private record Found(long untilNanos, List<Problem> problems) {}
 
-  /** The problems that the last calls of {@link #look} have found. */
+  /** The problems that the last calls of {@link #check} have found. */
   private volatile List<Problem> recent = List.of();
 
-  /** The problems of the cluster and of the machine at the last look. */
+  /** The problems of the cluster and of the machine at the last check. */
   private volatile List<Problem> ofSurroundings = List.of();
 
   private volatile boolean wasLeaderless;
 
-  /** The state at the last call of {@link #look} at which the registers could be read. */
+  /** The state at the last call of {@link #check} at which the registers could be read. */
   private volatile TransactionStatus transactions;
 
   public ProblemWatch(NodeParts parts) {
@@ -127,11 +127,11 @@ public final class ProblemWatch {
   }
 
   /** Looks for problems since the last call. Called every ten seconds. */
-  public void look() {
+  public void check() {
     EngineStatus storage = node.engine().status();
     storage.timestampsAbove(
         node.clock().wallMicros() + FUTURE_MICROS,
-        future -> storage.usedPartitions(used -> thread.execute(() -> look(used, future))));
+        future -> storage.usedPartitions(used -> thread.execute(() -> check(used, future))));
     // Damaged registers are reported as damaged files.
     TransactionStatus.ask(
         node,
@@ -139,7 +139,7 @@ public final class ProblemWatch {
         Callback.of(status -> transactions = status, unreadable -> {}));
   }
 
-  private void look(UsedPartitions used, Map<UUID, Long> futureTimestamps) {
+  private void check(UsedPartitions used, Map<UUID, Long> futureTimestamps) {
     long now = node.clock().nanos();
     LoadTotals totals = recentLoad.now().to();
     List<RequestedPartition> withTombstones =
@@ -168,7 +168,7 @@ public final class ProblemWatch {
     found.values().removeIf(each -> now - each.untilNanos() >= 0);
     recent = found.values().stream().flatMap(each -> each.problems().stream()).toList();
     wasLeaderless = isLeaderless();
-    machine.look(node.clock().nanos());
+    machine.check(node.clock().nanos());
     List<Problem> starved =
         Optional.ofNullable(machine.pressure()).flatMap(MachineWaits::starvation).stream().toList();
     ofSurroundings =
@@ -386,7 +386,7 @@ public final class ProblemWatch {
         down.add(info.internode().brief());
       }
     }
-    if (down.isEmpty()) { // they may have returned since the last look
+    if (down.isEmpty()) { // they may have returned since the last check
       problems.removeIf(each -> each.name().equals(Alert.QUORUM_AT_RISK.alert()));
     } else {
       problems.add(

@@ -21,7 +21,7 @@ final class RaftProblems {
   private static final int USUAL_ELECTIONS = 2;
   private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
 
-  /** The times of the looks in the last hour that found the leader of a new term. */
+  /** The times of the checks in the last hour that found the leader of a new term. */
   private final Deque<Long> elections = new ArrayDeque<>();
 
   private final LastingProblems lags = new LastingProblems(2);
@@ -57,7 +57,7 @@ final class RaftProblems {
     return problems;
   }
 
-  /** Returns the live members that still lack an entry which was committed at the last look. */
+  /** Returns the live members that still lack an entry which was committed at the last check. */
   private List<Problem> lagging(RaftStatus raft, Set<PeerId> up) {
     Stream<PeerId> followers =
         raft.peers().stream()

@@ -60,7 +60,7 @@ public final class StorageWatch {
    *
    * @param then called on a background thread
    */
-  public void look(StorageEngine engine, Runnable then) {
+  public void check(StorageEngine engine, Runnable then) {
     updateMetrics(engine, then);
     if (looks++ % LOOKS_BETWEEN_SNAPSHOTS == 0) {
       engine.snapshots().list(new NewestSnapshot());

@@ -31,7 +31,7 @@ final class WorkLog {
   private final StorageReports reports;
   private final Function<UUID, String> tableName;
 
-  /** The tasks that had not ended at the last look, with their state then. */
+  /** The tasks that had not ended at the last check, with their state then. */
   private Map<Long, State> open = Map.of();
 
   private long lastId;
@@ -57,7 +57,7 @@ final class WorkLog {
   }
 
   /** Logs the work since the last call. Called every ten seconds. */
-  void look() {
+  void check() {
     Map<Kind, Map<State, Sum>> news = new EnumMap<>(Kind.class);
     Map<Long, State> stillOpen = new TreeMap<>();
     for (Tasks.Task task : tasks.all()) {

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class Cleanup implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(Cleanup.class);
 
-  /** The pause before a look. Requests that were planned with the old owners end meanwhile. */
+  /** The pause before a pass. Requests that were planned with the old owners end meanwhile. */
   private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** The pause after a cleanup that has failed or was cancelled. */
@@ -53,8 +53,8 @@ public final class Cleanup implements NodeService {
   /** The last ownership epoch, and the changes that were under way. */
   private List<Long> ownership = List.of();
 
-  /** The pause before the next look; 0 if none is needed. */
-  private long nextLookNanos;
+  /** The pause before the next pass; 0 if none is needed. */
+  private long nextPassNanos;
 
   Cleanup(NodeCore node) {
     this.node = node;
@@ -90,31 +90,31 @@ public final class Cleanup implements NodeService {
       if (metadata.transitions().stream().anyMatch(each -> each.receivers().contains(self))) {
         clean.clear(); // if the change is cancelled, the node has more rows for the same tokens
       }
-      lookAfter(DELAY_NANOS);
+      reconcileAfter(DELAY_NANOS);
     }
   }
 
-  /** Plans a look. If one is under way, the pause begins at its end. */
-  private void lookAfter(long nanos) {
-    nextLookNanos = Math.max(nextLookNanos, nanos);
+  /** Plans a pass. If one is under way, the pause begins at its end. */
+  private void reconcileAfter(long nanos) {
+    nextPassNanos = Math.max(nextPassNanos, nanos);
     if (worker.isIdle()) {
-      worker.start(plannedLooks().onlyWhile(node.life()::isNormal));
+      worker.start(plannedPasses().onlyWhile(node.life()::isNormal));
     }
   }
 
-  private Procedure plannedLooks() {
-    long pauseNanos = nextLookNanos;
-    nextLookNanos = 0;
+  private Procedure plannedPasses() {
+    long pauseNanos = nextPassNanos;
+    nextPassNanos = 0;
     ClusterMetadata settled = node.metadata();
     return pauseNanos == 0
         ? NOTHING
-        : steps().sleep(pauseNanos).then(() -> look(settled)).then(this::plannedLooks);
+        : steps().sleep(pauseNanos).then(() -> reconcile(settled)).then(this::plannedPasses);
   }
 
   /**
    * @param settled the metadata from before the pause
    */
-  private Procedure look(ClusterMetadata settled) {
+  private Procedure reconcile(ClusterMetadata settled) {
     List<Kept> tables = new ArrayList<>();
     clean.keySet().removeIf(keyspace -> settled.keyspace(keyspace) == null);
     for (KeyspaceMetadata keyspace : settled.keyspaces()) {
@@ -124,13 +124,13 @@ public final class Cleanup implements NodeService {
         keyspace.tables().values().forEach(table -> tables.add(new Kept(table, tokens)));
       }
     }
-    return steps().forEach(tables, this::lookAt);
+    return steps().forEach(tables, this::reconcileTable);
   }
 
   /** The tokens of a table whose rows this node keeps. */
   private record Kept(TableMetadata table, List<TokenRange> tokens) {}
 
-  private Procedure lookAt(Kept kept) {
+  private Procedure reconcileTable(Kept kept) {
     List<TokenRange> others = TokenRange.complement(kept.tokens);
     return steps()
         .<Boolean>receive(
@@ -140,7 +140,7 @@ public final class Cleanup implements NodeService {
 
   /** Removes the rows that are outside of some tokens, and that this node does not own now. */
   private Procedure cleanUp(TableMetadata table, List<TokenRange> tokens) {
-    // The next look finds out whether rows are left, for example in a memtable.
+    // The next pass finds out whether rows are left, for example in a memtable.
     clean.remove(table.keyspace());
     StorageEngine engine = node.engine();
     return node.catchUp()
@@ -150,10 +150,10 @@ public final class Cleanup implements NodeService {
         .await(ended -> engine.flush(table.id(), Callback.ended(ended)))
         .io(answer ->
             engine.maintenance().cleanup(table.id(), orOwned(node, table, tokens), answer))
-        .run(() -> lookAfter(DELAY_NANOS))
+        .run(() -> reconcileAfter(DELAY_NANOS))
         .ifFailed(why -> {
           log.warn("cannot yet remove the rows of {} that this node does not own: {}", table, why);
-          lookAfter(REST_NANOS);
+          reconcileAfter(REST_NANOS);
         });
   }
 

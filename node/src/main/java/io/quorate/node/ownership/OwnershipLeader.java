@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OwnershipLeader implements NodeService, Membership.Listener {
   private static final Logger log = LoggerFactory.getLogger(OwnershipLeader.class);
-  private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long RECONCILE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** Nodes that start within this time join in one change. */
   private static final long GATHER_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -66,7 +66,7 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
   @Override
   public void start() {
     node.onMetadata(this::metadataChanged);
-    proposals.every(LOOK_EVERY_NANOS, this::tick);
+    proposals.every(RECONCILE_INTERVAL_NANOS, this::tick);
   }
 
   @Override
@@ -92,14 +92,14 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
     metadata
         .transitions()
         .forEach(each -> begunNanos.putIfAbsent(each.number(), node.clock().nanos()));
-    look();
+    reconcile();
   }
 
   private void tick() {
     if (isOutage(node.metadata())) {
       outageEndMillis = downtime.watchedMillis();
     }
-    look();
+    reconcile();
   }
 
   private boolean isOutage(ClusterMetadata metadata) {
@@ -111,7 +111,7 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
     return down > Math.max(1, metadata.nodes().size() / OUTAGE_SHARE);
   }
 
-  private void look() {
+  private void reconcile() {
     ClusterMetadata metadata = node.metadata();
     boolean hasWork =
         metadata.isChanging()
@@ -171,7 +171,7 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
                 change,
                 outcome ->
                     outcome instanceof ChangeOutcome.Applied
-                        ? steps().run(() -> node.shard().execute(this::look))
+                        ? steps().run(() -> node.shard().execute(this::reconcile))
                         : NOTHING)
             .orElse(_ -> NOTHING));
   }

@@ -44,11 +44,11 @@ public final class Rebuild {
   Rebuild(NodeCore node, StreamingFactory streamingFactory) {
     this.node = node;
     this.streamingFactory = streamingFactory;
-    node.onMetadata(this::look);
+    node.onMetadata(this::reconcile);
   }
 
   /** Stops the rebuild if ownership has changed, since its ranges may be wrong then. */
-  private void look() {
+  private void reconcile() {
     Streaming now = running;
     if (now != null && node.metadata().ownershipEpoch() != runningFor) {
       running = null;

@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SharedFetch {
   private static final Logger log = LoggerFactory.getLogger(SharedFetch.class);
-  private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The neighbours are given up when they have failed for so long. */
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -240,7 +240,7 @@ final class SharedFetch {
             ranges -> answered(neighbour, ranges),
             refusal -> {
               if (clock.nanos() - heardNanos < TIMEOUT_NANOS) {
-                shard.schedule(LOOK_EVERY_NANOS, () -> ask(neighbour, heardNanos));
+                shard.schedule(CHECK_INTERVAL_NANOS, () -> ask(neighbour, heardNanos));
               } else {
                 turnToSources(neighbour.node().internode() + ": " + refusal.why());
               }
@@ -250,7 +250,7 @@ final class SharedFetch {
   private void answered(Neighbour neighbour, List<TokenRange> ranges) {
     List<TokenRange> share = TokenRange.union(neighbour.share());
     if (ranges.isEmpty()) {
-      shard.schedule(LOOK_EVERY_NANOS, this::awaitNeighbours);
+      shard.schedule(CHECK_INTERVAL_NANOS, this::awaitNeighbours);
     } else if (TokenRange.intersection(share, TokenRange.complement(ranges)).isEmpty()) {
       awaited.remove(neighbour.node().hostId());
       awaitNeighbours();
@@ -274,7 +274,7 @@ final class SharedFetch {
       turnToSources(trouble);
     } else {
       long progressNanos = trouble == null ? clock.nanos() : sinceNanos;
-      shard.schedule(LOOK_EVERY_NANOS, () -> watch(now, progressNanos));
+      shard.schedule(CHECK_INTERVAL_NANOS, () -> watch(now, progressNanos));
     }
   }
 

@@ -112,8 +112,8 @@ public final class Transitions implements NodeService {
   /** Starts to follow the metadata. */
   @Override
   public void start() {
-    node.onMetadata(this::look);
-    node.shard().execute(this::look);
+    node.onMetadata(this::reconcile);
+    node.shard().execute(this::reconcile);
     // Transitions may have ended while this node was down.
     node.ring().whenPublished(() -> streamings.deleteObsoleteLogs(node.metadata()));
   }
@@ -129,7 +129,7 @@ public final class Transitions implements NodeService {
     return progress;
   }
 
-  private void look() {
+  private void reconcile() {
     ClusterMetadata metadata = node.metadata();
     stopOver(metadata);
     if (metadata.isRemoved(hostId) && !isOut) {
@@ -165,7 +165,7 @@ public final class Transitions implements NodeService {
       removals.start(
           outdatedRows
               .remove(transition, pieces, doneLog, streamings.fetches().acceptor())
-              .run(() -> node.shard().execute(this::look)));
+              .run(() -> node.shard().execute(this::reconcile)));
     }
   }
 

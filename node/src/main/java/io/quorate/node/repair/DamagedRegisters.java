@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class DamagedRegisters implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(DamagedRegisters.class);
-  private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long ROUND_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long RECONCILE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long ROUND_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final UUID TABLE = InternalTable.REGISTERS.id();
 
@@ -72,10 +72,10 @@ public final class DamagedRegisters implements NodeService {
 
   @Override
   public void start() {
-    worker.every(LOOK_EVERY_NANOS, this::look);
+    worker.every(RECONCILE_INTERVAL_NANOS, this::reconcile);
   }
 
-  private void look() {
+  private void reconcile() {
     if (worker.isIdle() && !damagedTokens().isEmpty()) {
       worker.start(
           steps()
@@ -132,7 +132,7 @@ public final class DamagedRegisters implements NodeService {
     }
 
     private Procedure untilDone(Procedure step) {
-      return step.retry(() -> LOOK_EVERY_NANOS, DamagedRegisters.this::explain);
+      return step.retry(() -> RECONCILE_INTERVAL_NANOS, DamagedRegisters.this::explain);
     }
 
     private void requestRound() {
@@ -154,7 +154,7 @@ public final class DamagedRegisters implements NodeService {
       if (round.step() == RepairRound.Step.COMPARING && !round.absent().contains(node.hostId())) {
         rounds.leaveRound(); // the comparison may need reads that this node refuses
       }
-      return steps().sleep(ROUND_LOOK_NANOS).then(this::awaitFence);
+      return steps().sleep(ROUND_POLL_NANOS).then(this::awaitFence);
     }
 
     private Procedure fetchAll() {

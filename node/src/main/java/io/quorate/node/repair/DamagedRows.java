@@ -58,7 +58,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DamagedRows implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(DamagedRows.class);
-  private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long RECONCILE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final NodeCore node;
   private final RepairState state;
@@ -84,10 +84,10 @@ public final class DamagedRows implements NodeService {
 
   @Override
   public void start() {
-    worker.every(LOOK_EVERY_NANOS, this::look);
+    worker.every(RECONCILE_INTERVAL_NANOS, this::reconcile);
   }
 
-  private void look() {
+  private void reconcile() {
     if (!node.life().isNormal() || !worker.isIdle()) {
       return;
     }
@@ -108,7 +108,7 @@ public final class DamagedRows implements NodeService {
 
   /**
    * Gives up the lost rows of an internal table. Each logged batch is also in the log of another
-   * node, and each canary is written again within seconds. After a failure, the next look tries
+   * node, and each canary is written again within seconds. After a failure, the next pass tries
    * again.
    */
   private Procedure dropLostRows(UUID table) {

@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RoundClosing {
   private static final Logger log = LoggerFactory.getLogger(RoundClosing.class);
-  private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** A report names more lacking nodes only if they are at most half of the cluster. */
   private static final int MAX_NAMED_NODES = 16;
@@ -98,7 +98,7 @@ final class RoundClosing {
             .then(this::flushAndReport);
     return node.settle()
         .then(this::awaitEarlierWrites)
-        .then(attempt.retry(() -> LOOK_EVERY_NANOS, why -> waitsFor = why))
+        .then(attempt.retry(() -> CHECK_INTERVAL_NANOS, why -> waitsFor = why))
         .onlyWhile(this::isAwaited);
   }
 

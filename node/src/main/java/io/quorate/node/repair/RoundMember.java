@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RoundMember implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(RoundMember.class);
-  private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RECONCILE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long REPORT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long MAX_MARGIN_SECONDS = 600;
 
@@ -188,7 +188,7 @@ public final class RoundMember implements NodeService {
     last = last.clean(false);
 
     node.onMetadata(this::follow);
-    proposals.every(LOOK_EVERY_NANOS, this::look);
+    proposals.every(RECONCILE_INTERVAL_NANOS, this::reconcile);
   }
 
   /** Records whether all replicas have the writes of this node, or hints for them. */
@@ -264,7 +264,7 @@ public final class RoundMember implements NodeService {
             .then(propose(report))
             .ifFailed(why -> {
               log.warn("cannot close repair round {} yet: {}", report.round(), why);
-              closing = null; // the next look begins again
+              closing = null; // the next pass begins again
             }));
   }
 
@@ -319,7 +319,7 @@ public final class RoundMember implements NodeService {
   // ---------------------------------------------------------------------------------------------
   // Beginning rounds, and leaving out nodes
 
-  private void look() {
+  private void reconcile() {
     if (!node.life().isNormal() || isStopped) {
       return;
     }

@@ -39,10 +39,10 @@ final class RestoreLeader implements NodeService {
 
   @Override
   public void start() {
-    worker.every(TimeUnit.SECONDS.toNanos(1), this::look);
+    worker.every(TimeUnit.SECONDS.toNanos(1), this::reconcile);
   }
 
-  private void look() {
+  private void reconcile() {
     Restore restore = node.metadata().restore();
     if (restore == null || !node.ring().isLeader()) {
       return;

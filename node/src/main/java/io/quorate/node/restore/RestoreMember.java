@@ -41,8 +41,8 @@ final class RestoreMember implements NodeService {
 
   @Override
   public void start() {
-    node.onMetadata(this::look);
-    turns.every(TimeUnit.SECONDS.toNanos(1), this::look);
+    node.onMetadata(this::reconcile);
+    turns.every(TimeUnit.SECONDS.toNanos(1), this::reconcile);
   }
 
   /** Returns the import or verification of the present turn; null if there is none. Any thread. */
@@ -51,7 +51,7 @@ final class RestoreMember implements NodeService {
     return present == null ? null : present.work();
   }
 
-  private void look() {
+  private void reconcile() {
     Restore restore = node.metadata().restore();
     if (restore == null) {
       return;
@@ -67,7 +67,7 @@ final class RestoreMember implements NodeService {
           next.take()
               .run(() -> {
                 turn = null;
-                node.shard().execute(this::look);
+                node.shard().execute(this::reconcile);
               }));
     }
   }

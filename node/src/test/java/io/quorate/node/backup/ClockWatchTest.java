@@ -30,11 +30,11 @@ class ClockWatchTest implements Clock {
     List<Doubt> doubts = new ArrayList<>();
     ClockWatch watch = new ClockWatch(this, () -> 0, doubts::add);
     errorMicros = 55_000_000;
-    watch.look();
+    watch.check();
     trueMicros = 120 * MINUTE;
-    watch.look();
+    watch.check();
     errorMicros = 0;
-    watch.look();
+    watch.check();
 
     for (int minute = 0; minute <= 120; minute++) {
       long backup = minute * MINUTE;

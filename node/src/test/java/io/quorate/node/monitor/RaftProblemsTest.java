@@ -25,7 +25,7 @@ class RaftProblemsTest {
   private long nowNanos;
 
   /** Returns the problems that the leader finds ten seconds later. */
-  private String look(long term, long commitIndex, long matchOfLast) {
+  private String check(long term, long commitIndex, long matchOfLast) {
     nowNanos += TimeUnit.SECONDS.toNanos(10);
     PeerId self = VOTERS.getFirst();
     RaftStatus.PeerStatus last =
@@ -57,26 +57,26 @@ class RaftProblemsTest {
 
   @Test
   void theThirdElectionInAnHourIsAProblem() {
-    assertThat(look(40, 1, 1) + look(41, 1, 1) + look(45, 1, 1) + look(45, 1, 1)).isEmpty();
-    assertThat(look(46, 1, 1)).contains("more than two elections");
+    assertThat(check(40, 1, 1) + check(41, 1, 1) + check(45, 1, 1) + check(45, 1, 1)).isEmpty();
+    assertThat(check(46, 1, 1)).contains("more than two elections");
     nowNanos += TimeUnit.HOURS.toNanos(1);
-    assertThat(look(46, 1, 1)).isEmpty();
+    assertThat(check(46, 1, 1)).isEmpty();
   }
 
   @Test
   void lagIsMeasuredInTimeAndOnlyForLiveMembers() {
-    assertThat(look(1, 100, 50) + look(1, 200, 150) + look(1, 300, 299) + look(1, 300, 299))
+    assertThat(check(1, 100, 50) + check(1, 200, 150) + check(1, 300, 299) + check(1, 300, 299))
         .isEmpty();
-    assertThat(look(1, 300, 299)).isEqualTo("e is more than 10 s behind the metadata log");
+    assertThat(check(1, 300, 299)).isEqualTo("e is more than 10 s behind the metadata log");
     up.remove(VOTERS.getLast());
-    assertThat(look(1, 300, 299)).isEmpty();
+    assertThat(check(1, 300, 299)).isEmpty();
   }
 
   @Test
   void fiveVotersAreAtRiskWithExactlyThreeUp() {
     for (int down = 1; down <= 3; down++) {
       up.remove(VOTERS.get(down));
-      assertThat(look(1, 1, 1).contains("one more voter")).isEqualTo(down == 2);
+      assertThat(check(1, 1, 1).contains("one more voter")).isEqualTo(down == 2);
     }
   }
 }

@@ -41,9 +41,9 @@ class WorkLogTest {
   }
 
   /** Simulations of other tests may log on their own threads. */
-  private List<String> look() {
+  private List<String> check() {
     logged.list.clear();
-    work.look();
+    work.check();
     return List.copyOf(logged.list).stream()
         .filter(event -> event.getThreadName().equals(Thread.currentThread().getName()))
         .map(event -> event.getLevel() + " " + event.getFormattedMessage())
@@ -60,11 +60,11 @@ class WorkLogTest {
   @Test
   void aTaskIsLoggedOnceWhileItRunsAndOnceAtItsEnd() {
     StorageTask task = begin(Kind.INDEX_BUILD, 1, 64 << 20);
-    assertThat(look()).containsExactly("INFO index build of t1 is running (64 MiB)");
-    assertThat(look()).isEmpty();
+    assertThat(check()).containsExactly("INFO index build of t1 is running (64 MiB)");
+    assertThat(check()).isEmpty();
     task.end(State.FAILED, "the disk is full");
-    assertThat(look()).containsExactly("WARN index build of t1 has failed: the disk is full");
-    assertThat(look()).isEmpty();
+    assertThat(check()).containsExactly("WARN index build of t1 has failed: the disk is full");
+    assertThat(check()).isEmpty();
   }
 
   @Test
@@ -75,16 +75,16 @@ class WorkLogTest {
       begin(Kind.CLEANUP, table, 0).end(State.DONE, null);
     }
     String tables = "t1000, t1001, t1002, t1003, t1004 and 995 more";
-    assertThat(look()).containsExactly("INFO cleanup of " + tables + " is done");
+    assertThat(check()).containsExactly("INFO cleanup of " + tables + " is done");
     for (int look = 2; look < 6; look++) {
-      assertThat(look()).isEmpty();
+      assertThat(check()).isEmpty();
     }
-    assertThat(look())
+    assertThat(check())
         .containsExactly(
             "INFO flushed 1000 MiB of " + tables + " in the last minute",
             "INFO compacted 2000 MiB of " + tables + " in the last minute");
     for (int look = 0; look < 6; look++) {
-      assertThat(look()).isEmpty();
+      assertThat(check()).isEmpty();
     }
   }
 }

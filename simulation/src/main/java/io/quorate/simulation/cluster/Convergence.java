@@ -29,7 +29,7 @@ public final class Convergence {
     this.registers = registers;
     this.beginNanos = world.nowNanos();
     this.missing = new ArrayList<>(history.acknowledged().entrySet());
-    look();
+    check();
   }
 
   public boolean isOver() {
@@ -41,7 +41,7 @@ public final class Convergence {
     return afterMillis;
   }
 
-  private void look() {
+  private void check() {
     if (missing.isEmpty()) {
       afterMillis = TimeUnit.NANOSECONDS.toMillis(world.nowNanos() - beginNanos);
       return;
@@ -60,9 +60,9 @@ public final class Convergence {
             if (found.size() == cluster.hosts().size()) {
               if (found.stream().allMatch(value -> value >= least)) {
                 missing.removeFirst();
-                look();
+                check();
               } else {
-                world.after(TimeUnit.MILLISECONDS.toNanos(20), this::look);
+                world.after(TimeUnit.MILLISECONDS.toNanos(20), this::check);
               }
             }
           });

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * time to time, and begins it again if it has failed.
  */
 public final class LongJobs {
-  private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final UUID TABLE = BulkRows.TABLE.id();
 
   /** The first four jobs need an {@link Operator} that has begun. */
@@ -81,7 +81,7 @@ public final class LongJobs {
     if (!hosts.isEmpty() && steps.advance(hosts.get(world.random().nextInt(hosts.size())))) {
       ended.run();
     } else {
-      world.after(LOOK_EVERY_NANOS, () -> watch(steps, ended));
+      world.after(CHECK_INTERVAL_NANOS, () -> watch(steps, ended));
     }
   }
 

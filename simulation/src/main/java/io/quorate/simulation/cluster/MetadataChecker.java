@@ -70,7 +70,7 @@ public final class MetadataChecker {
 
   /** Checks the node of a host. */
   @SuppressWarnings("ReferenceEquality") // immutable values that are replaced on change
-  public void look(SimulatedHost host) {
+  public void check(SimulatedHost host) {
     RunningNode node = cluster.process(host);
     RaftCore core = node == null ? null : node.raft().core();
     Seen before = seen.computeIfAbsent(host, added -> new Seen(new PeerId(added.name())));

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * the end of a run thereby verify that rule, too.
  */
 public final class Operator {
-  private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long RECONCILE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
   private static final int MAX_NODES = 9;
   private static final int MAX_TOGETHER = 3;
@@ -147,7 +147,7 @@ public final class Operator {
 
   public void begin() {
     nextPlanNanos = world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(3_000));
-    look();
+    reconcile();
   }
 
   /** Lets nodes die for good from now on. */
@@ -210,8 +210,8 @@ public final class Operator {
         && cluster.metadata(via).missed().isEmpty();
   }
 
-  private void look() {
-    world.after(LOOK_EVERY_NANOS, this::look);
+  private void reconcile() {
+    world.after(RECONCILE_INTERVAL_NANOS, this::reconcile);
     rememberHostIds();
     SimulatedHost via = upToDateNode();
     if (via == null) {

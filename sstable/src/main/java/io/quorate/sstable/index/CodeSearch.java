@@ -129,7 +129,7 @@ public final class CodeSearch {
   private long scannedCodes;
 
   /** The number of scanned codes at which {@link #hasSettled} looks again. */
-  private long nextLook;
+  private long nextCheck;
 
   /** The greatest closeness of the centroid of a scanned list of an SSTable. */
   private float nearestCentroid = Float.NEGATIVE_INFINITY;
@@ -334,12 +334,12 @@ public final class CodeSearch {
   }
 
   private boolean hasSettled() {
-    if (scannedCodes < Math.max(nextLook, (long) MIN_CODES_PER_KEPT * keptCount)
+    if (scannedCodes < Math.max(nextCheck, (long) MIN_CODES_PER_KEPT * keptCount)
         || best.size() <= keptCount / KEPT_PER_BEST
         || order[0] >> Integer.SIZE > sortable(nearestCentroid)) {
       return false;
     }
-    nextLook = scannedCodes + scannedCodes / 8;
+    nextCheck = scannedCodes + scannedCodes / 8;
     int late = 0;
     for (Found found : best) {
       late += found.foundAt > scannedCodes / EARLY_PART ? 1 : 0;

@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
 public final class AutoSnapshots {
   private static final Logger LOG = LoggerFactory.getLogger(AutoSnapshots.class);
   private static final String SUFFIX = ".manifest";
-  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Snapshots give way below this share of free space, which is above that of the alert. */
   private static final double LEAST_FREE_SHARE = 0.15;
@@ -78,7 +78,7 @@ public final class AutoSnapshots {
   /** By name, oldest first. Guarded by this object, like the next field. */
   private final Map<String, Kept> kept = new LinkedHashMap<>();
 
-  private boolean isLookPlanned;
+  private boolean isCheckPlanned;
 
   /** The commands that run or wait, in their order. Owned by the admin thread. */
   private final List<Command> commands = new ArrayList<>();
@@ -169,7 +169,7 @@ public final class AutoSnapshots {
 
   /** Begins to watch the age of the snapshots, and the free space. */
   public synchronized void start() {
-    planLook();
+    planCheck();
   }
 
   /** Returns null if the manifest is damaged. Its files are of no use without the schema. */
@@ -361,7 +361,7 @@ public final class AutoSnapshots {
       limitCount(_ -> true, MAX_SNAPSHOTS);
       kept.put(request.name(), describe(manifest, bytes.length, true));
       LOG.info("auto snapshot {} keeps {} bytes", request.name(), manifest.bytes());
-      planLook();
+      planCheck();
     } catch (IOException e) {
       events.backgroundWorkFailed("taking the auto snapshot " + request.name(), e);
       deleteOrReport(made);
@@ -495,14 +495,14 @@ public final class AutoSnapshots {
     return one.summary().name().equals(exempt);
   }
 
-  private void planLook() {
-    if (!isLookPlanned && !kept.isEmpty()) {
-      isLookPlanned = true;
-      environment.shards().get(0).schedule(LOOK_NANOS, () -> execute(this::look));
+  private void planCheck() {
+    if (!isCheckPlanned && !kept.isEmpty()) {
+      isCheckPlanned = true;
+      environment.shards().get(0).schedule(CHECK_INTERVAL_NANOS, () -> execute(this::check));
     }
   }
 
-  private synchronized void look() {
+  private synchronized void check() {
     try {
       for (Kept one : removable()) {
         if (ageMillis(one) >= lifetimeMillis) {
@@ -513,8 +513,8 @@ public final class AutoSnapshots {
     } catch (IOException e) {
       events.backgroundWorkFailed("deleting an auto snapshot", e);
     }
-    isLookPlanned = false;
-    planLook();
+    isCheckPlanned = false;
+    planCheck();
   }
 
   /** Returns an age that a snapshot has even if this node's wall clock is wrong. */
