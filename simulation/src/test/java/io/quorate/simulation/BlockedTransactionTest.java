@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.roles.Access;
 import io.quorate.node.api.TransactionAnswers.TransactionLoad;
 import io.quorate.node.monitor.TransactionStatus;
 import io.quorate.protocol.ConsistencyLevel;
@@ -71,7 +72,7 @@ class BlockedTransactionTest {
             TransactionStatus.ask(
                 cluster.node(host).core(),
                 cluster.node(host).parts().data().serial(),
-                Callback.of(status -> answers.add(status.describe()), why -> {})));
+                Callback.of(status -> answers.add(status.describe(Access.ANONYMOUS)), why -> {})));
     rounds.await(() -> !answers.isEmpty());
     return answers.getFirst();
   }

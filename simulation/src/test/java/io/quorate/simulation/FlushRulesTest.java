@@ -54,11 +54,11 @@ class FlushRulesTest {
         new PlantedMistake(
             "flush.ARRIVALS_AFTER_THE_MANIFEST",
             trial.withSymptom("the arrivals"),
-            new Edit("sstable.FlushJob", "files.arrivals().add(table.id(), leastMicros);", ""),
+            new Edit("sstable.FlushJob", "files.unrepaired().add(table.id(), leastMicros);", ""),
             new Edit(
                 "sstable.FlushJob",
                 "return fileBytes;",
-                "if (ON) { files.arrivals().add(table.id(), " + TIMESTAMP + "); } $")),
+                "if (ON) { files.unrepaired().add(table.id(), " + TIMESTAMP + "); } $")),
         new PlantedMistake(
             "flush.SEGMENTS_GO_BEFORE_THE_MANIFEST",
             trial.withSymptom("the acknowledged write"),
