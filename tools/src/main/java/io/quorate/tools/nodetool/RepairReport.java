@@ -78,8 +78,8 @@ final class RepairReport {
 
   private static String absence(AbsentNode absent) {
     return absent.completeUntilMillis() == null
-        ? "which may be missing writes. All tombstones are kept for it"
-        : "which may be missing writes since "
+        ? "which may lack writes. All tombstones are kept for it"
+        : "which may lack writes since "
             + SnapshotReports.time(absent.completeUntilMillis())
             + ". Tombstones since then are kept for it";
   }

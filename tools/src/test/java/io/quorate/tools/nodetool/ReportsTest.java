@@ -71,7 +71,7 @@ class ReportsTest {
         .isEqualTo(
             """
             Replicas            have all writes up to <time> (50m 00s ago)
-              except            10.0.0.3, which may be missing writes since <time>.
+              except            10.0.0.3, which may lack writes since <time>.
                                 Tombstones since then are kept for it
             Tombstones          purged up to <time>
             Repair round        the nodes complete earlier writes

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** If this breaks, the site plays something that the real playground no longer does. */
+@Tag("ci")
 class RecordedScenesTest {
   private static final Path PAGE =
       Path.of("../../tools/src/main/resources/io/quorate/tools/demo/playground");
