@@ -869,7 +869,7 @@ final class PaxosQueue {
                 refusal -> readMajority.run()));
   }
 
-  /** Lets the other confirming replicas confirm the rows of this node. */
+  /** Asks the other confirming replicas whether they have this node's rows. */
   private void askConfirming(Owners owners, Proof proof, Runnable confirmed, Runnable otherwise) {
     List<NodeInfo> confirming = proof.confirming();
     if (confirming.size() == 1) {

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * refused. Batch work is refused first: from half the limit on, it keeps only a small share.
  *
  * <p>A hot partition has a limit of its own ({@link PartitionLimit}). Only a few of its requests
- * count as in flight here, so it does not close the shedder for other partitions.
+ * count as in flight here, so it sheds no requests for other partitions.
  *
  * <p>A node that waits, for a disk or for another node, is not overloaded: its timers are on time.
  * Then only their memory limits the requests in flight.

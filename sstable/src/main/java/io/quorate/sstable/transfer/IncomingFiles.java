@@ -127,7 +127,7 @@ public final class IncomingFiles {
       if (files.truncations().epochOf(table.id()) > epoch) {
         throw new IOException("the table was truncated meanwhile");
       }
-      // These rows are not unrepaired: other replicas have reported them when they were written.
+      // These rows count as repaired: other replicas have reported them when they were written.
       // Their
       // old timestamps would make the next repair rounds compare all rows.
       for (SSTable sstable : complete) {
