@@ -278,7 +278,7 @@ class RetryTest {
       assertThatThrownBy(() -> patient.executeAsync(update.withTimeout(SHORT)).get())
           .cause()
           .isInstanceOf(ConnectionException.class)
-          .hasMessageFindingMatch("in time|before the request was sent");
+          .hasMessageFindingMatch("in time|before it was sent");
       answerEverywhere(Response.VoidResult.INSTANCE);
       patient.execute(update);
     }

@@ -56,7 +56,7 @@ class ClientCertificatesTest {
       assertThat(Clients.run(1, "nodetool", "-h", ADDRESS, "info"))
           .endsWith("pass --ssl to nodetool\n");
       assertThat(Clients.run(1, "nodetool", "--ssl", "-h", ADDRESS, "info"))
-          .endsWith("name that with --ca\n");
+          .endsWith("specify the CA with --ca\n");
     }
   }
 }
