@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.schema.RowCopies;
@@ -35,11 +36,13 @@ class LongKeysTest {
   private final SimulatedCluster cluster = new SimulatedCluster(world, 3);
   private final Accounts client = new Accounts(cluster, "none", 0);
   private final SimulatedHost first = cluster.hosts().getFirst();
+  private final LostMessages lost = new LostMessages();
   private long mostBytes;
 
   @BeforeEach
   void start() {
     cluster.setHintWindow(0);
+    cluster.filterMessaging(lost::filter);
     cluster.startAll();
   }
 
@@ -84,11 +87,11 @@ class LongKeysTest {
   void aReadRepairIsSplit() {
     createTable(3);
     SimulatedHost last = cluster.hosts().getLast();
-    cluster.hosts().forEach(other -> world.links().cut(last.name(), other.name()));
+    world.runFor(SECONDS.toNanos(30)); // until the first repair round is over
+    lost.lose((from, to, message) -> to.equals(last.name()) && LostMessages.mayUpdate(message));
     writeRows();
-    world.runFor(SECONDS.toNanos(20)); // until the connections break, and lose the writes
-    world.links().heal();
-    world.runFor(SECONDS.toNanos(5));
+    world.runFor(SECONDS.toNanos(20));
+    lost.lose((from, to, message) -> LostMessages.asks(message, Verb.HINT));
 
     new CqlClient(cluster)
         .send(
