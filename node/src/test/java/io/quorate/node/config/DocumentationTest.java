@@ -59,6 +59,8 @@ class DocumentationTest {
   /** Phrases that the code joins from several strings. */
   private static final Set<String> JOINED =
       Set.of(
+          "the bank has a total of",
+          "the restored cluster has a total of",
           "and its schema and roles",
           "because the archived log of",
           "clients can connect without",
