@@ -112,6 +112,7 @@ scriptName="$(basename "$0")"
 while IFS="=" read -r key value; do
   case "${key-}" in
   distributionUrl) distributionUrl=$(trim "${value-}") ;;
+  tarSha256Sum) tarSha256Sum=$(trim "${value-}") ;;
   distributionSha256Sum) distributionSha256Sum=$(trim "${value-}") ;;
   esac
 done <"$scriptDir/.mvn/wrapper/maven-wrapper.properties"
@@ -178,6 +179,7 @@ verbose "Downloading to: $TMP_DOWNLOAD_DIR/$distributionUrlName"
 # select .zip or .tar.gz
 if ! command -v unzip >/dev/null; then
   distributionUrl="${distributionUrl%.zip}.tar.gz"
+  distributionSha256Sum="$tarSha256Sum"
   distributionUrlName="${distributionUrl##*/}"
 fi
 

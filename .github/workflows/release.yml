@@ -17,14 +17,14 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           persist-credentials: false
       - name: The tag is the version
         if: github.event_name == 'push'
         run: test "$GITHUB_REF_NAME" = "v$(release/version)"
       # The last version becomes JAVA_HOME.
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
           java-version: |
@@ -43,7 +43,7 @@ jobs:
           export QUORATE_JAVA_HOME=$JAVA_HOME
           JAVA_HOME=$JAVA_HOME_17_X64 release/test-application
       - run: docker save -o target/image.tar "quorate:$(release/version)"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: release
           path: |
@@ -59,14 +59,21 @@ jobs:
     permissions:
       contents: write
       packages: write
+      id-token: write # signs the attestations
+      attestations: write
     env:
       GH_TOKEN: ${{ github.token }}
       GH_REPO: ${{ github.repository }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
           name: release
+      - name: Attest the files
+        uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
+        with:
+          subject-path: release/*
       - name: Push the image
+        id: image
         run: |
           version=${GITHUB_REF_NAME#v}
           image=ghcr.io/${GITHUB_REPOSITORY,,}:$version
@@ -74,6 +81,15 @@ jobs:
           docker tag "quorate:$version" "$image"
           echo "$GH_TOKEN" | docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin
           docker push "$image"
+          pushed=$(docker inspect --format '{{index .RepoDigests 0}}' "$image")
+          echo "name=${image%:*}" >> "$GITHUB_OUTPUT"
+          echo "digest=${pushed#*@}" >> "$GITHUB_OUTPUT"
+      - name: Attest the image
+        uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
+        with:
+          subject-name: ${{ steps.image.outputs.name }}
+          subject-digest: ${{ steps.image.outputs.digest }}
+          push-to-registry: true
       - name: Create the release
         run: >
           gh release create "$GITHUB_REF_NAME" release/* --verify-tag

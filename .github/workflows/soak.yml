@@ -22,21 +22,23 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
           java-version: 25
           cache: maven
-      - uses: mamba-org/setup-micromamba@v2 # installs SeaweedFS, Helm, and Java 11 for Cassandra
-      - uses: actions/cache@v4 # the fuzzer continues with the corpus of the last night
+      # Installs SeaweedFS, Helm, and Java 11 for Cassandra.
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+      # The fuzzer continues with the corpus of the last night.
+      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
         with:
           path: target/fuzz/*/corpus
           key: corpus-${{ github.run_id }}
           restore-keys: corpus-
       - run: .ci/soak 120
       - if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: reports
           path: |
