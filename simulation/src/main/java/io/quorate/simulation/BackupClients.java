@@ -92,7 +92,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
     run.repeat(
         4_800,
         () -> {
-          // A backup with a sick node takes minutes, and some command would always cancel it.
+          // These commands are faults: no server could complete a backup that is always cancelled.
           if (!run.faults.areOver()) {
             atSomeNode(this::act);
           }

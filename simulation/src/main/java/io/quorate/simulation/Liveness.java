@@ -22,7 +22,10 @@ import java.util.function.Consumer;
 
 /** Checks that a cluster recovers within fixed times after its faults have ended. */
 final class Liveness {
-  /** A lock for which nobody waits lasts for ten leases, and a lease for at most 30 s. */
+  /**
+   * A lock for which nobody waits lasts for ten leases of at most 30 s. No server can tell a dead
+   * holder from a slow one, and such a lock delays nobody.
+   */
   private static final int UNCONTENDED_LOCK_SECONDS = 300;
 
   private static final int METADATA_SECONDS = 10;
@@ -92,7 +95,8 @@ final class Liveness {
 
   void awaitNoLocksOrIntents() {
     List<String> uncontended = new ArrayList<>();
-    // Damaged registers are restored only when the next repair round has been closed.
+    // Damaged registers may be restored only after the next repair round. That round may wait for a
+    // request that the faults have lost, which no server can tell from a slow comparison.
     run.await(
         run.has(Fault.DAMAGED_REGISTERS) ? REPAIR_SECONDS : Simulation.PROGRESS_SECONDS,
         () -> remainders(uncontended).isEmpty(),
@@ -180,7 +184,8 @@ final class Liveness {
 
   /**
    * A node that has crashed during three attempts of some work pauses it for ten minutes or more.
-   * As an operator would, this ends the pause with a compaction.
+   * No node can tell such power losses from crashes that the work causes. As an operator would,
+   * this ends the pause with a compaction.
    */
   void resumePausedWork(SimulatedHost host) {
     StorageEngine engine = cluster.node(host).engine();

@@ -28,7 +28,7 @@ public enum Setting implements Ingredient {
   EQUAL_DATACENTERS,
   /** One more node in a third data centre has all rows. */
   THREE_DATACENTERS,
-  /** Time limits, and the intervals of repair rounds and archives, are ten times as long. */
+  /** Time limits are ten times as long. */
   LONG_TIME_LIMITS,
   /** Keyspaces have NetworkTopologyStrategy, and not SimpleStrategy. */
   NETWORK_TOPOLOGY,
@@ -134,9 +134,9 @@ public enum Setting implements Ingredient {
       case IMPATIENT_CHANGES ->
           cluster.setOwnershipPolicy(new OwnershipPolicy(1_000L << random.nextInt(3), 0));
       case ENCRYPTION -> encrypt(cluster, Base64.getEncoder().encode(random.secretBytes(32)));
-      case LOG_ARCHIVE -> cluster.setArchiveInterval(1_000L * cluster.timeFactor());
-      case ROUNDS -> cluster.setRepairInterval(6_000L * cluster.timeFactor());
-      case FAST_ROUNDS -> cluster.setRepairInterval(1_000L * cluster.timeFactor());
+      case LOG_ARCHIVE -> cluster.setArchiveInterval(1_000);
+      case ROUNDS -> cluster.setRepairInterval(6_000);
+      case FAST_ROUNDS -> cluster.setRepairInterval(1_000);
       case SHORT_HINTS -> cluster.setHintWindow(4_000);
       case NO_HINTS -> cluster.setHintWindow(1);
       case YOUNG_MEMTABLES -> cluster.setMemtableMaxAge(2_000);

@@ -112,8 +112,10 @@ class StreamedFilesTest {
     run.join();
 
     assertThat(run.injected).containsExactly(crash);
-    // Four parts are on their way. A join that began anew would take 7/4 of the chunks.
-    assertThat(run.chunks).isBetween(undisturbed.chunks, undisturbed.chunks * 3 / 2);
+    // Four parts of six chunks are in flight, and no server keeps what it has not synced.
+    int inFlight = 4 * 6;
+    assertThat(inFlight).as("less than a restart repeats").isLessThan(undisturbed.chunks / 2);
+    assertThat(run.chunks).isBetween(undisturbed.chunks, undisturbed.chunks + inFlight);
   }
 
   /** Three nodes with two replicas of each row, and a fourth one that joins. */

@@ -199,7 +199,8 @@ class TransitionStepsTest {
     run.work(8);
     SimulatedHost newNode = run.cluster.addHost();
     run.cluster.start(newNode);
-    // Each lost page of a fetch costs 10 s.
+    // A fifth of the pages are lost, and each costs 10 s. No receiver can tell a lost page from a
+    // slow source, whose work an earlier retry would multiply.
     run.await("it has joined", 600, () -> run.cluster.serves(newNode) && run.transition() == null);
     run.world.links().unreliable(0, 0, 0);
     run.stopWork();
