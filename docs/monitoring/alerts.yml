@@ -306,6 +306,15 @@ groups:
         annotations:
           summary: "A commit log sync failed on {{ $labels.instance }}"
           description: "Restart the node, and replace its disk if this happens again."
+      - alert: QuorateDiskHanging
+        expr: quorate_problems{problem="QuorateDiskHanging"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The data disk of {{ $labels.instance }} is hanging"
+          description: >-
+            Check the data disk and the kernel's log. If the disk does not recover, replace the
+            node.
       - alert: QuorateDiskSlow
         expr: >-
           rate(quorate_commitlog_sync_seconds_sum[5m])

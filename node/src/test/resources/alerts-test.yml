@@ -31,6 +31,7 @@ tests:
       - {series: 'quorate_problems{instance="a", problem="QuorateCanaryLost"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateCanaryLate"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateTransactionBlocked"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateDiskHanging"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateTombstones"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateWritesSlowed"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateNodeSick"}', values: '0x10 1x120'}
@@ -78,6 +79,7 @@ tests:
           - {labels: '{alertname="QuorateSchemaDisagreement"}', value: 1}
           - {labels: '{alertname="QuorateSnapshotOld"}', value: 1}
           - {labels: '{alertname="QuorateTransactionBlocked"}', value: 1}
+          - {labels: '{alertname="QuorateDiskHanging"}', value: 1}
           - {labels: '{alertname="QuorateWritesRefused"}', value: 1}
           - {labels: '{alertname="QuorateWritesSlowed"}', value: 1}
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -121,6 +123,7 @@ tests:
           - {labels: '{alertname="QuorateFutureTimestamps"}', value: 1}
           - {labels: '{alertname="QuorateWorkSetAside"}', value: 1}
           - {labels: '{alertname="QuorateTransactionBlocked"}', value: 1}
+          - {labels: '{alertname="QuorateDiskHanging"}', value: 1}
           - {labels: '{alertname="QuorateWritesRefused"}', value: 1}
       - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~"QuorateHintsWaiting|QuorateCompactionBehind"})
         eval_time: 2h

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The counters, sizes and failures of a {@link StorageEngine}. Safe for concurrent use. */
 public final class EngineStatus {
+  /** A disk that has not answered for this long is hanging, not just slow. */
+  public static final int HANG_SECONDS = 10;
+
   private final TableFiles files;
   private final EngineShards shards;
   private final CommitLog commitLog;
@@ -109,6 +112,11 @@ public final class EngineStatus {
   /** The time that a sync of the commit log takes at present. */
   public long recentSyncNanos() {
     return commitLog.recentSyncNanos();
+  }
+
+  /** Returns whether the commit log has been waiting for the disk for {@link #HANG_SECONDS}. */
+  public boolean isDiskHanging() {
+    return commitLog.stalledNanos() >= HANG_SECONDS * 1_000_000_000L;
   }
 
   /** The reason why the last flush of some table has failed; null if there is no such table. */

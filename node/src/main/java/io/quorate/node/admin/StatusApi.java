@@ -112,7 +112,7 @@ final class StatusApi {
 
   /**
    * Ready means joined, serving clients, and accepting writes. A rolling update should stop at a
-   * node whose disk is full.
+   * node whose disk is full or hanging.
    */
   private Reply ready() {
     if (!node.life().isNormal()) {
@@ -120,6 +120,9 @@ final class StatusApi {
     }
     if (!parts.isServing()) {
       return Reply.text(503, "not ready: the port for clients is closed\n");
+    }
+    if (node.engine().status().isDiskHanging()) {
+      return Reply.text(503, "not ready: the disk is hanging\n");
     }
     String refusal = node.engine().status().writeRefusal();
     return refusal == null

@@ -5,6 +5,7 @@ import io.quorate.environment.FileFailure;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
 import io.quorate.raft.RaftStatus;
+import io.quorate.sstable.EngineStatus;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.StorageMetrics;
 import io.quorate.sstable.snapshot.Snapshots;
@@ -149,6 +150,13 @@ public final class StorageWatch {
               ? Alert.COMMIT_LOG_FAILED.because(
                   "writes are refused until a restart: " + writeRefusal)
               : Alert.WRITES_REFUSED.because("writes are refused: " + writeRefusal));
+    }
+    if (engine.status().isDiskHanging()) {
+      problems.add(
+          Alert.DISK_HANGING.because(
+              "the disk is hanging: the commit log has waited for over "
+                  + EngineStatus.HANG_SECONDS
+                  + " s"));
     }
     if (engine.status().flushFailure() != null) {
       problems.add(

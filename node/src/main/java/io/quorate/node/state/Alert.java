@@ -149,6 +149,10 @@ public enum Alert {
       "QuorateCommitLogFailed",
       true,
       "Restart the node, and replace its disk if this happens again."),
+  DISK_HANGING(
+      "QuorateDiskHanging",
+      true,
+      "Check the data disk and the kernel's log. If the disk does not recover, replace the node."),
   DISK_SLOW(
       "QuorateDiskSlow",
       false,
@@ -253,6 +257,7 @@ public enum Alert {
               HINTS_WAITING,
               HINTS_REFUSED,
               REPAIR_LATE);
+      case DISK_HANGING -> List.of(NODE_SICK, REQUESTS_FAIL, CANARY_LATE, DISK_SLOW);
       case NODE_SICK -> List.of(CANARY_LATE, DISK_SLOW);
       case WRITES_REFUSED, COMMIT_LOG_FAILED -> List.of(REQUESTS_FAIL, CANARY_LATE);
       default -> List.of();

@@ -75,6 +75,9 @@ public final class CommitLog {
   /** A smaller round is slow because of the disk's latency. Fewer writes would not help. */
   private static final int LARGE_ROUND_BYTES = 64 << 10;
 
+  /** No working disk takes this long for the writes of one round. */
+  private static final long STALL_NANOS = 1_000_000_000;
+
   private final Clock clock;
   private final CommitLogOptions options;
   private final CommitLogEvents events;
@@ -120,6 +123,8 @@ public final class CommitLog {
   private volatile @Nullable Lag lag;
 
   private volatile Syncs syncs = new Syncs(0, 0, 0, 0, false, 0);
+  private volatile boolean isBusy;
+  private volatile long busySinceNanos;
   private volatile @Nullable Refusal refusal;
   private volatile long currentSegmentId;
 
@@ -187,7 +192,8 @@ public final class CommitLog {
     this.clock = environment.clock();
     this.options = options;
     this.events = events;
-    this.thread = environment.background().essential("commitlog");
+    Executor essential = environment.background().essential("commitlog");
+    this.thread = task -> essential.execute(() -> runTimed(task));
     this.answers =
         environment.shards().count() < MANY_SHARDS
             ? Runnable::run
@@ -308,14 +314,34 @@ public final class CommitLog {
 
   /**
    * The time that a sync takes at present: at least 1 µs, or 0 before the second one. One slow sync
-   * counts only while it runs. Safe for concurrent use.
+   * counts only while it runs, and so does a stall before the sync. Safe for concurrent use.
    */
   public long recentSyncNanos() {
+    return Math.max(syncs.recentNanos(), stalledNanos());
+  }
+
+  /**
+   * The time for which the log has been waiting for the disk: in a sync, or for over a second in
+   * other work. A disk can also hang in a write, or in the creation of a segment. Safe for
+   * concurrent use.
+   */
+  public long stalledNanos() {
+    long nowNanos = clock.nanos();
+    long busyNanos = isBusy ? nowNanos - busySinceNanos : 0;
+    if (busyNanos > STALL_NANOS) {
+      return busyNanos;
+    }
     Syncs now = syncs;
-    long ageNanos = clock.nanos() - now.beganNanos();
+    long ageNanos = nowNanos - now.beganNanos();
     // A simulated sync is recorded at once, with an end in the future.
-    boolean isRunning = now.isRunning() || ageNanos < now.lastNanos();
-    return Math.max(now.recentNanos(), isRunning ? ageNanos : 0);
+    return now.isRunning() || ageNanos < now.lastNanos() ? Math.max(0, ageNanos) : 0;
+  }
+
+  private void runTimed(Runnable task) {
+    busySinceNanos = clock.nanos();
+    isBusy = true;
+    task.run();
+    isBusy = false;
   }
 
   /** Batches that are handed over from now on are written to this segment or a later one. */

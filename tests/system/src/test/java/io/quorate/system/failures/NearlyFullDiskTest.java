@@ -1,13 +1,11 @@
 package io.quorate.system.failures;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import io.quorate.system.TestCluster;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +42,7 @@ class NearlyFullDiskTest {
   private static final int MOST_IN_FLIGHT = 64;
 
   @TempDir Path directory;
-  private @Nullable Path mounted;
+  private @Nullable LoopDisk mounted;
   private final Semaphore inFlight = new Semaphore(MOST_IN_FLIGHT);
   private final AtomicReference<@Nullable Throwable> refusal = new AtomicReference<>();
 
@@ -52,34 +50,17 @@ class NearlyFullDiskTest {
   private final List<Integer> versions = new ArrayList<>();
 
   @AfterEach
-  void unmount() throws Exception {
+  void unmount() throws IOException {
     if (mounted != null) {
-      assertThat(run("umount", mounted.toString())).isZero();
+      mounted.close();
     }
-  }
-
-  private static int run(String... command) throws Exception {
-    return new ProcessBuilder(command).inheritIO().start().waitFor();
-  }
-
-  private Path mount() throws Exception {
-    String image = directory.resolve("image").toString();
-    try (RandomAccessFile file = new RandomAccessFile(image, "rw")) {
-      file.setLength(DISK_BYTES);
-    }
-    Path point = Files.createDirectories(directory.resolve("disk"));
-    if (run("mkfs.ext4", "-q", "-m", "0", image) != 0
-        || run("mount", "-o", "loop", image, point.toString()) != 0) {
-      abort("needs root, to mount a file system");
-    }
-    mounted = point;
-    return point;
   }
 
   @Test
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void aNodeAtEightyPercentTakesOverwritesABackupAndANewNode() throws Exception {
-    Path disk = mount();
+    mounted = LoopDisk.mount(directory, DISK_BYTES);
+    Path disk = mounted.path();
     FileStore store = Files.getFileStore(disk);
     try (TestCluster cluster = new TestCluster(directory).forked()) {
       String both = "shards: 2\nmemtable_bytes: 33554432\nseeds: [" + cluster.address(1) + "]";
@@ -181,7 +162,7 @@ class NearlyFullDiskTest {
   /** Includes the files that are being written. A file that was just deleted has the length 0. */
   private long sstableBytes() {
     long bytes = 0;
-    for (var table : mounted.resolve("data/storage/tables").toFile().listFiles()) {
+    for (var table : mounted.path().resolve("data/storage/tables").toFile().listFiles()) {
       for (var file : table.listFiles()) {
         bytes += file.length();
       }
