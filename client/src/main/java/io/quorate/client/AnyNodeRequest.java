@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AnyNodeRequest<T> {
   private final Cluster cluster;
-  private final Function<Connection, Request> request;
+  private final Request request;
   private final Function<Response, T> result;
   private final long deadlineNanos;
   private final CompletableFuture<T> future = new CompletableFuture<>();
@@ -26,10 +26,7 @@ final class AnyNodeRequest<T> {
   private int rounds;
 
   private AnyNodeRequest(
-      Cluster cluster,
-      Function<Connection, Request> request,
-      Function<Response, T> result,
-      long deadlineNanos) {
+      Cluster cluster, Request request, Function<Response, T> result, long deadlineNanos) {
     this.cluster = cluster;
     this.request = request;
     this.result = result;
@@ -43,10 +40,7 @@ final class AnyNodeRequest<T> {
    * @param result converts a response that is no failure. If it throws, the next node is tried
    */
   static <T> CompletableFuture<T> start(
-      Cluster cluster,
-      Function<Connection, Request> request,
-      Function<Response, T> result,
-      long deadlineNanos) {
+      Cluster cluster, Request request, Function<Response, T> result, long deadlineNanos) {
     AnyNodeRequest<T> started = new AnyNodeRequest<>(cluster, request, result, deadlineNanos);
     started.tryNext(null);
     return started.future;
@@ -73,7 +67,7 @@ final class AnyNodeRequest<T> {
     if (connection == null) {
       return false;
     }
-    connection.send(request.apply(connection), false, deadlineNanos, new Attempt());
+    connection.send(request, false, deadlineNanos, new Attempt());
     return true;
   }
 

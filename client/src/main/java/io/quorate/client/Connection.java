@@ -211,6 +211,9 @@ final class Connection {
   /** True if the node tells the time of the cluster clock. Set before the connection is used. */
   private boolean hasClock;
 
+  /** Null in version 5, where each request names its keyspace. */
+  private @Nullable KeyspaceSwitch keyspaces;
+
   private Connection(
       EventLoop loop,
       InetSocketAddress address,
@@ -256,8 +259,7 @@ final class Connection {
   }
 
   /**
-   * Connects, negotiates the version, and logs in. In version 4 it also selects the keyspace, if
-   * any.
+   * Connects, negotiates the version, and logs in.
    *
    * @param latencies belongs to the event loop
    * @param notOpened called on the event loop if this fails
@@ -487,7 +489,9 @@ final class Connection {
         callback.late(now - sentNanos[stream]);
       }
     }
-    if (orphans > MAX_ORPHANS || (retiring && inFlight == orphans)) {
+    // An answer that never comes would hold up each later USE.
+    boolean isStuck = keyspaces != null && keyspaces.expire(now) && orphans > 0;
+    if (orphans > MAX_ORPHANS || ((retiring || isStuck) && inFlight == orphans)) {
       close();
     } else {
       scheduleSweep();
@@ -576,41 +580,15 @@ final class Connection {
   private void checkCluster(String name) {
     String expected = listener.expectedCluster(name);
     if (name.equals(expected)) {
-      useKeyspace();
+      keyspaces = version == ProtocolVersion.V4 ? new KeyspaceSwitch(this) : null;
+      ready.accept(this);
     } else {
       fail("belongs to the cluster '" + name + "', not to '" + expected + "'");
     }
   }
 
-  /** Returns whether each request names its keyspace. Otherwise the connection has one. */
-  boolean namesKeyspaces() {
-    return version != ProtocolVersion.V4;
-  }
-
-  /** Returns the keyspace as a request on this connection names it. */
-  @Nullable String named(@Nullable String keyspace) {
-    return namesKeyspaces() ? keyspace : null;
-  }
-
   static String use(String keyspace) {
     return "USE \"" + keyspace.replace("\"", "\"\"") + "\"";
-  }
-
-  private void useKeyspace() {
-    String keyspace = config.keyspace();
-    if (keyspace == null || namesKeyspaces()) {
-      ready.accept(this);
-      return;
-    }
-    handshake(
-        new Request.Query(use(keyspace), QueryParameters.of(config.consistency())),
-        response -> {
-          if (response instanceof Response.Failure failure) {
-            refuse(failure);
-          } else {
-            ready.accept(this);
-          }
-        });
   }
 
   private void scheduleHeartbeat() {
@@ -664,6 +642,15 @@ final class Connection {
   }
 
   private void sendOnLoop(Request request, boolean traced, long deadline, Callback callback) {
+    if (keyspaces == null || closed || request instanceof Request.Options) {
+      write(request, traced, deadline, callback);
+    } else {
+      keyspaces.send(request, traced, deadline, callback);
+    }
+  }
+
+  /** Sends a request at once. Only the event loop may call this. */
+  void write(Request request, boolean traced, long deadline, Callback callback) {
     Channel open = channel;
     if (closed || open == null) {
       callback.notSent(
@@ -769,6 +756,9 @@ final class Connection {
       }
     }
     inFlight = 0;
+    if (keyspaces != null) {
+      keyspaces.proceed(); // fails the requests that wait
+    }
     listener.closed(this);
   }
 
@@ -796,6 +786,9 @@ final class Connection {
     callback.answeredAfter(receivedNanos - sentNanos[stream], latencies);
     try {
       Response response = ResponseCodec.decode(envelope, callback.known());
+      if (keyspaces != null && response instanceof Response.SetKeyspace use) {
+        keyspaces.switchedTo(use.keyspace());
+      }
       UUID traceId = ResponseCodec.traceId(envelope);
       if (traceId != null) {
         callback.traced(traceId);
@@ -807,6 +800,9 @@ final class Connection {
       callback.responded(response, ResponseCodec.warnings(envelope));
     } catch (ProtocolException e) {
       callback.failed(new ConnectionException(text(address) + ": " + e.getMessage(), e));
+    }
+    if (keyspaces != null) {
+      keyspaces.proceed();
     }
   }
 

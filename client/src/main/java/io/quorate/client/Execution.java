@@ -265,7 +265,7 @@ final class Execution implements Connection.Callback {
             statement.pagingState(),
             serialLevel == null ? config.serialConsistency() : serialLevel,
             timestampMicros,
-            prepared == null ? to.named(keyspace) : null,
+            prepared == null ? keyspace : null,
             QueryParameters.NO_NOW,
             scope == null && requestId == null
                 ? null
@@ -339,30 +339,13 @@ final class Execution implements Connection.Callback {
     if (prepared != null && result instanceof Response.Rows rows && rows.metadataChanged()) {
       prepared.resultChanged(rows.metadata());
     }
-    if (result instanceof Response.SetKeyspace use && !use(use.keyspace())) {
-      return;
+    if (result instanceof Response.SetKeyspace use) {
+      session.use(use.keyspace());
     }
     boolean hasMore = result instanceof Response.Rows rows && rows.pagingState() != null;
     Statement paged = hasMore ? statement.inKeyspace(keyspace) : statement;
     future.complete(
         ResultPage.of(coordinator.address(), result, warnings, traceId, session, paged));
-  }
-
-  /** Changes the keyspace of the session. Returns false after it has failed the statement. */
-  private boolean use(String name) {
-    Connection used = Objects.requireNonNull(connection);
-    if (used.namesKeyspaces() || name.equals(session.config().keyspace())) {
-      session.use(name);
-      return true;
-    }
-    used.close(); // it has another keyspace than the others now
-    fail(
-        new ConnectionException(
-            "USE needs protocol version 5, but the node speaks version 4: open a session with"
-                + " keyspace(\""
-                + name
-                + "\")"));
-    return false;
   }
 
   private void refused(Response.Failure failure) {
@@ -461,7 +444,7 @@ final class Execution implements Connection.Callback {
       return;
     }
     here.send(
-        prepared.preparation(here),
+        prepared.preparation(),
         false,
         deadlineNanos,
         new Connection.Callback() {
@@ -626,7 +609,7 @@ final class Execution implements Connection.Callback {
       if (code == ErrorCode.OVERLOADED) {
         hasCopy = false;
       } else if (code == ErrorCode.UNPREPARED && prepared != null) {
-        Request prepare = prepared.preparation(connection);
+        Request prepare = prepared.preparation();
         connection.send(prepare, false, deadlineNanos, new PreparedThere(prepared));
       }
     }

@@ -67,8 +67,8 @@ public final class PreparedStatement {
   }
 
   /** Returns the request that prepares this statement on another node. */
-  Request preparation(Connection to) {
-    return new Request.Prepare(query, to.named(defaultKeyspace));
+  Request preparation() {
+    return new Request.Prepare(query, defaultKeyspace);
   }
 
   Md5 id() {

@@ -163,7 +163,7 @@ public final class Session implements AutoCloseable {
   public CompletableFuture<OptionalLong> clockMicrosAsync() {
     long deadlineNanos = System.nanoTime() + config.requestTimeout().toNanos();
     return AnyNodeRequest.start(
-        cluster, to -> new Request.Options(), WriteOrder::toldMicros, deadlineNanos);
+        cluster, new Request.Options(), WriteOrder::toldMicros, deadlineNanos);
   }
 
   /** Like {@link #clockMicrosAsync}, and waits for the result. */
@@ -322,7 +322,7 @@ public final class Session implements AutoCloseable {
     long deadlineNanos = System.nanoTime() + config.requestTimeout().toNanos();
     return AnyNodeRequest.start(
         cluster,
-        to -> new Request.Prepare(text.cql(), to.named(text.keyspace())),
+        new Request.Prepare(text.cql(), text.keyspace()),
         response -> {
           if (response instanceof Response.Prepared prepared) {
             return new PreparedStatement(text.cql(), text.keyspace(), prepared, config.codecs());

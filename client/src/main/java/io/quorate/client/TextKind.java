@@ -29,6 +29,10 @@ enum TextKind {
     };
   }
 
+  static boolean isUse(String cql) {
+    return new Words(cql).next().equalsIgnoreCase("USE");
+  }
+
   /** IF is reserved, so it is never a name. */
   private static TextKind ofChange(Words words) {
     for (String word = words.next(); !word.isEmpty(); word = words.next()) {

@@ -97,7 +97,7 @@ final class WriteOrder {
             .mapToLong(Waiting::deadlineNanos)
             .reduce((one, other) -> one - other > 0 ? one : other)
             .orElseThrow();
-    AnyNodeRequest.start(cluster, to -> new Request.Options(), this::clockMicros, deadlineNanos)
+    AnyNodeRequest.start(cluster, new Request.Options(), this::clockMicros, deadlineNanos)
         .whenComplete((micros, error) -> {
           for (Waiting write : writes) {
             if (error == null) {

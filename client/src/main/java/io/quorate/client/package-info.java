@@ -41,7 +41,8 @@
  *   <li>{@code DriverLog}: logs lost nodes and the warnings of servers.
  *   <li>{@code NodeHealth}: the results of the requests to one node. {@code CircuitBreaker}: avoids
  *       a node that fails most of them. {@code SilenceWatch}: notices that a node pauses. {@code
- *       HedgeDelay}: notices that a read is late.
+ *       KeyspaceSwitch}: sends {@code USE} to a node of protocol version 4. {@code HedgeDelay}:
+ *       notices that a read is late.
  * </ul>
  *
  * <p>A session is safe for concurrent use. Each connection belongs to one event loop. Callbacks run

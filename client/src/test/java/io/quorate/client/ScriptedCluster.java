@@ -197,7 +197,10 @@ final class ScriptedCluster implements AutoCloseable {
       login = token;
     }
 
-    /** Has the system tables of Cassandra 3.11, with the long tokens of RandomPartitioner. */
+    /**
+     * Has the protocol and the system tables of Cassandra 3.11, with the long tokens of
+     * RandomPartitioner.
+     */
     void actsAsCassandra3() {
       isCassandra3 = true;
     }
@@ -255,11 +258,14 @@ final class ScriptedCluster implements AutoCloseable {
             Unpooled.wrappedBuffer(read, 0, length),
             envelope -> {
               Request request = RequestCodec.decode(envelope);
-              Response response = answer(request, shardOf.get(socket));
+              Response response =
+                  isCassandra3 && envelope.version() == ProtocolVersion.V5
+                      ? new Response.Failure(ErrorCode.PROTOCOL_ERROR, "unsupported version")
+                      : answer(request, shardOf.get(socket));
               if (response != null) {
                 send(encoder, envelope, response, socket);
               }
-              if (request instanceof Request.Startup) {
+              if (request instanceof Request.Startup && !isCassandra3) {
                 encoder.useSegments();
                 decoder.expectSegments();
               }
