@@ -2,14 +2,18 @@ package io.quorate.migrate.files;
 
 import io.quorate.migrate.schema.CqlWords;
 import io.quorate.migrate.schema.TargetStatement;
+import io.quorate.migrate.schema.UnfinishedMark;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,7 +29,16 @@ public final class SnapshotSchema {
   private static final String QUOTED = "'[^']*+'|\"[^\"]*+\"";
   private static final String NAME = "((?:\"[^\"]*+\")++|\\w++)";
   private static final Pattern DROP =
-      Pattern.compile("ALTER TABLE \\S+ DROP " + NAME + " USING TIMESTAMP (\\d{1,18})");
+      Pattern.compile("ALTER TABLE [\\w\".]+ DROP " + NAME + " USING TIMESTAMP (\\d{1,18})");
+  private static final Pattern ADD =
+      Pattern.compile("(?s)ALTER TABLE [\\w\".]+ ADD " + NAME + " .*");
+  private static final Pattern INDEX =
+      Pattern.compile("(?s)(CREATE (?:CUSTOM )?INDEX )(?:IF NOT EXISTS )?" + NAME + "( ON .*)");
+  private static final Pattern VIEW =
+      Pattern.compile(
+          CREATE_VIEW
+              + " (?:IF NOT EXISTS )?[\\w\".]+ AS\\s+SELECT (?:\\*|%1$s(?:,\\s*%1$s)*+)\\s+FROM (?<keyspace>%1$s)\\.(?<name>%1$s)\\s+WHERE\\s"
+                  .formatted(NAME));
   private static final Pattern TYPE =
       Pattern.compile("CREATE TYPE (?:IF NOT EXISTS )?[^.]+\\." + NAME);
 
@@ -47,6 +60,8 @@ public final class SnapshotSchema {
       Pattern.compile(
           "(?s)COMPACT STORAGE|(ID|cdc|extensions|memtable|(dclocal_)?read_repair_chance) =.*");
 
+  private final String keyspace;
+  private final String quotedTable;
   private final List<String> statements;
 
   /**
@@ -57,18 +72,28 @@ public final class SnapshotSchema {
    */
   public SnapshotSchema(Path file, String keyspace, String table) throws IOException {
     String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    this.keyspace = keyspace;
+    this.quotedTable = CqlWords.name(keyspace, table);
     this.statements = split(COMMENT_AROUND.matcher(text).replaceFirst("$1"), ";");
     for (String statement : statements) {
       Matcher head = EXPECTED.matcher(statement);
       if (!head.lookingAt()
-          || !CqlWords.unquoted(head.group("keyspace")).equals(keyspace)
+          || (statement.startsWith("ALTER")
+              && !DROP.matcher(statement).matches()
+              && !ADD.matcher(statement).matches())
+          || !identifier(head.group("keyspace")).equals(keyspace)
           || !(statement.startsWith("CREATE TYPE")
-              || CqlWords.unquoted(head.group("name")).equals(table))) {
+              || identifier(head.group("name")).equals(table))) {
         throw new IOException(
             "%s has a statement that does not define %s.%s: %.80s. Correct the file, or delete it and create the table yourself"
                 .formatted(file, keyspace, table, statement.replaceAll("[\\s\\p{Cc}]+", " ")));
       }
     }
+  }
+
+  /** Returns a name as the target reads it: without quotes, its case does not count. */
+  private static String identifier(String name) {
+    return name.startsWith("\"") ? CqlWords.unquoted(name) : name.toLowerCase(Locale.ROOT);
   }
 
   /** Splits a text at the separators that are not in quotes. */
@@ -88,6 +113,17 @@ public final class SnapshotSchema {
 
   public boolean isOfView() {
     return statements.stream().anyMatch(each -> each.startsWith(CREATE_VIEW));
+  }
+
+  /** Returns whether the view selects from one of some tables, such as {@code shop.orders}. */
+  public boolean isViewOf(Set<String> tables) {
+    return statements.stream()
+        .filter(each -> each.startsWith(CREATE_VIEW))
+        .map(VIEW::matcher)
+        .allMatch(view ->
+            view.lookingAt()
+                && tables.contains(
+                    identifier(view.group("keyspace")) + "." + identifier(view.group("name"))));
   }
 
   /**
@@ -121,31 +157,67 @@ public final class SnapshotSchema {
   }
 
   /**
-   * Returns the statements that create the table in a keyspace that exists.
+   * Returns the statements that create the table, without its indexes, in a keyspace that exists.
    *
    * @param typesOfFiles statements for the user types in the SSTables. Cassandra leaves a type out
    *     of {@code schema.cql} if only collections use it
+   * @param columns those of the table if it has an {@link UnfinishedMark}; empty if it is missing
    */
-  public List<TargetStatement> statements(String table, List<String> typesOfFiles) {
+  public List<TargetStatement> statements(
+      String table, List<String> typesOfFiles, Set<String> columns) {
     Map<String, String> types = new HashMap<>();
     List<String> others = new ArrayList<>();
     for (String statement : Stream.concat(typesOfFiles.stream(), statements.stream()).toList()) {
       Matcher type = TYPE.matcher(statement);
       if (type.lookingAt()) {
-        types.put(type.group(1), statement);
+        types.put(
+            type.group(1),
+            statement.replaceFirst("^CREATE TYPE (IF NOT EXISTS )?", "CREATE TYPE IF NOT EXISTS "));
       } else {
         others.add(statement);
       }
     }
     List<TargetStatement> planned = new ArrayList<>();
+    String comment = "comment = ''";
+    Set<String> present = new HashSet<>(columns);
     for (String statement : others) {
       addTypesOf(statement, types, table, planned);
-      planned.add(
-          statement.startsWith("CREATE TABLE")
-              ? createTable(table, statement)
-              : new TargetStatement(table, statement, statement.startsWith("ALTER"), List.of()));
+      if (statement.startsWith("CREATE TABLE")) {
+        List<String> parts = split(statement, "(?<!\\sMASKED)\\s(?:WITH|AND)\\s");
+        comment =
+            parts.stream().filter(each -> each.startsWith("comment")).findAny().orElse(comment);
+        planned.add(createTable(table, parts, !columns.isEmpty()));
+      } else if (statement.startsWith("ALTER")
+          && (columns.isEmpty() || changes(statement, present))) {
+        planned.add(new TargetStatement(table, statement, true, List.of()));
+      }
     }
+    planned.add(
+        UnfinishedMark.replacement(table, "ALTER TABLE " + quotedTable + " WITH ", comment));
     return planned;
+  }
+
+  /** Applies an ADD or a DROP to the names of columns, and returns whether it changes them. */
+  private static boolean changes(String alter, Set<String> columns) {
+    Matcher drop = DROP.matcher(alter);
+    Matcher add = ADD.matcher(alter);
+    return drop.matches()
+        ? columns.remove(identifier(drop.group(1)))
+        : add.matches() && columns.add(identifier(add.group(1)));
+  }
+
+  /** Returns the statements that create the indexes. Each has its index as the subject. */
+  public List<TargetStatement> indexes() {
+    return statements.stream()
+        .map(INDEX::matcher)
+        .filter(Matcher::matches)
+        .map(index ->
+            new TargetStatement(
+                keyspace + "." + identifier(index.group(2)),
+                index.group(1) + "IF NOT EXISTS " + index.group(2) + index.group(3),
+                false,
+                List.of()))
+        .toList();
   }
 
   /** Adds the types that a statement names, each after those that it names itself. */
@@ -161,25 +233,36 @@ public final class SnapshotSchema {
     }
   }
 
-  private static TargetStatement createTable(String table, String statement) {
-    List<String> parts = split(statement, "\\s(?:WITH|AND)\\s");
-    String columns = parts.getFirst();
-    List<String> options = new ArrayList<>(parts.subList(1, parts.size()));
-    options.removeIf(LEFT_OUT.asMatchPredicate());
-    // A compact table without clustering columns shows the order of a hidden one.
-    options.removeIf(option -> option.contains("BY (column1 ") && !columns.contains("column1"));
-
-    List<String> order = options.stream().filter(each -> each.startsWith("CLUSTERING")).toList();
-    List<TargetStatement> inParts = new ArrayList<>();
-    inParts.add(new TargetStatement(table, with(columns, order), true, List.of()));
-    String name = columns.replaceFirst("(?s)CREATE TABLE (?:IF NOT EXISTS )?([^ (]+).*", "$1");
-    for (String option : options) {
-      if (!order.contains(option)) {
-        String alter = with("ALTER TABLE " + name, List.of(option));
-        inParts.add(new TargetStatement(option.split(" ")[0], alter, false, List.of()));
+  /**
+   * Returns the statement that gives the table its options and an {@link UnfinishedMark}.
+   *
+   * @param parts the CREATE TABLE up to its options, and then each option
+   */
+  private TargetStatement createTable(String table, List<String> parts, boolean exists) {
+    String alter = "ALTER TABLE " + quotedTable;
+    String head = exists ? alter : parts.getFirst();
+    List<String> first = new ArrayList<>();
+    List<String> others = new ArrayList<>();
+    for (String option : parts.subList(1, parts.size())) {
+      if (option.startsWith("CLUSTERING")) {
+        // A compact table without clustering columns shows the order of a hidden one.
+        if (!exists && (!option.contains("BY (column1 ") || head.contains("column1"))) {
+          first.add(option);
+        }
+      } else if (!option.startsWith("comment") && !LEFT_OUT.matcher(option).matches()) {
+        others.add(option);
       }
     }
-    return new TargetStatement(table, with(columns, options), true, inParts);
+    first.add(UnfinishedMark.OPTION);
+    List<TargetStatement> inParts = new ArrayList<>();
+    inParts.add(new TargetStatement(table, with(head, first), true, List.of()));
+    for (String option : others) {
+      inParts.add(
+          new TargetStatement(
+              option.split(" ")[0], with(alter, List.of(option)), false, List.of()));
+    }
+    List<String> all = Stream.concat(first.stream(), others.stream()).toList();
+    return new TargetStatement(table, with(head, all), true, inParts);
   }
 
   private static String with(String statement, List<String> options) {

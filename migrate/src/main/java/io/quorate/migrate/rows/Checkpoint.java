@@ -10,7 +10,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +25,16 @@ import org.jspecify.annotations.Nullable;
  *   at.3.shop.orders=-812...       the token up to which this pass has finished range 3
  * </pre>
  *
+ * <p>Runs for different tables may share the file, one after the other. A pass concerns only the
+ * tables of the last {@link #begin}, or all tables before that call.
+ *
  * <p>Safe for concurrent use.
  */
 public final class Checkpoint {
   private final @Nullable Path file;
   private final Properties state = new Properties();
   private final AtomicBoolean hasAdvanced = new AtomicBoolean();
+  private volatile Predicate<String> isInPass = _ -> true;
 
   private Checkpoint(@Nullable Path file) {
     this.file = file;
@@ -72,7 +79,7 @@ public final class Checkpoint {
 
   /** Returns whether a part of the pass is done. */
   public boolean isWithinPass() {
-    return state.keySet().stream().anyMatch(Checkpoint::isPosition);
+    return state.keySet().stream().anyMatch(this::isPosition);
   }
 
   public boolean hasBegun(String table) {
@@ -81,6 +88,7 @@ public final class Checkpoint {
 
   /** Records the tables that get rows. This must be on disk before the first row is written. */
   public void begin(Collection<String> tables) throws IOException {
+    isInPass = Set.copyOf(tables)::contains;
     tables.forEach(table -> set("table." + table, 1));
     write();
   }
@@ -94,8 +102,9 @@ public final class Checkpoint {
     hasAdvanced.set(true);
   }
 
-  private static boolean isPosition(Object key) {
-    return ((String) key).startsWith("at.");
+  private boolean isPosition(Object key) {
+    String[] parts = ((String) key).split("\\.", 3);
+    return parts.length == 3 && parts[0].equals("at") && isInPass.test(parts[2]);
   }
 
   void save() throws IOException {
@@ -106,9 +115,23 @@ public final class Checkpoint {
 
   /** Lets the next pass begin at the first token. */
   public void endPass() throws IOException {
-    state.keySet().removeIf(Checkpoint::isPosition);
+    state.keySet().removeIf(this::isPosition);
     set("pass", pass() + 1);
     write();
+  }
+
+  /**
+   * Forgets some tables. Deletes the file if no table is left.
+   *
+   * @param ids a table is forgotten if one of the parts of its dotted name is among these
+   */
+  public void forget(Set<String> ids) throws IOException {
+    state.keySet().removeIf(key -> Stream.of(((String) key).split("\\.")).anyMatch(ids::contains));
+    if (state.stringPropertyNames().stream().anyMatch(key -> key.startsWith("table."))) {
+      write();
+    } else if (file != null) {
+      Files.deleteIfExists(file);
+    }
   }
 
   private synchronized void write() throws IOException {

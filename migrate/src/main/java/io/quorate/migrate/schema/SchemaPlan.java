@@ -226,30 +226,39 @@ public final class SchemaPlan {
       remarks.add(Hidden.THRIFT_COLUMNS.in(table));
     }
     tables.add(table);
-    target.table(name).ifPresentOrElse(old -> extend(table, old), () -> create(table));
+    Optional<TableDefinition> old = target.table(name);
+    if (old.isEmpty() || UnfinishedMark.isOn(old.get())) {
+      create(table, old.isPresent());
+    }
+    old.ifPresent(there -> extend(table, there));
   }
 
-  private void create(TableDefinition table) {
+  /**
+   * @param isBegun true if an interrupted run has created the table without all its options
+   */
+  private void create(TableDefinition table, boolean isBegun) {
     String name = table.toString();
     if (table.isCompact()) {
       remarks.add(Remark.converted(name, "COMPACT STORAGE becomes an ordinary table"));
     }
     Map<String, Object> options = movedOptions(table);
+    String alter = "ALTER TABLE " + table.quoted() + " WITH ";
     String head =
-        "CREATE TABLE %s (%s, PRIMARY KEY %s) WITH %s"
-            .formatted(
-                table.quoted(),
-                table.columns().stream()
-                    .map(column -> definition(table, column))
-                    .collect(Collectors.joining(", ")),
-                table.keyText(),
-                clusteringOrder(table));
+        isBegun
+            ? alter
+            : "CREATE TABLE %s (%s, PRIMARY KEY %s) WITH %s"
+                .formatted(
+                    table.quoted(),
+                    table.columns().stream()
+                        .map(column -> definition(table, column))
+                        .collect(Collectors.joining(", ")),
+                    table.keyText(),
+                    clusteringOrder(table));
 
     // Without its default TTL, a table would keep the rows of its clients for ever.
     String ttl = "default_time_to_live";
     List<TargetStatement> parts =
-        inParts(
-            name, head + ttl + " = " + table.row().number(ttl), "TABLE " + table.quoted(), options);
+        inParts(name, head + ttl + " = " + table.row().number(ttl) + " AND ", alter, options);
     String whole = head + CqlWords.options(PurgeHold.held(options, target.facts()));
     statements.add(new TargetStatement(name, whole, false, parts));
   }
@@ -267,12 +276,16 @@ public final class SchemaPlan {
 
   /** Returns a statement that creates a table or view, and one that sets each of its options. */
   private static List<TargetStatement> inParts(
-      String name, String creation, String altered, Map<String, Object> options) {
-    List<TargetStatement> parts = new ArrayList<>(List.of(TargetStatement.of(name, creation)));
-    options.forEach((option, value) ->
-        parts.add(
-            TargetStatement.of(
-                option, "ALTER " + altered + " WITH " + CqlWords.options(Map.of(option, value)))));
+      String name, String head, String alter, Map<String, Object> options) {
+    List<TargetStatement> parts = new ArrayList<>();
+    parts.add(TargetStatement.of(name, head + UnfinishedMark.OPTION));
+    options.forEach((option, value) -> {
+      if (!option.equals("comment")) {
+        parts.add(TargetStatement.of(option, alter + CqlWords.options(Map.of(option, value))));
+      }
+    });
+    String comment = CqlWords.literal(options.getOrDefault("comment", ""));
+    parts.add(UnfinishedMark.replacement(name, alter, "comment = " + comment));
     return parts;
   }
 
@@ -464,6 +477,11 @@ public final class SchemaPlan {
             .collect(Collectors.toSet());
     Map<String, List<Entry>> columns = source.byTable("columns");
     Map<String, List<Entry>> existing = target.byTable("columns");
+    Set<String> unfinished =
+        target.rows("views").stream()
+            .filter(UnfinishedMark::isOn)
+            .map(view -> view.qualified("view_name"))
+            .collect(Collectors.toSet());
     Map<String, TableDefinition> moving = new HashMap<>();
     tables.forEach(table -> moving.put(table.toString(), table));
     for (Entry view : source.rows("views")) {
@@ -484,8 +502,9 @@ public final class SchemaPlan {
         TableDefinition wanted = new TableDefinition(view, columns.get(name), List.of());
         if (existing.containsKey(name)) {
           compareViews(wanted, existing.get(name));
-        } else {
-          createView(wanted, table);
+        }
+        if (!existing.containsKey(name) || unfinished.contains(name)) {
+          createView(wanted, table, unfinished.contains(name));
         }
       }
     }
@@ -520,25 +539,27 @@ public final class SchemaPlan {
             .toList());
   }
 
-  private void createView(TableDefinition view, TableDefinition table) {
+  private void createView(TableDefinition view, TableDefinition table, boolean isBegun) {
     String name = view.toString();
     // A static column that was added later would make the statement with * invalid.
     boolean selectsAll =
         view.row().isTrue("include_all_columns")
             && table.columns().stream().noneMatch(column -> column.kind() == ColumnKind.STATIC);
+    String alter = "ALTER MATERIALIZED VIEW " + view.quoted() + " WITH ";
     String head =
-        "CREATE MATERIALIZED VIEW %s AS SELECT %s FROM %s WHERE %s PRIMARY KEY %s WITH %s"
-            .formatted(
-                view.quoted(),
-                selectsAll ? "*" : TableDefinition.names(view.columns()),
-                table.quoted(),
-                view.row().text("where_clause"),
-                view.keyText(),
-                clusteringOrder(view));
+        isBegun
+            ? alter
+            : "CREATE MATERIALIZED VIEW %s AS SELECT %s FROM %s WHERE %s PRIMARY KEY %s WITH %s"
+                .formatted(
+                    view.quoted(),
+                    selectsAll ? "*" : TableDefinition.names(view.columns()),
+                    table.quoted(),
+                    view.row().text("where_clause"),
+                    view.keyText(),
+                    clusteringOrder(view));
     Map<String, Object> options = movedOptions(view);
     options.remove("default_time_to_live");
-    List<TargetStatement> parts =
-        inParts(name, head + "comment = ''", "MATERIALIZED VIEW " + view.quoted(), options);
+    List<TargetStatement> parts = inParts(name, head, alter, options);
     statements.add(new TargetStatement(name, head + CqlWords.options(options), false, parts));
   }
 

@@ -31,9 +31,14 @@ public final class TargetChanges {
       if (refusal.isPresent() && !parts.isEmpty()) {
         refusal = attempt(parts.getFirst());
         for (int i = 1; refusal.isEmpty() && i < parts.size(); i++) {
-          String text = "the option " + parts.get(i).subject() + " is left out, because ";
-          attempt(parts.get(i))
-              .ifPresent(why -> remarks.add(Remark.converted(statement.subject(), text + why)));
+          TargetStatement part = parts.get(i);
+          if (part.isRequired()) {
+            remarks.addAll(run(List.of(part)));
+          } else {
+            String text = "the option " + part.subject() + " is left out, because ";
+            attempt(part)
+                .ifPresent(why -> remarks.add(Remark.converted(statement.subject(), text + why)));
+          }
         }
       }
       if (refusal.isPresent() && statement.isRequired()) {

@@ -18,7 +18,8 @@
  *       the parts of these statements.
  *   <li>{@link io.quorate.migrate.schema.MovedConstraints}: adds the constraints after the rows.
  *       {@code DescribedSchema} reads them, and the comments and labels.
- *   <li>{@link io.quorate.migrate.schema.TargetChanges}: runs the statements.
+ *   <li>{@link io.quorate.migrate.schema.TargetChanges}: runs the statements. {@code
+ *       UnfinishedMark} shows that a table still lacks some of them.
  *   <li>{@link io.quorate.migrate.schema.PurgeHold}: keeps the tombstones of the target.
  * </ul>
  *

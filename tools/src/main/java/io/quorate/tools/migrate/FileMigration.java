@@ -23,7 +23,6 @@ import io.quorate.tools.migrate.FileTables.FileTable;
 import io.quorate.tools.migrate.Migration.MovedTable;
 import io.quorate.tools.migrate.Migration.PassResult;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -153,7 +152,7 @@ final class FileMigration implements AutoCloseable {
     PassResult compared = asksSource ? compareWithSource() : null;
     if (isLast) {
       release();
-      Migration.forget(options);
+      Migration.forget(options, migration.targetLink());
     } else if (!jobs.isEmpty()) {
       migration.say("the target keeps its tombstones until a run with --last");
     }
@@ -249,9 +248,6 @@ final class FileMigration implements AutoCloseable {
 
   private void merge(List<Job> jobs, Checkpoint checkpoint)
       throws IOException, InterruptedException {
-    if (Files.exists(migration.report()) && Files.size(migration.report()) > 0) {
-      checkpoint.endPass(); // rows before the checkpoint may have failed
-    }
     List<Pass.Table> work =
         open(
             jobs,

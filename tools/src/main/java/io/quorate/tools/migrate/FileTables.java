@@ -1,15 +1,18 @@
 package io.quorate.tools.migrate;
 
+import io.quorate.client.KeyspaceSchema.ColumnSchema;
 import io.quorate.client.Row;
 import io.quorate.migrate.files.CassandraFile;
 import io.quorate.migrate.files.ReaderProcess;
 import io.quorate.migrate.files.SnapshotSchema;
 import io.quorate.migrate.files.SourceFiles;
+import io.quorate.migrate.schema.ClusterFacts;
 import io.quorate.migrate.schema.ClusterSchema;
 import io.quorate.migrate.schema.Remark;
 import io.quorate.migrate.schema.TableDefinition;
 import io.quorate.migrate.schema.TargetChanges;
 import io.quorate.migrate.schema.TargetStatement;
+import io.quorate.migrate.schema.UnfinishedMark;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.migrate.Migration.MovedTable;
 import java.io.IOException;
@@ -17,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,11 +61,7 @@ final class FileTables {
     List<SourceFiles> wanted = new ArrayList<>();
     List<SourceFiles> missingViews = new ArrayList<>();
     Set<String> live = migration.sourceLink() == null ? null : liveTables(creates);
-    Set<String> views = new HashSet<>();
-    target
-        .session()
-        .execute("SELECT keyspace_name, view_name FROM system_schema.views")
-        .forEach(row -> views.add(row.value(0) + "." + row.value(1)));
+    Set<String> views = namesInTarget("view_name", "views");
     for (SourceFiles source : sources) {
       if (views.contains(source.toString())
           || schemas(source).stream().anyMatch(SnapshotSchema::isOfView)) {
@@ -79,9 +77,10 @@ final class FileTables {
         wanted.add(source);
       }
     }
-    if (creates) {
+    if (creates && live == null) {
       createMissing(wanted);
-      createViews(missingViews);
+      createIndexes(wanted);
+      createViews(missingViews, wanted.stream().map(String::valueOf).collect(Collectors.toSet()));
     }
     Map<String, TableDefinition> present = byName(ClusterSchema.read(target.catalog()));
     List<FileTable> tables = new ArrayList<>();
@@ -110,10 +109,11 @@ final class FileTables {
 
   private void createMissing(List<SourceFiles> sources) throws IOException, InterruptedException {
     ClusterSchema schema = ClusterSchema.read(target.catalog());
-    Set<String> present = byName(schema).keySet();
+    Map<String, TableDefinition> present = byName(schema);
     boolean mayBeViews = false;
     for (SourceFiles source : sources) {
-      if (present.contains(source.toString())) {
+      TableDefinition old = present.get(source.toString());
+      if (old != null && (!UnfinishedMark.isOn(old) || source.schemas().isEmpty())) {
         continue;
       }
       if (source.schemas().isEmpty()) {
@@ -126,8 +126,14 @@ final class FileTables {
             "the target has no keyspace %s, and snapshots do not show its replication. Create the keyspace, or add --from HOST"
                 .formatted(source.keyspace()));
       }
+      Set<String> columns =
+          old == null
+              ? Set.of()
+              : old.schema().columns().stream().map(ColumnSchema::name).collect(Collectors.toSet());
       List<TargetStatement> statements =
-          schemas(source).getLast().statements(source.toString(), reader.userTypes(source.files()));
+          schemas(source)
+              .getLast()
+              .statements(source.toString(), reader.userTypes(source.files()), columns);
       List<Remark> remarks = new TargetChanges(target.session(), schema.facts()).run(statements);
       migration.say(source + " is created from its schema.cql");
       migration.remark(remarks);
@@ -138,9 +144,38 @@ final class FileTables {
     }
   }
 
+  /** Tries each index that the target lacks, so that each run reports a refusal. */
+  private void createIndexes(List<SourceFiles> sources) throws IOException, InterruptedException {
+    Set<String> present = namesInTarget("index_name", "indexes");
+    List<TargetStatement> missing = new ArrayList<>();
+    for (SourceFiles source : sources) {
+      if (!source.schemas().isEmpty()) {
+        missing.addAll(schemas(source).getLast().indexes());
+      }
+    }
+    missing.removeIf(index -> present.contains(index.subject()) || options.waives(index.subject()));
+    migration.remark(
+        new TargetChanges(target.session(), ClusterFacts.read(target.catalog())).run(missing));
+  }
+
+  private Set<String> namesInTarget(String column, String systemTable) {
+    return target
+        .session()
+        .execute("SELECT keyspace_name, " + column + " FROM system_schema." + systemTable)
+        .stream()
+        .map(row -> row.value(0) + "." + row.value(1))
+        .collect(Collectors.toSet());
+  }
+
   /** The target computes the rows of a view from those of its table. */
-  private void createViews(List<SourceFiles> views) throws IOException, InterruptedException {
+  private void createViews(List<SourceFiles> views, Set<String> tables)
+      throws IOException, InterruptedException {
     for (SourceFiles view : views) {
+      if (!schemas(view).getLast().isViewOf(tables)) {
+        String why = "the table of the view is not among the copied ones";
+        migration.remark(List.of(new Remark(Remark.Kind.CANNOT_MOVE, view.toString(), why)));
+        continue;
+      }
       List<Remark> remarks =
           new TargetChanges(target.session(), ClusterSchema.read(target.catalog()).facts())
               .run(schemas(view).getLast().statementsOfView(view.toString()));

@@ -146,13 +146,13 @@ public final class MigrateCommand implements Callable<Integer> {
 
   private int copy(Migration migration, Checkpoint checkpoint)
       throws IOException, InterruptedException {
-    if (isLast && checkpoint.pass() > 1 && checkpoint.isWithinPass()) {
-      checkpoint.endPass(); // the writers are waiting, and a whole pass is needed anyway
-    }
     long lastChanges = Long.MAX_VALUE;
     while (true) {
-      boolean isContinued = checkpoint.isWithinPass();
       List<MovedTable> tables = prepare(migration, checkpoint);
+      if (isLast && checkpoint.pass() > 1 && checkpoint.isWithinPass()) {
+        checkpoint.endPass(); // the writers are waiting, and a whole pass is needed anyway
+      }
+      boolean isContinued = checkpoint.isWithinPass();
       // In a table that has had rows, a tombstone may hide a write. So the write is read back.
       Mode mode = checkpoint.pass() == 1 && !(isLast && overwrites) ? Mode.COPY : Mode.FIX;
       PassResult result =
@@ -200,7 +200,7 @@ public final class MigrateCommand implements Callable<Integer> {
     }
     migration.schema().addConstraints();
     migration.schema().release();
-    Migration.forget(options);
+    Migration.forget(options, migration.targetLink());
     return migration
         .conclusion()
         .exitCode(

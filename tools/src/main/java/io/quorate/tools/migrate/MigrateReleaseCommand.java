@@ -31,7 +31,7 @@ final class MigrateReleaseCommand implements Callable<Integer> {
         FileChannel _ = Migration.lock(options)) {
       ClusterSchema schema = ClusterSchema.read(target.catalog());
       options.chosen().check(schema, target.side());
-      Migration.forget(options);
+      Migration.forget(options, target);
       int tables = SchemaMove.release(target, schema, options.chosen()::has);
       spec.commandLine()
           .getOut()

@@ -15,9 +15,11 @@ import io.quorate.migrate.rows.ReadRate;
 import io.quorate.migrate.rows.TableCopy;
 import io.quorate.migrate.rows.TableCopy.Mode;
 import io.quorate.migrate.rows.TableLayout;
+import io.quorate.migrate.schema.ClusterSchema;
 import io.quorate.migrate.schema.CqlWords;
 import io.quorate.migrate.schema.Hidden;
 import io.quorate.migrate.schema.Remark;
+import io.quorate.migrate.schema.TableDefinition;
 import io.quorate.node.api.Json;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.types.Identifiers;
@@ -40,6 +42,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -140,6 +143,7 @@ final class Migration implements AutoCloseable {
   static int run(MigrateOptions options, CommandLine line, Work work) throws InterruptedException {
     try (Migration migration = new Migration(options, line);
         FileChannel _ = lock(options)) {
+      migration.rewindAfterFailedRows();
       try {
         return work.run(migration);
       } catch (Hidden.NotAccepted stop) {
@@ -242,12 +246,35 @@ final class Migration implements AutoCloseable {
   }
 
   /**
-   * Deletes the checkpoints of both kinds of copies. Clients may use the target from now on, so a
-   * later copy has to ask for {@code --overwrite}.
+   * Removes the chosen tables from the checkpoints of both kinds of copies. Clients may use these
+   * tables from now on, so a later copy has to ask for {@code --overwrite}.
    */
-  static void forget(MigrateOptions options) throws IOException {
-    Files.deleteIfExists(options.state.resolve(CQL_CHECKPOINT));
-    Files.deleteIfExists(options.state.resolve(FILES_CHECKPOINT));
+  static void forget(MigrateOptions options, ClusterLink target) throws IOException {
+    Set<String> ids =
+        ClusterSchema.read(target.catalog()).tables().stream()
+            .filter(options.chosen()::has)
+            .map(TableDefinition::id)
+            .collect(Collectors.toSet());
+    for (String name : List.of(CQL_CHECKPOINT, FILES_CHECKPOINT)) {
+      if (options.only.isEmpty()) {
+        Files.deleteIfExists(options.state.resolve(name));
+      } else {
+        Checkpoint.read(options.state.resolve(name)).forget(ids);
+      }
+    }
+  }
+
+  /**
+   * Lets an interrupted copy of files start over if rows before its checkpoint may have failed.
+   * Only the report shows that, and any pass replaces the report.
+   */
+  private void rewindAfterFailedRows() throws IOException {
+    if (Files.exists(report()) && Files.size(report()) > 0) {
+      Checkpoint checkpoint = Checkpoint.read(options.state.resolve(FILES_CHECKPOINT));
+      if (checkpoint.isWithinPass()) {
+        checkpoint.endPass();
+      }
+    }
   }
 
   Path report() {

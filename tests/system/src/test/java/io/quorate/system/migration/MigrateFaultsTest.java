@@ -217,4 +217,20 @@ class MigrateFaultsTest {
     assertThat(migrate(0, "--last")).containsPattern("pass 2: .* no difference");
     assertEqualClusters();
   }
+
+  @Test
+  void theEndOfOneTableKeepsTheProgressOfAnother() throws IOException {
+    inBoth("CREATE TABLE ks.t (k int PRIMARY KEY);\nCREATE TABLE ks.u (k int PRIMARY KEY);");
+    migrate(0, "--only ks.t --no-rows");
+    Path file = state.resolve("checkpoint");
+    String begun = Files.readString(file);
+    Files.writeString(file, begun.replaceFirst("table(.*)=1", "$0\nat.4$1=-3458764513820540933"));
+    run(target, "INSERT INTO ks.t (k) VALUES (2);");
+
+    migrate(0, "--only ks.u --last");
+    run(target, "INSERT INTO ks.u (k) VALUES (2);");
+    assertThat(migrate(1, "--only ks.u")).contains("--overwrite");
+    assertThat(migrate(0, "--only ks.t")).contains("continues at 6");
+    assertThat(file).doesNotExist();
+  }
 }

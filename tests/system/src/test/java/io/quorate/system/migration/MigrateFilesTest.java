@@ -4,6 +4,7 @@ import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
+import io.quorate.migrate.files.SnapshotSchema;
 import io.quorate.migrate.rows.Checkpoint;
 import io.quorate.migrate.rows.CqlCluster;
 import io.quorate.migrate.rows.Findings;
@@ -33,6 +34,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -378,7 +380,13 @@ class MigrateFilesTest {
     Files.delete(scratch.resolve("state/copied-files"));
     assertThat(migrate(1, words)).contains("counters that differ", "--overwrite");
 
-    Path ofCopyByCql = Files.writeString(scratch.resolve("state/checkpoint"), "table.t=1");
+    Object id =
+        target
+            .execute("SELECT id FROM system_schema.tables WHERE keyspace_name = 'old'")
+            .first()
+            .value(0);
+    Path ofCopyByCql =
+        Files.writeString(scratch.resolve("state/checkpoint"), "table.t." + id + "=1");
     migrate(0, Stream.concat(Stream.of(words), Stream.of("--overwrite", "--last")).toArray());
     assertThat(ofCopyByCql).doesNotExist();
   }
@@ -516,5 +524,33 @@ class MigrateFilesTest {
         .contains("nb-2-big-Data.db is missing, although manifest");
     Files.createFile(files.resolve("la-9-big-Data.db"));
     assertThat(migrate(1, "--files", files)).contains("la-9-big-Data.db has an unknown format");
+  }
+
+  @Test
+  @Tag("soak")
+  void eachRunCompletesTheTableAndReportsARefusedIndex() throws IOException {
+    Path files = snapshot(unpack("nb"), "History", "second");
+    Path schema = files.resolve("schema.cql");
+    Files.writeString(
+        schema,
+        "CREATE CUSTOM INDEX odd ON old.\"History\" (\"Kept\") USING 'a.Lucene';",
+        StandardOpenOption.APPEND);
+    assertThat(migrate(4, "--files", files, "--last")).contains("not accepted: old.odd");
+    String describe = "DESCRIBE old.\"History\"";
+    String whole = target.execute(describe).first().getString("create_statement");
+
+    // A run is killed after the first of the statements that follow a refused option.
+    emptyTarget();
+    target.execute(
+        new SnapshotSchema(schema, "old", "History")
+            .statements("old.History", List.of(), Set.of())
+            .getFirst()
+            .inParts()
+            .getFirst()
+            .cql());
+    assertThat(migrate(4, "--files", files, "--last")).contains("not accepted: old.odd");
+    assertThat(target.execute(describe).first().getString("create_statement")).isEqualTo(whole);
+    assertThat(migrate(4, "--files", files)).contains("not accepted: old.odd");
+    migrate(0, "--files", files, "--accept", "old.odd");
   }
 }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -283,6 +284,27 @@ class MigrateSchemaTest {
     assertThat(migrate(1, "--only grows"))
         .contains("grows.u: a column is v int in the source, but v text in the target");
     assertThat(describe(target, "KEYSPACE grows")).doesNotContain("grows.w");
+  }
+
+  @Test
+  void theNextRunSetsTheOptionsThatAKilledOneHasNotReached() {
+    run(
+        source,
+        """
+        CREATE KEYSPACE killed%s
+        CREATE TABLE killed.t (k int PRIMARY KEY, v int) WITH comment = 'a' AND gc_grace_seconds = 7 AND read_repair = 'NONE'
+        CREATE MATERIALIZED VIEW killed.v AS SELECT * FROM killed.t WHERE k IS NOT NULL AND v IS NOT NULL PRIMARY KEY (v, k) WITH comment = 'b'
+        """
+            .formatted(ONE_REPLICA));
+    plan(Catalog.of(source), Map.of()).statements().stream()
+        .filter(each -> each.subject().startsWith("killed"))
+        .flatMap(
+            each -> each.inParts().isEmpty() ? Stream.of(each) : each.inParts().stream().limit(2))
+        .forEach(each -> target.execute(each.cql()));
+
+    migrate(0, "--only killed --no-roles");
+    assertThat(describe(target, "KEYSPACE killed"))
+        .isEqualTo(describe(source, "KEYSPACE killed").replace("'east'", "'north'"));
   }
 
   @Test
