@@ -12,6 +12,7 @@ import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.sstable.OfflineScan;
 import io.quorate.sstable.row.MalformedException;
+import io.quorate.sstable.table.CompressionSettings;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -77,6 +78,7 @@ final class DumpCommand implements Callable<Integer> {
     if (!Files.isRegularFile(file)) {
       throw new CommandFailed("there is no file " + file + " on this machine");
     }
+    loadZstandard();
     PrintWriter out = spec.commandLine().getOut();
     SSTableJson json = new SSTableJson(isRaw ? null : table());
     try (RealEnvironment real = new RealEnvironment(1, failure -> {})) {
@@ -93,6 +95,26 @@ final class DumpCommand implements Callable<Integer> {
           "the dump is not complete: its output was closed, or the disk is full");
     }
     return 0;
+  }
+
+  /**
+   * Hardened machines let no program run from the temporary directory, so the home directory is
+   * tried too. The directory of the file is not: another user could replace the library there.
+   */
+  private void loadZstandard() {
+    if (CompressionSettings.loadZstandard() == null) {
+      return;
+    }
+    System.setProperty("ZstdTempFolder", System.getProperty("user.home"));
+    String failure = CompressionSettings.loadZstandard();
+    if (failure != null) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "warning: cannot load Zstandard: "
+                  + failure
+                  + ". If the dump fails, name a directory from which programs may run: QUORATE_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY");
+    }
   }
 
   private TableMetadata table() {

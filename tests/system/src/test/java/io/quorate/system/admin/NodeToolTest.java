@@ -13,6 +13,7 @@ import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.JsonValue;
 import io.quorate.system.Subnet;
+import io.quorate.tools.Quorate;
 import io.quorate.tools.cli.AdminClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -529,6 +530,35 @@ class NodeToolTest {
             "{column: e, path: 3, timestamp: 6, ttl: 999}",
             ", value: 4, timestamp: 6, ttl: 999}",
             "{column: p, path: y, value: 5, timestamp: 6, ttl: 999}");
+  }
+
+  @Test
+  @Tag("soak")
+  void aDumpNeedsNoTemporaryDirectory() throws Exception {
+    String text = "x".repeat(2_000);
+    String file =
+        sstablesAfter(
+                "zstd",
+                "1",
+                "CREATE TABLE zstd (k int PRIMARY KEY, v text) WITH compression = {'class': 'ZstdCompressor'}",
+                "INSERT INTO zstd (k, v) VALUES (1, '" + text + "')")
+            .getFirst();
+    Process dump =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                "-Djava.io.tmpdir=/proc",
+                "-Duser.home=" + directory,
+                Quorate.class.getName(),
+                "nodetool",
+                "sstabledump",
+                "--raw",
+                file)
+            .redirectErrorStream(true)
+            .start();
+    assertThat(dump.inputReader().readAllAsString()).contains("78".repeat(text.length()));
+    assertThat(dump.waitFor()).isZero();
   }
 
   @Test
