@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ final class BackupRules {
   private BackupState.@Nullable Failure failure;
   private long sweepEpoch;
   private long drilledMillis;
+  private long oldestWithLogs;
 
   /** The outcome of a change that has no effect. */
   private @Nullable ChangeOutcome refusal;
@@ -75,6 +77,7 @@ final class BackupRules {
     this.failure = before.failure();
     this.sweepEpoch = before.sweepEpoch();
     this.drilledMillis = before.drilledMillis();
+    this.oldestWithLogs = before.oldestWithLogs();
   }
 
   static ChangeOutcome apply(ClusterMetadata metadata, BackupChange change) {
@@ -114,7 +117,8 @@ final class BackupRules {
             drilledMillis,
             folderId,
             running,
-            failure);
+            failure,
+            oldestWithLogs);
     return next.equals(before)
         ? new ChangeOutcome.Unchanged()
         : new ChangeOutcome.Applied(metadata.with(next));
@@ -358,7 +362,11 @@ final class BackupRules {
             sealed.bytes(),
             backup.keyIds(),
             false));
-    kept = schedule.retained(all, each -> isRead(each, backup.createdMillis()));
+    Predicate<KeptBackup> isRead = each -> isRead(each, backup.createdMillis());
+    kept = schedule.retained(all, isRead);
+    if (metadata.features().contains(Feature.BACKUP_RETENTION)) {
+      oldestWithLogs = Math.max(oldestWithLogs, schedule.oldestWithLogs(kept, isRead));
+    }
     failure = null;
     end(true);
   }
@@ -480,6 +488,7 @@ final class BackupRules {
     } else if (takeOver.found().size() > MAX_KEPT) {
       refuse("the folder has more than " + MAX_KEPT + " backups");
     } else {
+      oldestWithLogs = takeOver.folderId().equals(folderId) ? oldestWithLogs : 0;
       folderId = takeOver.folderId();
       kept = takeOver.found();
       lastNumber = Math.max(lastNumber + 1, takeOver.wallSeconds());

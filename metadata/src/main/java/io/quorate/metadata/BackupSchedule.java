@@ -1,11 +1,16 @@
 package io.quorate.metadata;
 
+import java.time.DayOfWeek;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +22,31 @@ import org.jspecify.annotations.Nullable;
  *     everySeconds}
  * @param keep the number of newest backups that are kept
  * @param keepDays also kept is the first backup of a day (UTC), for this many days with backups
+ * @param keepWeeks the same for weeks, which begin on Monday
+ * @param keepMonths the same for months
  */
-public record BackupSchedule(long everySeconds, long offsetSeconds, int keep, int keepDays) {
+public record BackupSchedule(
+    long everySeconds, long offsetSeconds, int keep, int keepDays, int keepWeeks, int keepMonths) {
   public static final BackupSchedule NONE = new BackupSchedule(0, 0, 0, 0);
 
   private static final int MOST_KEPT = 1_000;
+  private static final int MOST_WEEKS = 260;
+  private static final int MOST_MONTHS = 120;
   private static final long LONGEST_SECONDS = TimeUnit.DAYS.toSeconds(366);
+
+  /** A schedule without weekly and monthly backups. */
+  public BackupSchedule(long everySeconds, long offsetSeconds, int keep, int keepDays) {
+    this(everySeconds, offsetSeconds, keep, keepDays, 0, 0);
+  }
+
+  public boolean keepsWeeksOrMonths() {
+    return keepWeeks != 0 || keepMonths != 0;
+  }
+
+  /** Returns whether all nodes of a cluster can read this schedule. */
+  public boolean isSupportedBy(ClusterMetadata cluster) {
+    return !keepsWeeksOrMonths() || cluster.features().contains(Feature.BACKUP_RETENTION);
+  }
 
   public boolean isOn() {
     return everySeconds > 0;
@@ -38,6 +62,9 @@ public record BackupSchedule(long everySeconds, long offsetSeconds, int keep, in
     }
     if (offsetSeconds < 0 || offsetSeconds >= TimeUnit.DAYS.toSeconds(1)) {
       return "the time of day must be from 00:00 to 23:59";
+    }
+    if (keepWeeks < 0 || keepWeeks > MOST_WEEKS || keepMonths < 0 || keepMonths > MOST_MONTHS) {
+      return "a schedule keeps 0 to " + MOST_WEEKS + " weeks, and 0 to " + MOST_MONTHS + " months";
     }
     return keep < 1 || keep > MOST_KEPT || keepDays < 0 || keepDays > MOST_KEPT
         ? "a schedule keeps 1 to " + MOST_KEPT + " backups, and 0 to " + MOST_KEPT + " days"
@@ -56,24 +83,53 @@ public record BackupSchedule(long everySeconds, long offsetSeconds, int keep, in
    * @param isLeased tells the backups that stay in addition to those that the schedule asks for
    */
   List<KeptBackup> retained(List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
-    List<KeptBackup> intact =
-        all.stream().filter(each -> each.request().isScheduled() && each.isWhole()).toList();
+    List<KeptBackup> intact = counted(all);
     if (!isOn() || intact.size() < keep) {
       return all;
     }
     long oldestRecent = intact.get(intact.size() - keep).number();
-    TreeMap<Long, Long> firstByDay = new TreeMap<>();
-    for (KeptBackup each : intact) {
-      firstByDay.putIfAbsent(TimeUnit.MILLISECONDS.toDays(each.createdMillis()), each.number());
-    }
-    Set<Long> daily =
-        firstByDay.descendingMap().values().stream().limit(keepDays).collect(Collectors.toSet());
+    Set<Long> periodic = new HashSet<>(firstOfPeriods(intact, keepDays, day -> day));
+    periodic.addAll(firstOfPeriods(intact, keepWeeks, day -> day.with(DayOfWeek.MONDAY)));
+    periodic.addAll(firstOfPeriods(intact, keepMonths, day -> day.withDayOfMonth(1)));
     return all.stream()
         .filter(each ->
             !each.request().isScheduled()
                 || each.number() >= oldestRecent
-                || daily.contains(each.number())
+                || periodic.contains(each.number())
                 || isLeased.test(each))
         .toList();
+  }
+
+  /**
+   * Returns the number of the oldest backup that needs archived logs: the oldest of the newest, the
+   * daily and the leased ones. Returns 0 until the schedule has made as many backups as it keeps of
+   * these.
+   *
+   * @param all oldest first
+   */
+  long oldestWithLogs(List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
+    List<KeptBackup> intact = counted(all);
+    List<Long> numbers = new ArrayList<>(firstOfPeriods(intact, keepDays, day -> day));
+    if (!isOn() || intact.size() < keep || numbers.size() < keepDays) {
+      return 0;
+    }
+    numbers.add(intact.get(intact.size() - keep).number());
+    all.stream().filter(isLeased).forEach(each -> numbers.add(each.number()));
+    return Collections.min(numbers);
+  }
+
+  private static List<KeptBackup> counted(List<KeptBackup> all) {
+    return all.stream().filter(each -> each.request().isScheduled() && each.isWhole()).toList();
+  }
+
+  /** Returns the number of the first backup in each of the last periods that have a backup. */
+  private static List<Long> firstOfPeriods(
+      List<KeptBackup> backups, int periods, UnaryOperator<LocalDate> startOfPeriod) {
+    TreeMap<LocalDate, Long> first = new TreeMap<>();
+    for (KeptBackup each : backups) {
+      LocalDate day = LocalDate.ofEpochDay(TimeUnit.MILLISECONDS.toDays(each.createdMillis()));
+      first.putIfAbsent(startOfPeriod.apply(day), each.number());
+    }
+    return first.descendingMap().values().stream().limit(periods).toList();
   }
 }

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param folderId the folder in the store belongs to this cluster if it has this ID; null before
  *     the first backup
  * @param failure null if the last backup has not failed
+ * @param oldestWithLogs the backups before this number keep no archived logs
  */
 public record BackupState(
     BackupSchedule schedule,
@@ -54,7 +55,8 @@ public record BackupState(
     long drilledMillis,
     @Nullable UUID folderId,
     @Nullable RunningBackup running,
-    @Nullable Failure failure) {
+    @Nullable Failure failure,
+    long oldestWithLogs) {
 
   /** The state of a new cluster. */
   public static final BackupState NONE =
@@ -72,7 +74,8 @@ public record BackupState(
           0,
           null,
           null,
-          null);
+          null,
+          0);
 
   /**
    * Keeps a backup from being deleted while a command reads it. The command renews its lease, so
@@ -111,6 +114,11 @@ public record BackupState(
     return Stream.concat(kept.stream(), held.stream())
         .sorted(Comparator.comparingLong(KeptBackup::number))
         .toList();
+  }
+
+  /** Returns whether the archived logs since a backup must stay in the store. */
+  public boolean keepsLogsOf(KeptBackup backup) {
+    return backup.request().hasAllKeyspaces() && backup.number() >= oldestWithLogs;
   }
 
   /** Returns whether a backup has a lease that has not expired at a wall time. */

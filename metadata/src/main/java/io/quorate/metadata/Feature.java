@@ -77,6 +77,9 @@ public final class Feature {
   /** Each backup has a pause, takes the layout of its cut, and completes logged batches. */
   public static final String BACKUP_CUTS = "backup-cuts";
 
+  /** A schedule keeps weekly and monthly backups, and old backups keep no archived logs. */
+  public static final String BACKUP_RETENTION = "backup-retention";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -84,6 +87,7 @@ public final class Feature {
               List.of(
                   ANNOTATIONS,
                   BACKUP_CUTS,
+                  BACKUP_RETENTION,
                   COUNTER_TERMS,
                   GRACE_PERIODS,
                   REPLICATION_CHECKS,

@@ -126,7 +126,7 @@ class BackupRulesTest {
   @Test
   void everyOtherChangeAndEveryPartOfTheStateIsEncoded() {
     long first = backUpAt(1);
-    apply(new BackupChange.Schedule(new BackupSchedule(61, 62, 63, 64), 65));
+    apply(new BackupChange.Schedule(new BackupSchedule(61, 62, 63, 64, 5, 6), 65));
     apply(new BackupChange.Drilled(66));
     apply(new BackupChange.Swept(metadata.backups().sweepEpoch()));
     begin(new BackupRequest("failed", "ks", "t", false, true), 2 * MINUTE);
@@ -165,5 +165,34 @@ class BackupRulesTest {
 
     assertThat(MetadataCodec.encode(metadata)).hasSizeLessThan(300_000);
     assertThat(metadata.backups().failure()).asString().contains("at most 2500 backups");
+  }
+
+  @Test
+  void logsExpireOnlyAfterTheUpgradeAndNotWhileTheirBackupIsRead() {
+    long first = backUpAt(1);
+    assertThat(metadata.backups().oldestWithLogs()).isZero();
+
+    for (NodeInfo old : List.copyOf(metadata.members())) {
+      apply(
+          new MetadataChange.RegisterNode(
+              new NodeInfo(
+                  old.hostId(),
+                  old.internode(),
+                  new Endpoint(old.internode().host(), 9042),
+                  "dc",
+                  "r",
+                  "5",
+                  old.tokens(),
+                  Feature.KNOWN,
+                  "")));
+    }
+    apply(new MetadataChange.EnableFeatures(new TreeSet<>(Set.of(Feature.BACKUP_RETENTION))));
+    apply(new BackupChange.TakeLease(READER, first, MINUTE));
+    backUpAt(2);
+    assertThat(metadata.backups().oldestWithLogs()).isEqualTo(first);
+
+    apply(new BackupChange.EndLease(READER));
+    long third = backUpAt(3);
+    assertThat(metadata.backups().oldestWithLogs()).isEqualTo(third);
   }
 }

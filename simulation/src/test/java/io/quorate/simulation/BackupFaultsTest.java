@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.Bucket;
 import io.quorate.environment.simulated.SimulatedBucket;
@@ -9,6 +10,10 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.RestoreRequest;
+import io.quorate.metadata.RestoreRequest.PresentRows;
+import io.quorate.metadata.RestoreRequest.Wish;
+import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
@@ -21,12 +26,14 @@ import io.quorate.node.config.BackupConfig;
 import io.quorate.node.state.Problem;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.cluster.SmallRows;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -474,5 +481,92 @@ class BackupFaultsTest {
     assertThat(backups.bucket.keys())
         .filteredOn(key -> !key.startsWith("heartbeats/"))
         .containsExactly("OWNER");
+  }
+
+  private static void schedule(BackupCluster backups, BackupSchedule schedule) {
+    assertThat(
+            backups.command(
+                first(backups), (control, answer) -> control.schedule(schedule, answer)))
+        .isEmpty();
+  }
+
+  private static void restore(BackupCluster into, String backup, String time) {
+    Wish wish = Wish.IF_CLUSTER_IS_NEW;
+    SimulatedRestore.run(
+        into.cluster,
+        new RestoreRequest(
+            backup, time, "", RestoreScope.ALL, PresentRows.REPLACE, false, false, wish, wish, ""));
+  }
+
+  @Test
+  void anOldNamedBackupKeepsNoLogs() {
+    BackupCluster backups = start(1, 1, cluster -> cluster.setArchiveInterval(5_000));
+    backups.backUp(first(backups), "old");
+    backups.writeFile(20, 20);
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(20));
+    String time =
+        Instant.ofEpochMilli(backups.state().named("old").createdMillis() + 10_000).toString();
+    List<String> logs =
+        backups.bucket.keys().stream().filter(key -> key.matches(".*(writes|changes)")).toList();
+    schedule(backups, new BackupSchedule(60, 0, 2, 0));
+    backups.world.runFor(TimeUnit.MINUTES.toNanos(3));
+    assertThatThrownBy(() -> restore(backups, "", time)).hasMessageContaining("have expired");
+
+    backups.world.runFor(TimeUnit.MINUTES.toNanos(10));
+    assertThat(logs).isNotEmpty().doesNotContainAnyElementsOf(backups.bucket.keys());
+    restore(
+        backups,
+        "",
+        Instant.ofEpochMilli(backups.state().kept().get(1).createdMillis() + 30_000).toString());
+    assertThat(backups.table.stored(39)).containsValue(1L);
+    assertThat(backups.missingAfterRestore("old", keys(20))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestoredScheduleChangesNothingInTheFolderOfTheOriginal(boolean takesOverFirst)
+      throws IOException {
+    BackupCluster old = start(1, 1, any -> {});
+    old.backUp(first(old), "one");
+    BackupSchedule schedule = new BackupSchedule(60, 0, 1, 0, 2, 3);
+    schedule(old, schedule);
+    old.await(() -> old.state().kept().size() == 3);
+    BackupCluster next = new BackupCluster(4, 1, 1, cluster -> cluster.setArchiveInterval(5_000));
+    for (String key : old.bucket.keys()) {
+      next.store().put(key, old.store().get(key));
+    }
+    if (takesOverFirst) {
+      next.command(first(next), BackupControl::takeOver);
+      restore(next, "one", "");
+      assertThat(next.state().schedule()).isEqualTo(BackupSchedule.NONE);
+      assertThat(SimulatedRestore.last(next.cluster).notes())
+          .anyMatch(note -> note.startsWith("no backup schedule"));
+      return;
+    }
+
+    restore(next, "one", "");
+    next.world.runFor(TimeUnit.MINUTES.toNanos(4));
+    next.awaitIdle();
+    assertThat(next.state().schedule()).isEqualTo(schedule);
+    assertThat(next.bucket.keys()).isEqualTo(old.bucket.keys());
+    assertThat(alerts(next)).contains("QuorateBackupFailed");
+
+    assertThat(next.command(first(next), BackupControl::takeOver)).isEmpty();
+    next.await(() -> !old.sealed().containsAll(next.sealed()));
+  }
+
+  @Test
+  void aSweepAbortsTheUploadsOfADeadNode() throws IOException {
+    BackupCluster backups = start(3, 3, any -> {});
+    SimulatedHost dead = backups.cluster.hosts().getLast();
+    UUID id = backups.cluster.node(dead).core().hostId();
+    backups.store().upload(id + "/log/2020-01-01/1-2.writes", 0);
+    dead.crash();
+    backups.world.runFor(TimeUnit.SECONDS.toNanos(30));
+    assertThat(backups.bucket.unfinishedUploads()).hasSize(1);
+
+    assertThat(backups.backUp(first(backups), "one")).isEmpty();
+    backups.awaitIdle();
+    assertThat(backups.bucket.unfinishedUploads()).isEmpty();
   }
 }

@@ -14,13 +14,18 @@ import java.io.IOException;
  *
  * <pre>
  *   change := kind u8 | components
- *   state  := components | [1] folder id | [2] running | [3] failure | 0 u8
+ *   state  := components | [1] folder id | [2] running | [3] failure | [4] oldest with logs
+ *           | 0 u8
+ *   schedule := components | [1] weeks i32, months i32 | 0 u8
  * </pre>
  */
 final class BackupCodec {
   private static final int FOLDER = 1;
   private static final int RUNNING = 2;
   private static final int FAILURE = 3;
+  private static final int OLDEST_WITH_LOGS = 4;
+
+  private static final int WEEKS_AND_MONTHS = 1;
 
   private BackupCodec() {}
 
@@ -148,6 +153,10 @@ final class BackupCodec {
       out.beginSection(FAILURE);
       writeFailure(out, state.failure());
     }
+    if (state.oldestWithLogs() != 0) {
+      out.beginSection(OLDEST_WITH_LOGS);
+      out.writeLong(state.oldestWithLogs());
+    }
     out.endRecord();
   }
 
@@ -167,7 +176,8 @@ final class BackupCodec {
             in.readLong(),
             in.beginSection(FOLDER) ? in.readUuid() : null,
             in.beginSection(RUNNING) ? readRunning(in) : null,
-            in.beginSection(FAILURE) ? readFailure(in) : null));
+            in.beginSection(FAILURE) ? readFailure(in) : null,
+            in.beginSection(OLDEST_WITH_LOGS) ? in.readLong() : 0));
   }
 
   private static void writeLease(MetadataOutput out, BackupState.Lease lease) throws IOException {
@@ -201,12 +211,24 @@ final class BackupCodec {
     out.writeLong(schedule.offsetSeconds());
     out.writeInt(schedule.keep());
     out.writeInt(schedule.keepDays());
+    if (schedule.keepsWeeksOrMonths()) {
+      out.beginSection(WEEKS_AND_MONTHS);
+      out.writeInt(schedule.keepWeeks());
+      out.writeInt(schedule.keepMonths());
+    }
     out.endRecord();
   }
 
   private static BackupSchedule readSchedule(MetadataInput in) throws IOException {
+    long everySeconds = in.readLong();
+    long offsetSeconds = in.readLong();
+    int keep = in.readInt();
+    int days = in.readInt();
     return in.endRecord(
-        new BackupSchedule(in.readLong(), in.readLong(), in.readInt(), in.readInt()));
+        in.beginSection(WEEKS_AND_MONTHS)
+            ? new BackupSchedule(
+                everySeconds, offsetSeconds, keep, days, in.readInt(), in.readInt())
+            : new BackupSchedule(everySeconds, offsetSeconds, keep, days));
   }
 
   private static void writeRequest(MetadataOutput out, BackupRequest request) throws IOException {

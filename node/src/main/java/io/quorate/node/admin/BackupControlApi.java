@@ -30,7 +30,8 @@ import java.util.function.Function;
  *   GET  /v1/backup/manifest?name=&amp;directory=
  *   POST /v1/backup?name=&amp;keyspace=&amp;table=&amp;partial=    begins a backup
  *   POST /v1/backup/cancel
- *   POST /v1/backup/schedule?every_seconds=&amp;offset_seconds=&amp;keep=&amp;keep_days=    all 0 for none
+ *   POST /v1/backup/schedule?every_seconds=&amp;offset_seconds=&amp;keep=&amp;keep_days=
+ *        &amp;keep_weeks=&amp;keep_months=                     all 0 for none
  *   POST /v1/backup/verify?name=&amp;directory=            answers with the ID of a task
  *   POST /v1/backup/delete?name=&amp;force=
  *   POST /v1/backup/lease?name=&amp;directory=&amp;reader=     keeps a backup for ten minutes
@@ -132,7 +133,9 @@ final class BackupControlApi {
             request.number("every_seconds", 0),
             request.number("offset_seconds", 0),
             request.count("keep", 0),
-            request.count("keep_days", 0)),
+            request.count("keep_days", 0),
+            request.count("keep_weeks", 0),
+            request.count("keep_months", 0)),
         withStatus(reply));
   }
 

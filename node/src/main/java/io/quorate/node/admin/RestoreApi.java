@@ -14,25 +14,20 @@ import io.quorate.node.api.RestoreAnswers.RestorableTimes;
 import io.quorate.node.api.RestoreAnswers.RestorePlan;
 import io.quorate.node.api.RestoreAnswers.RestoreStatus;
 import io.quorate.node.api.SnapshotAnswers.FoundBackup;
-import io.quorate.node.api.SnapshotAnswers.SchemaProgress;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.backup.LogArchiver;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.core.Procedure;
 import io.quorate.node.core.SavedSchema;
 import io.quorate.node.restore.LocalImports;
 import io.quorate.node.restore.RestoreControl;
 import io.quorate.node.restore.RestoreParts;
 import io.quorate.node.restore.RestoreSource;
-import io.quorate.node.restore.SchemaRestoration;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -49,20 +44,12 @@ import java.util.function.Consumer;
  *   GET  /v1/restore           the state that a restore would bring back
  *   GET  /v1/backup            the exports that this node finds
  *   GET  /v1/epoch             the current epoch, by a linearizable read
- *   POST /v1/restore/schema    makes the changes of one {@link SchemaRestoration.Stage}, for a
- *                              nodetool that drives the restore, as that of 0.1.0 does
  * </pre>
  *
  * <p>These parameters name the state: {@code name} of the backup, {@code directory}, {@code to} for
  * a later time, {@code keyspace} and {@code table}, {@code as_keyspace} and {@code as_table}.
  */
 final class RestoreApi {
-  /** A request for the schema replies after this time with the number of changes that are left. */
-  private static final long WORK_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-  /** Each request plans all changes again. So with many changes, it works for a longer time. */
-  private static final long NANOS_PER_CHANGE = TimeUnit.MILLISECONDS.toNanos(20);
-
   private final NodeCore node;
   private final RestoreControl restores;
   private final LocalImports imports;
@@ -95,9 +82,6 @@ final class RestoreApi {
     server.get("/v1/backup", reading(this::describe));
     server.get(
         "/v1/epoch", (request, reply) -> LaterSteps.caughtUp(node, reply, () -> epochs(reply)));
-    server.post(
-        "/v1/restore/schema",
-        (request, reply) -> LaterSteps.caughtUp(node, reply, () -> restoreSchema(request, reply)));
   }
 
   /** Finds the answer to a request in the directory that it names. Blocks. */
@@ -131,7 +115,7 @@ final class RestoreApi {
             ? RestoreRequest.AUTO_SNAPSHOTS
             : request.parameterOr("directory", ""),
         scope(request),
-        presentRows(request, request.isTrue("replace")),
+        presentRows(request),
         request.isTrue("this_node"),
         request.isTrue("partial"),
         wish(request, "roles"),
@@ -152,8 +136,8 @@ final class RestoreApi {
     return to.equals(RestoreRequest.LATEST) ? to : RestoreSource.parseTime(to).toString();
   }
 
-  private static PresentRows presentRows(Request request, boolean replaces) {
-    if (replaces) {
+  private static PresentRows presentRows(Request request) {
+    if (request.isTrue("replace")) {
       return PresentRows.REPLACE;
     }
     return request.isTrue("merge") ? PresentRows.MERGE : PresentRows.KEEP;
@@ -207,39 +191,5 @@ final class RestoreApi {
         keyspaces.stream().map(KeyspaceMetadata::name).toList(),
         keyspaces.stream().mapToInt(keyspace -> keyspace.tables().size()).sum(),
         exports.stream().anyMatch(imports::hasOwnedTokens));
-  }
-
-  /** With {@code replace=EPOCH}, it truncates the tables that were not truncated since then. */
-  private void restoreSchema(Request request, Consumer<Reply> reply) {
-    SchemaRestoration.Stage stage =
-        SchemaRestoration.Stage.valueOf(request.required("stage").toUpperCase(Locale.ROOT));
-    SchemaRestoration.Options options =
-        new SchemaRestoration.Options(
-            request.role(),
-            presentRows(request, request.parameter("replace") != null),
-            request.number("replace", 0),
-            request.isTrue("roles"),
-            request.isTrue("settings"));
-    snapshots.reading(
-        request,
-        reply,
-        folder -> new SchemaRestoration(node, source(folder, request), stage, options),
-        changes -> node.shard().execute(() -> makeSome(changes, reply).start(node.shard())));
-  }
-
-  private Procedure makeSome(SchemaRestoration changes, Consumer<Reply> reply) {
-    long endNanos = node.clock().nanos() + Math.max(WORK_NANOS, NANOS_PER_CHANGE * changes.left());
-    List<String> notes = new ArrayList<>(changes.exposures());
-    return changes
-        .make((change, _) -> change, () -> node.clock().nanos() - endNanos <= 0)
-        .run(() -> {
-          changes.made().forEach(step -> notes.addAll(step.notes()));
-          reply.accept(
-              Reply.json(new SchemaProgress(changes.left(), notes, changes.differences())));
-        })
-        .ifFailed(why -> {
-          int status = changes.isUnanswered() ? 503 : changes.isDenied() ? 403 : 409;
-          reply.accept(Reply.error(status, why));
-        });
   }
 }

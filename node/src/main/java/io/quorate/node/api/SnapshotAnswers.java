@@ -98,7 +98,13 @@ public interface SnapshotAnswers {
       long drilledMillis) {}
 
   record ScheduleStatus(
-      long everySeconds, long offsetSeconds, int keep, int keepDays, long nextMillis) {}
+      long everySeconds,
+      long offsetSeconds,
+      int keep,
+      int keepDays,
+      long nextMillis,
+      @Nullable Integer keepWeeks,
+      @Nullable Integer keepMonths) {}
 
   /**
    * @param waitsFor the addresses of at most five nodes
@@ -150,7 +156,4 @@ public interface SnapshotAnswers {
    * @param reason why the node was left out
    */
   record BackupNode(UUID hostId, String address, boolean backedUp, @Nullable String reason) {}
-
-  /** {@code /v1/restore/schema}: the number of changes that are left for the next request. */
-  record SchemaProgress(int left, List<String> notes, List<String> differences) {}
 }

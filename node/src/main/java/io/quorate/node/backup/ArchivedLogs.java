@@ -198,13 +198,16 @@ public record ArchivedLogs(Exports folder) {
   /**
    * Frees the space of the uploads that a node has not finished. Only that node may call this.
    *
-   * @param sinceMicros the time up to which its log was archived. Earlier days are not listed
+   * @param sinceMicros the time up to which its log was archived
    */
-  void abortUploads(UUID host, long sinceMicros) throws IOException {
-    for (String name : folder.store().children(logOf(host))) {
-      if (name.equals(STEPS) || name.equals(DOUBTS) || name.compareTo(day(sinceMicros)) >= 0) {
+  void abortUploads(UUID host, long sinceMicros, long nowMicros) throws IOException {
+    // A bucket does not list a folder that has only unfinished uploads, so the names are computed.
+    if (day(sinceMicros).equals(day(nowMicros))) {
+      for (String name : List.of(STEPS, DOUBTS, day(nowMicros))) {
         folder.store().abortUploads(logOf(host) + "/" + name);
       }
+    } else {
+      folder.store().abortUploads(logOf(host));
     }
   }
 

@@ -201,7 +201,16 @@ public final class BackupControl {
   }
 
   public void schedule(BackupSchedule schedule, Callback<Done, String> answer) {
-    propose(new BackupChange.Schedule(schedule, node.checkedClock().wallMillis() / 1_000), answer);
+    withState(
+        answer,
+        _ -> {
+          if (schedule.isSupportedBy(node.metadata())) {
+            long seconds = node.checkedClock().wallMillis() / 1_000;
+            propose(new BackupChange.Schedule(schedule, seconds), answer);
+          } else {
+            answer.failed("weekly and monthly retention needs 'nodetool upgrade finalize'");
+          }
+        });
   }
 
   /** Records that a drill has restored a backup. */
@@ -441,7 +450,9 @@ public final class BackupControl {
                 schedule.offsetSeconds(),
                 schedule.keep(),
                 schedule.keepDays(),
-                TimeUnit.SECONDS.toMillis(state.dueSeconds()))
+                TimeUnit.SECONDS.toMillis(state.dueSeconds()),
+                schedule.keepWeeks(),
+                schedule.keepMonths())
             : null,
         state.running() == null ? null : progress(metadata, state.running()),
         newest == null ? null : listed(newest, true),

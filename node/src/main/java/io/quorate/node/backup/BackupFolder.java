@@ -3,6 +3,7 @@ package io.quorate.node.backup;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.ObjectStore;
 import io.quorate.metadata.BackupState;
+import io.quorate.metadata.KeptBackup;
 import io.quorate.node.api.Json;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.api.SnapshotAnswers.BackupNode;
@@ -145,6 +146,12 @@ public final class BackupFolder {
     return id != null
         && isOwnAndReadable(state)
         && state.kept().stream().noneMatch(each -> each.number() == id.number());
+  }
+
+  /** Returns whether this cluster's folder has a backup whose archived logs are not kept. */
+  public boolean isAboutToLoseLogs(String name, BackupState state) throws IOException {
+    KeptBackup backup = state.named(name);
+    return backup != null && !state.keepsLogsOf(backup) && isOwnAndReadable(state);
   }
 
   /** As {@link #isOwnedBy}, but false if the object with the owner is damaged. */

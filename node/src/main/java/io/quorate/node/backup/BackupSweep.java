@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>the manifests of the backups that were deleted or have failed
  *   <li>their exports, of all nodes
  *   <li>the files, and the uploads that nodes have not finished
- *   <li>the archived commit logs from before the oldest backup of all keyspaces
+ *   <li>the archived commit logs from before the oldest backup that keeps them
  * </ol>
  *
  * <p>A backup takes a file over only from the newest backup that has the same table of the same
@@ -99,10 +100,31 @@ public final class BackupSweep {
     }
   }
 
+  /**
+   * Aborts the unfinished uploads of nodes that are down or gone. A node that is up after all
+   * retries its upload. Blocks.
+   *
+   * @param known nodes that may have no complete object yet, so that no listing shows them
+   */
+  void abortAbandonedUploads(Set<UUID> known, Predicate<UUID> isAlive) throws IOException {
+    if (!folder.isOwnedBy(state) || folder.isUsedByOriginal(state)) {
+      return;
+    }
+    Set<UUID> hosts = new TreeSet<>(known);
+    hosts.addAll(folder.exports().hosts());
+    for (UUID host : hosts) {
+      if (!isAlive.test(host)) {
+        store.abortUploads(folder.exports().key(host.toString()));
+        store.abortUploads(
+            FolderHeartbeat.folderOf(host, Objects.requireNonNull(state.folderId())));
+      }
+    }
+  }
+
   private void deleteArchivedLogs() throws IOException {
     OptionalLong oldestMillis =
         needed.values().stream()
-            .filter(backup -> backup.request().hasAllKeyspaces())
+            .filter(state::keepsLogsOf)
             .mapToLong(KeptBackup::createdMillis)
             .min();
     if (oldestMillis.isPresent()) {

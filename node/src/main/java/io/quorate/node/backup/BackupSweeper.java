@@ -11,6 +11,8 @@ import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -78,8 +80,16 @@ public final class BackupSweeper implements NodeService {
 
   private Procedure sweep() {
     BackupState state = node.metadata().backups();
+    BackupSweep sweep = new BackupSweep(folder, state);
+    Set<UUID> hosts = new TreeSet<>(node.metadata().removed());
+    node.metadata().members().forEach(member -> hosts.add(member.hostId()));
     return steps()
-        .on(thread, () -> new BackupSweep(folder, state).run(this::isUploading))
+        .on(
+            thread,
+            () -> {
+              sweep.run(this::isUploading);
+              sweep.abortAbandonedUploads(hosts, node::isAlive);
+            })
         .run(() -> {
           failures = 0;
           problem = null;

@@ -133,7 +133,11 @@ final class FolderHeartbeat implements NodeService {
   }
 
   private String folderOf(UUID folderId) {
-    return "heartbeats/" + node.hostId() + "@" + folderId;
+    return folderOf(node.hostId(), folderId);
+  }
+
+  static String folderOf(UUID host, UUID folderId) {
+    return "heartbeats/" + host + "@" + folderId;
   }
 
   private List<Long> storedCounters(UUID folderId) throws IOException {

@@ -259,7 +259,7 @@ public final class LogArchiver implements NodeService {
       }
     } while (read.next().segmentId() != end.segmentId() || read.next().offset() != end.offset());
     if (followsInterruption) {
-      logs.abortUploads(node.hostId(), sinceMicros);
+      logs.abortUploads(node.hostId(), sinceMicros, end.wallMicros());
     }
     mayHaveUploads = false;
   }

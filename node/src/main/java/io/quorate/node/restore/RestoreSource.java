@@ -3,6 +3,7 @@ package io.quorate.node.restore;
 import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Randomness;
+import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RestoreRequest;
@@ -259,6 +260,17 @@ public final class RestoreSource {
       throw new IOException(folder + " has no complete backup of all keyspaces" + damage);
     }
     return backups;
+  }
+
+  /**
+   * Returns the last schedule that the folder shows. That of an earlier backup may have a shorter
+   * retention, and would delete the folder's backups after a take-over. Blocks.
+   */
+  BackupSchedule lastSchedule() throws IOException {
+    String newest = wholeBackups(folder).getLast().backup();
+    ClusterMetadata last =
+        (newest.equals(backup) ? this : of(folder, newest, null, scope)).metadata();
+    return last == null ? BackupSchedule.NONE : last.backups().schedule();
   }
 
   public Exports folder() {

@@ -211,6 +211,12 @@ final class RestoreTurn {
       throw new IOException(
           "the backup was deleted, or is not complete; see 'nodetool backup list'");
     }
+    // A sweep could delete the logs between their verification and their import.
+    if (!request.time().isEmpty() && folder.isAboutToLoseLogs(name, node.metadata().backups())) {
+      throw new IOException(
+          "the archived logs since backup %s have expired; restore that backup without --to"
+              .formatted(name));
+    }
     SortedSet<UUID> exports = hostsOf(place.named(name));
     SortedSet<UUID> readers = new TreeSet<>(exports.isEmpty() ? Set.of() : Set.of(node.hostId()));
     SortedMap<UUID, String> expected = new TreeMap<>();
@@ -354,10 +360,8 @@ final class RestoreTurn {
         _ -> planner.get(),
         changes ->
             changes
-                .make(
-                    (change, said) ->
-                        new RestoreChange.Apply(restore.turn(), node.hostId(), change, said),
-                    () -> true)
+                .make((change, said) ->
+                    new RestoreChange.Apply(restore.turn(), node.hostId(), change, said))
                 .orElse(
                     why -> changes.isUnanswered() && stalls + 1 < MAX_STALLS ? NOTHING : fail(why))
                 .then(() -> {

@@ -1,6 +1,8 @@
 package io.quorate.node.restore;
 
+import io.quorate.environment.FileFailure;
 import io.quorate.environment.Randomness;
+import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterSettings;
@@ -15,13 +17,13 @@ import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +31,12 @@ import org.jspecify.annotations.Nullable;
  * between the backup and the cluster. So a new plan has only the changes that are still missing.
  * The role needs the same permissions as for the statements.
  *
- * <p>Planned by any thread, and then owned by the first shard.
+ * <p>Planned in the background, and then owned by the first shard.
  */
-public final class SchemaRestoration {
+final class SchemaRestoration {
+  private static final String NO_SCHEDULE =
+      "no backup schedule was restored (%s): see 'nodetool backup schedule'";
+
   private final NodeCore node;
   private final String role;
   private final RestoreSource source;
@@ -42,11 +47,10 @@ public final class SchemaRestoration {
   private final List<String> conflicts = new ArrayList<>();
   private final List<String> differences = new ArrayList<>();
   private final List<String> exposures = new ArrayList<>();
-  private boolean isDenied;
   private boolean isUnanswered;
 
   /** The stages of a restore, in their order. */
-  public enum Stage {
+  enum Stage {
     /** Creates the missing keyspaces, types and tables. */
     CREATE,
     /** Brings back columns and indexes, and truncates the tables that are replaced. */
@@ -61,7 +65,7 @@ public final class SchemaRestoration {
    * @param role empty if the node needs no login
    * @param beginEpoch a table that was truncated after this epoch is not truncated again
    */
-  public record Options(
+  record Options(
       String role,
       PresentRows presentRows,
       long beginEpoch,
@@ -69,11 +73,11 @@ public final class SchemaRestoration {
       boolean restoresSettings) {}
 
   /**
-   * Plans the changes.
+   * Plans the changes. Blocks.
    *
    * @throws IllegalArgumentException with a message for the operator
    */
-  public SchemaRestoration(NodeCore node, RestoreSource source, Stage stage, Options options) {
+  SchemaRestoration(NodeCore node, RestoreSource source, Stage stage, Options options) {
     this.node = node;
     this.role = options.role();
     this.source = source;
@@ -92,6 +96,11 @@ public final class SchemaRestoration {
               ? RoleRestore.ofAll(saved.roles(), cluster, role)
               : RoleRestore.ofPermissions(saved.roles().all(), cluster, source::selects));
       planSettings(saved.settings());
+      if (options.restoresSettings()
+          && source.scope().keyspace() == null
+          && !cluster.backups().schedule().isOn()) {
+        planSchedule();
+      }
     } else if (!source.scope().renames()) {
       planRoles(RoleRestore.ofPermissions(source.grants(), cluster, source::selects));
     }
@@ -178,13 +187,42 @@ public final class SchemaRestoration {
   }
 
   /**
+   * The ID of the folder and its list of backups are never restored. So this cluster can neither
+   * write nor delete in the folder of the original until the operator lets it take over.
+   */
+  private void planSchedule() {
+    BackupSchedule schedule;
+    try {
+      schedule = source.lastSchedule();
+    } catch (IOException e) {
+      differences.add(NO_SCHEDULE.formatted(FileFailure.describe(e)));
+      return;
+    }
+    if (!schedule.isOn()) {
+      return;
+    }
+    if (!schedule.isSupportedBy(cluster)) {
+      differences.add(NO_SCHEDULE.formatted("the upgrade is not finalized"));
+    } else if (cluster.backups().kept().stream().anyMatch(each -> each.request().isScheduled())) {
+      differences.add(
+          NO_SCHEDULE.formatted("it could delete backups before you have checked the rows"));
+    } else {
+      left.add(
+          new Step(
+              new MetadataChange.BackupChange.Schedule(
+                  schedule, node.checkedClock().wallMillis() / 1_000),
+              List.of(
+                  "restored the backup schedule",
+                  "backups need a folder of their own, or 'nodetool backup take-over'")));
+    }
+  }
+
+  /**
    * Makes the changes, one after the other. Ends early if somebody else has changed the schema.
    *
    * @param proposal gives the proposal for a change and its notes
-   * @param goesOn asked before each change
    */
-  public Procedure make(
-      BiFunction<MetadataChange, List<String>, MetadataChange> proposal, BooleanSupplier goesOn) {
+  Procedure make(BiFunction<MetadataChange, List<String>, MetadataChange> proposal) {
     String lack = source.lackingPermission(role, cluster);
     if (lack == null && !role.isEmpty() && options.restoresRoles() && !isSuperuser(cluster)) {
       lack = "only a superuser may restore roles and permissions: use --no-roles";
@@ -196,16 +234,9 @@ public final class SchemaRestoration {
       }
     }
     if (lack != null) {
-      return deny(lack);
+      return Procedure.fail(lack);
     }
-    return conflicts.isEmpty()
-        ? next(proposal, goesOn)
-        : Procedure.fail(String.join("; ", conflicts));
-  }
-
-  private Procedure deny(String lack) {
-    isDenied = true;
-    return Procedure.fail(lack);
+    return conflicts.isEmpty() ? next(proposal) : Procedure.fail(String.join("; ", conflicts));
   }
 
   private boolean isSuperuser(ClusterMetadata metadata) {
@@ -213,15 +244,14 @@ public final class SchemaRestoration {
     return known != null && metadata.roles().isSuperuser(known);
   }
 
-  private Procedure next(
-      BiFunction<MetadataChange, List<String>, MetadataChange> proposal, BooleanSupplier goesOn) {
-    if (left.isEmpty() || !goesOn.getAsBoolean()) {
+  private Procedure next(BiFunction<MetadataChange, List<String>, MetadataChange> proposal) {
+    if (left.isEmpty()) {
       return Procedure.NOTHING;
     }
     Step step = left.getFirst();
     String lack = lackingPermission(step.change(), node.metadata());
     if (lack != null) {
-      return deny(lack);
+      return Procedure.fail(lack);
     }
     isUnanswered = true;
     return node.propose(
@@ -231,7 +261,7 @@ public final class SchemaRestoration {
           return switch (outcome) {
             case ChangeOutcome.Applied _ -> {
               made.add(left.removeFirst());
-              yield next(proposal, goesOn);
+              yield next(proposal);
             }
             case ChangeOutcome.Invalid invalid -> Procedure.fail(invalid.message());
             case ChangeOutcome.Conflict _,
@@ -246,6 +276,7 @@ public final class SchemaRestoration {
     // Settings need the permission to order a restore. Roles end in a conflict if the roles have
     // changed since the plan.
     if (change instanceof MetadataChange.ChangeSetting
+        || change instanceof MetadataChange.BackupChange.Schedule
         || change instanceof MetadataChange.ChangeRoles) {
       return null;
     }
@@ -271,31 +302,26 @@ public final class SchemaRestoration {
   }
 
   /** Returns the number of changes that were not made. */
-  public int left() {
+  int left() {
     return left.size();
   }
 
-  public List<Step> made() {
+  List<Step> made() {
     return made;
   }
 
   /** Returns sentences about restored rows that more clients can read than before. */
-  public List<String> exposures() {
+  List<String> exposures() {
     return exposures;
   }
 
   /** Returns sentences about the differences that remain after all changes. */
-  public List<String> differences() {
+  List<String> differences() {
     return differences;
   }
 
-  /** Returns whether the role lacks a permission. */
-  public boolean isDenied() {
-    return isDenied;
-  }
-
   /** Returns whether the outcome of the last change is unknown. */
-  public boolean isUnanswered() {
+  boolean isUnanswered() {
     return isUnanswered;
   }
 }

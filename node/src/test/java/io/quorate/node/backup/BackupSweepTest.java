@@ -109,7 +109,8 @@ class BackupSweepTest {
             0,
             FOLDER_ID,
             null,
-            null);
+            null,
+            0);
     new BackupSweep(folder, state).run(_ -> false);
   }
 

@@ -128,8 +128,7 @@ public final class IncomingFiles {
         throw new IOException("the table was truncated meanwhile");
       }
       // These rows count as repaired: other replicas have reported them when they were written.
-      // Their
-      // old timestamps would make the next repair rounds compare all rows.
+      // Their old timestamps would make the next repair rounds compare all rows.
       for (SSTable sstable : complete) {
         if (overlapsItsLevel(sstable)) {
           sstable.moveTo(0);

@@ -1,5 +1,7 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.metadata.Feature;
+import io.quorate.node.api.ClusterAnswers.Upgrade;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.api.SnapshotAnswers.BackupStatus;
 import io.quorate.node.api.SnapshotAnswers.Backups;
@@ -167,10 +169,31 @@ final class BackupCommand extends CommandGroup {
               defaultValue = "0",
               description = "also keep each day's first backup for this many days")
           int keepDays,
+      @Option(
+              names = "--keep-weeks",
+              paramLabel = "WEEKS",
+              defaultValue = "0",
+              description = "also keep each week's first backup for this many weeks")
+          int keepWeeks,
+      @Option(
+              names = "--keep-months",
+              paramLabel = "MONTHS",
+              defaultValue = "0",
+              description = "also keep each month's first backup for this many months")
+          int keepMonths,
       @Option(names = "--off", description = "disable the schedule") boolean off) {
     if (off ? everySeconds != null || keep != null : everySeconds == null || keep == null) {
       throw new CommandLine.ParameterException(
           commandLine(), "give --every and --keep, or only --off");
+    }
+    // A node of 0.2.0 would ignore these options, and delete the backups that they should keep.
+    if ((keepWeeks != 0 || keepMonths != 0)
+        && !nodetool()
+            .node()
+            .get("/v1/upgrade", Upgrade.class)
+            .features()
+            .contains(Feature.BACKUP_RETENTION)) {
+      throw new CommandFailed("--keep-weeks and --keep-months need 'nodetool upgrade finalize'");
     }
     Map<String, String> parameters =
         off
@@ -183,7 +206,11 @@ final class BackupCommand extends CommandGroup {
                 "keep",
                 String.valueOf(keep),
                 "keep_days",
-                Integer.toString(keepDays));
+                Integer.toString(keepDays),
+                "keep_weeks",
+                Integer.toString(keepWeeks),
+                "keep_months",
+                Integer.toString(keepMonths));
     return nodetool().print(command("schedule", parameters), BackupReports::status);
   }
 

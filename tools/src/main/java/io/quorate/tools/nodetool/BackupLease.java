@@ -36,19 +36,7 @@ public final class BackupLease implements AutoCloseable {
     this.progress = progress;
   }
 
-  /**
-   * Takes a lease for a command that would do harm if it lost its backup.
-   *
-   * @throws CommandFailed when the cluster refuses, for example because the backup was deleted
-   */
-  static BackupLease required(
-      AdminClient node, String backup, String directory, PrintWriter progress) {
-    BackupLease lease = new BackupLease(node, backup, directory, progress);
-    lease.take();
-    return lease;
-  }
-
-  /** Takes a lease for a command that only reads. Prints a warning if the cluster refuses. */
+  /** Takes a lease. Prints a warning if the cluster refuses. */
   public static BackupLease ifPossible(
       AdminClient node, String backup, String directory, PrintWriter progress) {
     BackupLease lease = new BackupLease(node, backup, directory, progress);

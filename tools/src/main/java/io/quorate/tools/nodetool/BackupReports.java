@@ -15,6 +15,7 @@ import java.time.LocalTime;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Formats the answers of a node about the backups of the cluster. */
 final class BackupReports {
@@ -108,9 +109,13 @@ final class BackupReports {
             : " from " + LocalTime.ofSecondOfDay(schedule.offsetSeconds()) + " UTC")
         + "; keeps the last "
         + schedule.keep()
-        + (schedule.keepDays() == 0
-            ? ""
-            : ", and one a day for " + SnapshotReports.count(schedule.keepDays(), "day"));
+        + periodic(schedule.keepDays(), "daily")
+        + periodic(schedule.keepWeeks(), "weekly")
+        + periodic(schedule.keepMonths(), "monthly");
+  }
+
+  private static String periodic(@Nullable Integer count, String period) {
+    return count == null || count == 0 ? "" : ", " + count + " " + period;
   }
 
   static String progress(BackupProgress backup) {

@@ -1,8 +1,7 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.metadata.Feature;
-import io.quorate.metadata.RestoreRequest.Wish;
-import io.quorate.node.api.ClusterAnswers.Upgrade;
+import io.quorate.node.api.ClusterAnswers.NodeStatus;
+import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.node.api.RestoreAnswers.RestorableSpan;
 import io.quorate.node.api.RestoreAnswers.RestorableTimes;
 import io.quorate.node.api.RestoreAnswers.RestoreStatus;
@@ -132,18 +131,32 @@ final class RestoreCommand implements Callable<Integer> {
     Map<String, String> state = state();
     PrintWriter progress = nodetool.progress();
     if (showsTimes) {
-      RestorableTimes times =
-          new RestoreByRequests(node, onlyThisNode, true, progress).times(state);
+      archiveLastWrites(node, progress);
+      RestorableTimes times = node.get("/v1/restore/times", state, RestorableTimes.class);
       return nodetool.print(times, RestoreCommand::describe);
     }
-    Restored restored =
-        node.get("/v1/upgrade", Upgrade.class).features().contains(Feature.RESTORES)
-            ? new ClusterRestore(node, progress).restore(withOptions(state))
-            : new RestoreByRequests(node, onlyThisNode, partial, progress)
-                .restore(
-                    new RestoreByRequests.Options(
-                        state, merges, replaces, Wish.of(roles), Wish.of(settings)));
+    Restored restored = new ClusterRestore(node, progress).restore(withOptions(state));
     return nodetool.print(restored, SnapshotReports::restored);
+  }
+
+  /** Has the nodes upload their logs, so that the restorable times reach up to now. */
+  private void archiveLastWrites(AdminClient asked, PrintWriter progress) {
+    Status status = asked.get("/v1/status", Status.class);
+    for (NodeStatus node : status.nodes()) {
+      boolean isAsked = node.hostId().equals(status.hostId());
+      if (node.role().equals("witness") || (onlyThisNode && !isAsked)) {
+        continue;
+      }
+      try {
+        AdminClient admin =
+            isAsked ? asked : asked.at(node.address(), status, NodeTool.ANSWER_MILLIS);
+        admin.post("/v1/archive", Map.of(), Map.class);
+      } catch (CommandFailed failure) {
+        progress.println(
+            node.address() + " has not archived its last writes: " + failure.getMessage());
+        progress.flush();
+      }
+    }
   }
 
   private Map<String, String> withOptions(Map<String, String> state) {

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 
 /** Waits for tasks of nodes to end. Shows their progress on a terminal. Used by one thread. */
 final class TaskWatch {
@@ -25,23 +24,12 @@ final class TaskWatch {
   TaskWatch(AdminClient node, PrintWriter progress) {
     this.node = node;
     this.progress = progress;
-    // Null when input or output is a pipe or a file.
   }
 
   /** Waits until all tasks with the given IDs are over, and returns them. */
   List<Task> awaitEnd(List<Long> ids) {
-    return awaitAll(ids.stream().map(id -> task(node, id)).toList());
-  }
-
-  /** Returns a supplier that requests the current state of a task. */
-  static Supplier<Task> task(AdminClient node, long id) {
-    return () -> node.get("/v1/tasks/" + id, Task.class);
-  }
-
-  /** Waits until all tasks are over, and returns them. */
-  List<Task> awaitAll(List<Supplier<Task>> requests) {
     long pauseMillis = FIRST_PAUSE_MILLIS;
-    List<Task> tasks = new ArrayList<>(requests.stream().map(Supplier::get).toList());
+    List<Task> tasks = new ArrayList<>(ids.stream().map(this::task).toList());
     while (true) {
       boolean over = tasks.stream().allMatch(Task::isOver);
       if (isTerminal) {
@@ -55,10 +43,14 @@ final class TaskWatch {
       pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
       for (int i = 0; i < tasks.size(); i++) {
         if (!tasks.get(i).isOver()) { // a node forgets ended tasks after a while
-          tasks.set(i, requests.get(i).get());
+          tasks.set(i, task(ids.get(i)));
         }
       }
     }
+  }
+
+  private Task task(long id) {
+    return node.get("/v1/tasks/" + id, Task.class);
   }
 
   /** Returns the result of a task that is done. */

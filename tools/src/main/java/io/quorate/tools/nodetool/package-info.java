@@ -16,7 +16,7 @@
  *   <li>{@code DebugZipCommand}: the state of all nodes in one file, for a bug report.
  *   <li>{@code BackupLease}: keeps a backup from being deleted while a command reads it.
  *   <li>{@code BackupCommand}, {@code RestoreCommand}, {@code ClusterRestore}: backup and restore
- *       of the whole cluster. {@code RestoreByRequests}: a restore before an upgrade is finalized.
+ *       of the whole cluster.
  *   <li>{@code TaskWatch}, {@code TransitionWatch}: wait for tasks and for changes of ownership.
  *   <li>{@code Reports}, {@code MetadataReports}, {@code OwnershipReports}, {@code ServiceReports},
  *       {@code SnapshotReports}, {@code TransactionReport}: format answers as text of at most 80

@@ -32,7 +32,9 @@ function backupFacts({directory, schedule, running, failure, drilled_millis}) {
     ['Location', directory],
     ['Schedule', schedule
       ? `every ${duration(schedule.every_seconds)}, keeps the last ${count(schedule.keep)}`
-        + (schedule.keep_days ? ` and one a day for ${count(schedule.keep_days)} days` : '')
+        + (schedule.keep_days ? `, ${count(schedule.keep_days)} daily` : '')
+        + (schedule.keep_weeks ? `, ${count(schedule.keep_weeks)} weekly` : '')
+        + (schedule.keep_months ? `, ${count(schedule.keep_months)} monthly` : '')
       : 'none'],
     schedule && !running && ['Next backup', time(schedule.next_millis)],
     running && ['Running', `${running.backup}: ${count(running.uploaded_nodes)} of `

@@ -67,8 +67,20 @@ class S3BackupTest {
             .doesNotContain("unused");
         assertThat(
                 cluster.tool(
-                    0, "backup", "schedule", "--every", "1d", "--at", "03:00", "--keep", "7"))
-            .contains("every 1d from 03:00 UTC; keeps the last 7");
+                    0,
+                    "backup",
+                    "schedule",
+                    "--every",
+                    "1d",
+                    "--at",
+                    "03:00",
+                    "--keep",
+                    "7",
+                    "--keep-weeks",
+                    "4",
+                    "--keep-months",
+                    "12"))
+            .contains("every 1d from 03:00 UTC; keeps the last 7, 4 weekly, 12 monthly");
         await(() -> cluster.tool(0, "backup", "list").contains("auto-"));
         cluster.tool(0, "backup", "schedule", "--off");
         await(() -> !cluster.tool(0, "backup", "status").contains("Running"));
@@ -99,7 +111,8 @@ class S3BackupTest {
         assertThat(listed).contains("complete").doesNotContain("monday");
         String name = listed.lines().toList().getLast().replaceFirst(" .*", "");
         assertThat(cluster.tool(0, "backup", "verify", name)).contains("is intact");
-        cluster.tool(0, "restore", name);
+        assertThat(cluster.tool(0, "restore", name)).contains("restored the backup schedule");
+        await(() -> cluster.tool(0, "backup", "status").contains("Failed"));
         assertThat(cluster.shell("SELECT count(*) FROM app.t")).contains(Integer.toString(ROWS));
         assertThat(cluster.tool(1, "backup", "tuesday")).contains("belongs to another cluster");
         assertThat(cluster.tool(0, "backup", "take-over")).contains(name);

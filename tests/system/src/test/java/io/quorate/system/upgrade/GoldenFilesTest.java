@@ -99,14 +99,18 @@ class GoldenFilesTest {
       if (golden.cursor() != null) {
         assertTransactionsAndTheFeedGoOn(cluster.session(), golden.cursor());
       }
-      cluster.tool(0, "backup", "unfinalized", "shop.locks");
-      assertThat(cluster.tool(0, "restore", "unfinalized", "--replace")).contains(": 1 table");
-      if (golden.version().equals("0.1.0")) {
-        // Before this upgrade is finalized, nodetool drives a restore, as that of 0.1.0 does.
-        assertThat(cluster.tool(1, "restore", "--status")).contains("no restore was begun");
-      } else {
-        assertThat(cluster.tool(0, "restore", "--status")).contains("restored unfinalized");
+      if (!List.of("0.1.0", "0.2.0").contains(golden.version())) {
+        assertThat(cluster.tool(0, "backup", "status")).contains("4 weekly, 6 monthly");
+        assertThat(cluster.shell("LIST ROLES OF reader")).contains("batch");
+        cluster.tool(0, "autosnapshot", "restore", GoldenFiles.DROPPED);
+        assertThat(cluster.session().execute("SELECT k FROM " + GoldenFiles.DROPPED)).hasSize(1);
       }
+      cluster.tool(0, "backup", "unfinalized", "shop.locks");
+      if (golden.version().equals("0.1.0")) {
+        cluster.tool(0, "upgrade", "finalize"); // a restore needs the features of 0.2.0
+      }
+      assertThat(cluster.tool(0, "restore", "unfinalized", "--replace")).contains(": 1 table");
+      assertThat(cluster.tool(0, "restore", "--status")).contains("restored unfinalized");
       assertThat(cluster.shell("UPDATE shop.locks SET version = 4 WHERE k = 6 IF version = 3"))
           .contains("true");
       cluster.tool(0, "upgrade", "finalize");
@@ -135,7 +139,7 @@ class GoldenFilesTest {
     String settings = ENCRYPTED + "backup_directory: ../backups\nseeds: none\n";
     try (InProcessNode node = start(settings);
         Session session = Clients.connect(NEW_NODE)) {
-      node.tool(0, "restore", "plain");
+      assertThat(node.tool(0, "restore", "plain")).contains("restored the backup schedule");
       assertHas(golden.atPlainBackup(), session, ONE);
       node.tool(0, "restore", "--to", golden.restorable(), "--replace");
       assertHas(golden.atEnd(), session, ONE);
