@@ -9,8 +9,12 @@ import io.quorate.client.ChangeFeed;
 import io.quorate.client.FeedPage;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
+import io.quorate.environment.DirectoryStore;
+import io.quorate.environment.Environment;
+import io.quorate.environment.real.RealEnvironment;
 import io.quorate.node.TestTimeout;
 import io.quorate.node.api.Json;
+import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
@@ -33,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +48,10 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   127.0.243.N/    a node: SSTables with indexes, commit log, hints, Paxos state, Raft log and
  *                   snapshot, history. The older SSTables are plain, and the rest is encrypted.
- *                   Since 0.2.0 also transactions, change feeds and compression dictionaries
- *   backups/        the plain backup "plain", the encrypted backup "encrypted", the archived logs
+ *                   Since 0.2.0 also transactions, change feeds and compression dictionaries.
+ *                   Since 0.3.0 also an auto snapshot, past rings, counter terms and a batch role
+ *   backups/        the plain backup "plain", the encrypted backup "encrypted", the archived logs.
+ *                   Since 0.3.0, "plain" has the files of logged batches in progress
  *   keys            the encryption key
  *   expected.json   this record: the answers that the release gave
  * </pre>
@@ -74,6 +81,9 @@ record GoldenFiles(
   static final String PASSWORD = "the secret of anna";
   static final Statement PAGED =
       Statement.of("SELECT k, c FROM shop.scalars").withPageSize(1).withConsistency(QUORUM);
+
+  /** A table that only an auto snapshot has. */
+  static final String DROPPED = "shop.dropped";
 
   static final String BALANCES = "SELECT k, balance FROM shop.accounts";
 
@@ -118,7 +128,7 @@ record GoldenFiles(
       session.execute(
           "ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}");
       cluster.awaitSettled();
-      session.execute("CREATE ROLE reader");
+      session.execute("CREATE ROLE reader WITH OPTIONS = {'workload': 'batch'}");
       session.execute("CREATE ROLE anna WITH LOGIN = true AND PASSWORD = '" + PASSWORD + "'");
       session.execute("GRANT SELECT ON shop.locks TO reader");
       session.execute("GRANT reader TO anna");
@@ -131,9 +141,60 @@ record GoldenFiles(
                 .withConsistency(ALL));
       }
       transfer(session, 0, 1, ALL);
+      // The change feed remembers the rings with a fourth node.
+      cluster.start(4).awaitSettled();
+      cluster.node(4).tool(0, "decommission");
+      cluster.stop(4).awaitSettled();
       writeWithDictionary(cluster, directory);
-      cluster.tool(0, "backup", "plain");
-      return Contents.of(session, ALL, searches);
+      leaveAutoSnapshots(cluster);
+      backUpDuringBatches(cluster, directory);
+      return Contents.of(cluster.session(), ALL, searches);
+    }
+  }
+
+  /** The metadata keep the restore of the first snapshot. The second one is left for the test. */
+  private static void leaveAutoSnapshots(TestCluster cluster) {
+    Session session = cluster.session();
+    for (String table : List.of("shop.undone", DROPPED)) {
+      session.execute("CREATE TABLE " + table + " (k int PRIMARY KEY)");
+      session.execute(
+          Statement.of("INSERT INTO " + table + " (k) VALUES (7)").withConsistency(ALL));
+      session.execute("GRANT SELECT ON " + table + " TO reader");
+      session.execute("DROP TABLE " + table);
+    }
+    cluster.tool(0, "autosnapshot", "restore", "shop.undone");
+  }
+
+  /** Makes the backup "plain". All batches have the same rows, so its contents are known. */
+  private static void backUpDuringBatches(TestCluster cluster, Path directory) throws IOException {
+    Statement batch =
+        Statement.of(
+                """
+                BEGIN BATCH USING TIMESTAMP %d
+                  INSERT INTO shop.undone (k) VALUES (1);
+                  INSERT INTO shop.undone (k) VALUES (2);
+                APPLY BATCH
+                """
+                    .formatted(1_000 * System.currentTimeMillis()))
+            .withConsistency(ALL);
+    cluster.session().execute(batch);
+    CompletableFuture<String> backup =
+        CompletableFuture.supplyAsync(
+            () -> cluster.tool(0, "backup", "plain"), Thread::startVirtualThread);
+    while (!backup.isDone()) {
+      cluster.session().execute(batch);
+    }
+    backup.join();
+    try (RealEnvironment real = new RealEnvironment(1, _ -> {})) {
+      Environment world = real.environment();
+      DirectoryStore store =
+          new DirectoryStore(world.files(), world.random(), directory.resolve("backups"));
+      assertThat(new BackupFolder(store, "").exports().named("plain"))
+          .as("an export has a second entry for the table of the batches")
+          .anySatisfy(export ->
+              assertThat(export.tables())
+                  .filteredOn(table -> table.name().equals("shop.undone"))
+                  .hasSize(2));
     }
   }
 
@@ -193,14 +254,28 @@ record GoldenFiles(
       Stream.of(first, second, third).forEach(ForkedNode::awaitReady);
       TestTimeout.await().until(() -> first.tool(0, "status").contains("\n3 of "));
       try (Session session = Clients.connect(subnet.address(1))) {
-        EveryFeature.write(session, 4, 5, ALL);
+        EveryFeature.write(session, 3, 5, ALL); // the counters of key 3 get a new term
         byte[] cursor = catchUp(session.changes(BALANCES), new HashMap<>());
         transfer(session, 2, 3, ALL);
         first.tool(0, "settings", "set", "slow_query_log_timeout", "7s");
         first.tool(0, "snapshot", "--tag", "kept");
+        first.tool(
+            0,
+            "backup",
+            "schedule",
+            "--every",
+            "30d",
+            "--keep",
+            "1",
+            "--keep-weeks",
+            "4",
+            "--keep-months",
+            "6");
+        TestTimeout.await().until(() -> first.tool(0, "backup", "status").contains("2 backups"));
         first.tool(0, "backup", "encrypted");
-        first.tool(0, "backup", "schedule", "--every", "30d", "--keep", "5");
-        TestTimeout.await().until(() -> first.tool(0, "backup", "status").contains("3 backups"));
+        for (String sync : List.of("batch", "default")) {
+          session.execute("ALTER KEYSPACE shop WITH commitlog_sync = '" + sync + "'");
+        }
 
         // The last rows are only in the commit logs of two nodes, in their hints and the archive.
         third.kill();
