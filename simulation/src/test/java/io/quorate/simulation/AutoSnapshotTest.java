@@ -94,6 +94,23 @@ class AutoSnapshotTest {
   }
 
   @Test
+  void aStartOnAFullDiskKeepsTheSnapshotThatIsBeingRestored() {
+    start(3, 1, "");
+    story.run("DROP TABLE k.t");
+    story.runFor(1);
+    SimulatedRestore.begin(story.cluster, story.first, request(PresentRows.KEEP, false));
+    story.await(() -> story.cluster.metadata(story.last).keyspace("k").table("t") != null);
+    story.last.crash();
+    story.last.disk().pretendSpace("auto-snapshots", 1L << 40, () -> 1_000);
+    story.start(story.last);
+
+    story.await(() -> !SimulatedRestore.last(story.cluster).isRunning());
+    assertThat(SimulatedRestore.last(story.cluster).failures()).isEmpty();
+    assertThat(story.values()).isEqualTo(ROWS);
+    story.await(() -> files(story.last).isEmpty());
+  }
+
+  @Test
   void repeatedTruncationsKeepTheLargestSnapshot() {
     start(1, 1, "");
     for (int i = 0; i < 20; i++) {

@@ -62,6 +62,9 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
 
   private boolean hasRecovered;
 
+  /** The auto snapshot that a restore reads; empty for none. */
+  private String restoredSnapshot = "";
+
   SchemaFollower(
       StorageEngine engine,
       Shard shard,
@@ -82,7 +85,10 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
     removals.addAll(TableRemoval.between(before, after, droppedViews));
     Restore restore = after.restore();
     boolean isRead = restore != null && restore.isRunning() && restore.request().isOfAutoSnapshot();
-    engine.autoSnapshots().exempt(restore != null && isRead ? restore.request().backup() : "");
+    restoredSnapshot = restore != null && isRead ? restore.request().backup() : "";
+    if (hasRecovered || isRead) { // a start replays metadata from before the restore
+      engine.autoSnapshots().exempt(restoredSnapshot);
+    }
   }
 
   /**
@@ -180,6 +186,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   @Override
   public void recovered() {
     hasRecovered = true;
+    engine.autoSnapshots().exempt(restoredSnapshot);
     settings.follow(NodeConfig::autoSnapshotMillis, engine.autoSnapshots()::expireAfter);
     for (KeyspaceMetadata keyspace : known.keyspaces()) {
       for (TableMetadata table : keyspace.tables().values()) {

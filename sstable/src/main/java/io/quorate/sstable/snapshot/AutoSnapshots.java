@@ -16,6 +16,7 @@ import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,6 +46,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * auto-snapshots/&lt;name&gt;.manifest            see {@link SnapshotManifest}; its checksums are 0
  * auto-snapshots/&lt;n&gt;-00000000@&lt;epoch&gt;.sst   links
+ * auto-snapshots/restoring                  the name of the one that is being restored
  * </pre>
  *
  * <p>A snapshot is deleted when it has expired, when the disk needs its space, or when there are
@@ -56,6 +58,7 @@ import org.slf4j.LoggerFactory;
 public final class AutoSnapshots {
   private static final Logger LOG = LoggerFactory.getLogger(AutoSnapshots.class);
   private static final String SUFFIX = ".manifest";
+  private static final String RESTORING = "restoring";
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Snapshots give way below this share of free space, which is above that of the alert. */
@@ -149,6 +152,9 @@ public final class AutoSnapshots {
   public synchronized void recover() {
     try {
       Set<String> unused = new TreeSet<>(files.list(directory));
+      if (unused.remove(RESTORING)) {
+        exempt = new String(files.readAll(directory.resolve(RESTORING)), StandardCharsets.UTF_8);
+      }
       List<Kept> found = new ArrayList<>();
       for (String entry : List.copyOf(unused)) {
         Kept one = entry.endsWith(SUFFIX) ? load(directory.resolve(entry)) : null;
@@ -205,9 +211,28 @@ public final class AutoSnapshots {
     lifetimeMillis = millis;
   }
 
-  /** Names the snapshot that a restore reads; empty for none. */
+  /**
+   * Names the snapshot that a restore reads; empty for none. The name is stored, because a start
+   * makes room before it knows the metadata. Called by one thread.
+   */
   public void exempt(String name) {
-    exempt = name;
+    if (!name.equals(exempt)) {
+      exempt = name;
+      execute(() -> storeExempt(name));
+    }
+  }
+
+  private void storeExempt(String name) {
+    try {
+      if (name.isEmpty()) {
+        delete(List.of(RESTORING));
+      } else {
+        files.createDirectories(directory);
+        files.replace(directory.resolve(RESTORING), name.getBytes(StandardCharsets.UTF_8));
+      }
+    } catch (IOException e) {
+      events.backgroundWorkFailed("recording which auto snapshot is being restored", e);
+    }
   }
 
   /**
