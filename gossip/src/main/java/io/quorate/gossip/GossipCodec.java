@@ -11,6 +11,7 @@ import io.quorate.gossip.GossipMessage.Ping;
 import io.quorate.gossip.GossipMessage.PingAck;
 import io.quorate.gossip.GossipMessage.PingRequest;
 import io.quorate.gossip.GossipMessage.PingResult;
+import io.quorate.gossip.GossipMessage.Removed;
 import io.quorate.gossip.GossipMessage.Sender;
 import io.quorate.gossip.GossipMessage.Syn;
 import io.quorate.gossip.GossipMessage.Versioned;
@@ -76,6 +77,7 @@ final class GossipCodec {
       case PingAck m -> head(out, 5, m).writeLong(m.nonce());
       case PingRequest m -> writeUuid(head(out, 6, m).writeLong(m.nonce()), m.target());
       case PingResult m -> writeUuid(head(out, 7, m).writeLong(m.nonce()), m.target());
+      case Removed m -> writeUuid(head(out, 8, m), m.target());
     }
     CRC32C crc = new CRC32C();
     crc.update(out.array(), out.arrayOffset(), out.writerIndex());
@@ -122,6 +124,7 @@ final class GossipCodec {
       case 5 -> new PingAck(sender, in.readLong());
       case 6 -> new PingRequest(sender, in.readLong(), readUuid(in));
       case 7 -> new PingResult(sender, in.readLong(), readUuid(in));
+      case 8 -> new Removed(sender, readUuid(in));
       default -> throw new Malformed("gossip message kind " + kind + " is unknown");
     };
   }
@@ -236,7 +239,12 @@ final class GossipCodec {
     out.writeShort(utf8.length).writeBytes(utf8);
   }
 
-  private static String readText(ByteBuf in) {
-    return in.readCharSequence(in.readUnsignedShort(), StandardCharsets.UTF_8).toString();
+  private static String readText(ByteBuf in) throws Malformed {
+    ByteBuf text = in.readSlice(in.readUnsignedShort());
+    // With replacement characters, the text could be too long to pass on.
+    if (!ByteBufUtil.isText(text, StandardCharsets.UTF_8)) {
+      throw new Malformed("a gossip attribute is not valid UTF-8");
+    }
+    return text.toString(StandardCharsets.UTF_8);
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.gossip.GossipMessage.Ping;
 import io.quorate.gossip.GossipMessage.PingAck;
 import io.quorate.gossip.GossipMessage.PingRequest;
 import io.quorate.gossip.GossipMessage.PingResult;
+import io.quorate.gossip.GossipMessage.Removed;
 import io.quorate.gossip.GossipMessage.Sender;
 import io.quorate.gossip.GossipMessage.Syn;
 import io.quorate.gossip.PeerState.Liveness;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -66,6 +68,9 @@ final class GossipCore {
   /** The queue of a congested link holds many round trips, but rarely more than this. */
   private static final long MAX_QUEUE_NANOS = 3_000_000_000L;
 
+  /** How far a generation may be ahead of the wall time in seconds: more than any wrong clock. */
+  private static final long GENERATION_LEAD = 1L << 44;
+
   record Envelope(Endpoint to, GossipMessage message) {}
 
   enum Change {
@@ -74,7 +79,11 @@ final class GossipCore {
     ALIVE,
     SUSPECTED,
     DOWN,
-    CHANGED
+    CHANGED,
+    /** The node was down, and has made room for another one. */
+    EVICTED,
+    /** Another node says that this one was removed from the cluster. */
+    DISOWNED
   }
 
   record Event(Change change, Member member) {}
@@ -90,7 +99,7 @@ final class GossipCore {
   /** Known addresses of nodes, from a source other than gossip. */
   private List<Endpoint> contacts = List.of();
 
-  private final Map<UUID, PeerState> peers = new LinkedHashMap<>();
+  private final SequencedMap<UUID, PeerState> peers = new LinkedHashMap<>();
 
   private ToLongFunction<UUID> roundTripNanos = hostId -> 0;
 
@@ -101,6 +110,7 @@ final class GossipCore {
   private final Map<Long, Relay> relays = new LinkedHashMap<>();
   private final List<Envelope> outbox = new ArrayList<>();
   private final List<Event> events = new ArrayList<>();
+  private long maxGeneration = GENERATION_LEAD;
   private long lastTickNanos;
   private long lastRoundNanos;
   private long nowNanos;
@@ -166,6 +176,14 @@ final class GossipCore {
     roundTripNanos = nanos;
   }
 
+  /**
+   * Raises the limit above which generations are ignored. A fixed limit would not do: no node could
+   * refute a forged state that has reached it.
+   */
+  void wallSeconds(long seconds) {
+    maxGeneration = Math.max(maxGeneration, seconds + GENERATION_LEAD);
+  }
+
   /** Updates this node's description of itself. */
   void updateSelf(Member description) {
     self.describe(description);
@@ -228,6 +246,9 @@ final class GossipCore {
     Sender sender = message.sender();
     PeerState known = peers.get(sender.hostId());
     if (sender.hostId().equals(self.hostId) || forgotten.contains(sender.hostId())) {
+      if (message instanceof Syn && !sender.hostId().equals(self.hostId)) {
+        send(from, new Removed(sender(), sender.hostId()));
+      }
       return;
     }
     if (known != null && sender.generation() < known.generation) {
@@ -241,7 +262,15 @@ final class GossipCore {
       send(from, new Ack2(sender(), List.of(known.whole())));
       return;
     }
+    if (known == null && peers.size() >= MAX_PEERS) {
+      evict();
+    }
     switch (message) {
+      case Removed m -> {
+        if (m.target().equals(self.hostId)) {
+          events.add(new Event(Change.DISOWNED, selfMember()));
+        }
+      }
       case Syn m -> onSyn(from, m);
       case Ack m -> onAck(from, m);
       case Ack2 m -> onAck2(from, m);
@@ -256,6 +285,36 @@ final class GossipCore {
       }
     }
     recordMessage(sender);
+    if (message instanceof Syn && known != null && isKnown(sender) && !known.isUp()) {
+      challenge(from, known);
+    }
+  }
+
+  /**
+   * Asks a node that gossips, but is down according to its state, for a later generation. The state
+   * may be forged in a way that no digest shows.
+   */
+  private void challenge(Endpoint from, PeerState peer) {
+    long latest =
+        peersAt(from).stream()
+            .mapToLong(other -> other.generation)
+            .reduce(peer.generation, Math::max);
+    send(from, new Ack(sender(), List.of(), List.of(new Digest(peer.hostId, latest + 1, 0, 0))));
+  }
+
+  /** Drops the newest peer that is down, so that forged nodes cannot keep a real one out. */
+  private void evict() {
+    for (PeerState peer : peers.sequencedValues().reversed()) {
+      if (!peer.isUp()) {
+        Member member = peer.member();
+        peers.remove(peer.hostId);
+        if (member != null) {
+          moveAddress(peer, member, null);
+          events.add(new Event(Change.EVICTED, member));
+        }
+        return;
+      }
+    }
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -370,6 +429,9 @@ final class GossipCore {
     List<Delta> deltas = new ArrayList<>();
     for (Digest theirs : ack.wanted()) {
       PeerState ours = theirs.hostId().equals(self.hostId) ? self : peers.get(theirs.hostId());
+      if (ours == self) {
+        refute(theirs);
+      }
       if (ours != null) {
         deltas.add(ours.deltaFor(theirs));
       }
@@ -394,7 +456,7 @@ final class GossipCore {
   }
 
   private void learn(Delta delta) {
-    if (forgotten.contains(delta.hostId())) {
+    if (forgotten.contains(delta.hostId()) || delta.generation() > maxGeneration) {
       return;
     }
     if (delta.hostId().equals(self.hostId)) {
@@ -464,8 +526,10 @@ final class GossipCore {
 
   /** Begins a later generation than the given one, so that this node's own state wins. */
   private void exceed(long generation) {
-    self.generation = generation + 1;
-    self.heartbeat = 1;
+    if (generation <= maxGeneration) {
+      self.generation = generation + 1;
+      self.heartbeat = 1;
+    }
   }
 
   // ---------------------------------------------------------------------------------------------

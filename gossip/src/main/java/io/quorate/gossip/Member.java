@@ -148,7 +148,7 @@ public record Member(
               .map(HexFormat.of()::toHexDigits)
               .collect(Collectors.joining()));
     }
-    attributes.put(HEALTH, health); // always, because gossip cannot remove an attribute
+    attributes.put(HEALTH, health);
     attributes.put(STATUS, status.name());
     return attributes;
   }

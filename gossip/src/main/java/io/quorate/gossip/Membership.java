@@ -77,6 +77,7 @@ public final class Membership {
   private final LogLimit warningLimit;
 
   private @Nullable Timer timer;
+  private Runnable onDisowned = () -> {};
   private boolean isRunning;
 
   // Written on the shard, read from any thread.
@@ -122,6 +123,14 @@ public final class Membership {
     core.roundTrips(nanos);
   }
 
+  /**
+   * Sets the task that runs whenever a node that has {@linkplain #forget forgotten} this one says
+   * so. It runs on the shard.
+   */
+  public void onDisowned(Runnable task) {
+    onShard(() -> onDisowned = task);
+  }
+
   /** Starts to gossip, first with the seeds. This node's own endpoint may be among them. */
   public void start(List<Endpoint> seeds) {
     onShard(() -> {
@@ -148,6 +157,7 @@ public final class Membership {
         return;
       }
       long generation = core.self().generation;
+      core.wallSeconds(environment.clock().wallSeconds());
       try {
         core.receive(from, GossipCodec.decode(message), environment.clock().nanos());
       } catch (GossipCodec.Malformed e) {
@@ -255,7 +265,8 @@ public final class Membership {
     for (Event event : events) {
       Member member = event.member();
       switch (event.change()) {
-        case LEARNED -> {}
+        case LEARNED, EVICTED -> {}
+        case DISOWNED -> onDisowned.run();
         case ALIVE -> {
           log.info("node {} at {} is up", member.hostId(), member.endpoint());
           listeners.forEach(listener -> listener.onAlive(member));
@@ -282,9 +293,9 @@ public final class Membership {
     return self;
   }
 
-  /** Lets queries see the present state of another node. */
+  /** Lets queries see the present state of a node. */
   private void publish(UUID hostId) {
-    PeerState peer = core.peer(hostId);
+    PeerState peer = hostId.equals(core.self().hostId) ? core.self() : core.peer(hostId);
     Member member = peer == null ? null : peer.member();
     if (member == null) {
       members.remove(hostId);

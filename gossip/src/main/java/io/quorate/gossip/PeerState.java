@@ -71,13 +71,15 @@ final class PeerState {
 
   /** Updates this node's own description. Each changed attribute gets the next version. */
   void describe(Member self) {
-    self.attributes()
-        .forEach((name, value) -> {
-          Versioned old = attributes.get(name);
-          if (old == null || !old.value().equals(value)) {
-            attributes.put(name, new Versioned(value, ++attributeVersion));
-          }
-        });
+    Map<String, String> described = self.attributes();
+    // Gossip cannot remove an attribute, so it becomes empty.
+    attributes.keySet().forEach(name -> described.putIfAbsent(name, ""));
+    described.forEach((name, value) -> {
+      Versioned old = attributes.get(name);
+      if (old == null || !old.value().equals(value)) {
+        attributes.put(name, new Versioned(value, ++attributeVersion));
+      }
+    });
     member = self;
   }
 

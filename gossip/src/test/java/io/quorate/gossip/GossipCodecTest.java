@@ -14,11 +14,14 @@ import io.quorate.gossip.GossipMessage.PingResult;
 import io.quorate.gossip.GossipMessage.Sender;
 import io.quorate.gossip.GossipMessage.Syn;
 import io.quorate.gossip.GossipMessage.Versioned;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 /** If this fails, a damaged message marks a node as down or gives it the address of another one. */
@@ -41,7 +44,8 @@ class GossipCodecTest {
         new Ping(SENDER, -5),
         new PingAck(SENDER, -5),
         new PingRequest(SENDER, 8, HOST),
-        new PingResult(SENDER, 8, HOST));
+        new PingResult(SENDER, 8, HOST),
+        new GossipMessage.Removed(SENDER, HOST));
   }
 
   @Test
@@ -67,6 +71,18 @@ class GossipCodecTest {
         assertRefused(flipped);
       }
     }
+  }
+
+  @Test
+  void invalidTextIsRefused() {
+    Delta delta = new Delta(HOST, 1, 1, 0, new TreeMap<>(Map.of("A", new Versioned("b", 1))));
+    byte[] bytes = GossipCodec.encode(new Ack2(SENDER, List.of(delta)));
+    bytes[bytes.length - 6] = (byte) 0xFF;
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, 0, bytes.length - 4);
+    ByteBuffer.wrap(bytes).putInt(bytes.length - 4, (int) crc.getValue());
+
+    assertThatThrownBy(() -> GossipCodec.decode(bytes)).hasMessageContaining("UTF-8");
   }
 
   @Test

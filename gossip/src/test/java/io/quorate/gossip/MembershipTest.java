@@ -9,6 +9,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.gossip.GossipMessage.Delta;
 import io.quorate.gossip.GossipMessage.Versioned;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -447,6 +448,77 @@ class MembershipTest {
 
     assertThat(node(nodes, 1).story).containsSubsequence("down n3", "up n3");
     assertThat(allSeeAll(nodes)).isTrue();
+  }
+
+  /** Returns a state of n3 with one wrong attribute. */
+  private static Delta forged(
+      SimulatedWorld world, UUID id, long generation, String name, Versioned value) {
+    TreeMap<String, Versioned> attributes = new TreeMap<>(core(world, 3).self().attributes());
+    attributes.put(name, value);
+    return new Delta(id, generation, 0, 0, attributes);
+  }
+
+  private static void tell(Node listener, List<Delta> deltas) {
+    GossipMessage.Sender forger = new GossipMessage.Sender(new UUID(6, 6), 1, 1);
+    listener.membership.receive(
+        endpoint(66), GossipCodec.encode(new GossipMessage.Ack2(forger, deltas)));
+  }
+
+  @Test
+  void noForgedStateKeepsANodeDown() {
+    List<String> keptDown = new ArrayList<>();
+    Map<String, String> lies =
+        Map.of(Member.STATUS, "SHUTDOWN", "ENDPOINT", "n2:7000", "LOAD", "?");
+    for (UUID id : List.of(new UUID(0, 3), new UUID(9, 9))) {
+      for (long generation : new long[] {101, 102, 1L << 44, 1L << 60}) {
+        for (long version : new long[] {10, 1L << 60}) {
+          lies.forEach((name, lie) -> {
+            SimulatedWorld world = new SimulatedWorld(12);
+            Map<Integer, Node> nodes = cluster(world, 3);
+            // The victim reaches version 10 too, so the digests do not differ.
+            node(nodes, 3).membership.updateSelf(self -> self.withLoadBytes(1));
+            tell(
+                node(nodes, 1),
+                List.of(forged(world, id, generation, name, new Versioned(lie, version))));
+            world.runFor(10 * SECOND);
+            if (!allSeeAll(nodes)) {
+              keptDown.add(id + " " + generation + " " + name + " " + version);
+            }
+          });
+        }
+      }
+    }
+    assertThat(keptDown).isEmpty();
+  }
+
+  @Test
+  void forgedNodesLeaveRoomForARealOne() {
+    SimulatedWorld world = new SimulatedWorld(12);
+    Map<Integer, Node> nodes = cluster(world, 1);
+    List<Delta> flood = new ArrayList<>();
+    for (int i = 0; i < 4_000; i++) {
+      flood.add(forged(world, new UUID(9, i), 1, "ENDPOINT", new Versioned("x" + i + ":1", 1)));
+    }
+    tell(node(nodes, 1), flood);
+    world.runFor(MILLI);
+    nodes.put(2, new Node(world, 2));
+
+    assertThat(world.runUntil(() -> allSeeAll(nodes), 3 * SECOND)).isTrue();
+    assertThat(node(nodes, 1).membership.members().size()).isEqualTo(4_001);
+  }
+
+  @Test
+  void theOthersLearnThatANodeHasNoBuiltViewAnyMore() {
+    SimulatedWorld world = new SimulatedWorld(12);
+    Map<Integer, Node> nodes = cluster(world, 2);
+    UUID view = new UUID(1, 2);
+    for (List<UUID> built : List.of(List.of(view), List.<UUID>of())) {
+      node(nodes, 2).membership.updateSelf(self -> self.withBuiltViews(built));
+      world.runFor(2 * SECOND);
+      assertThat(node(nodes, 1).membership.members())
+          .filteredOn(member -> member.hasBuilt(view))
+          .hasSameSizeAs(built);
+    }
   }
 
   @Test
