@@ -78,7 +78,7 @@ final class PendingProposals {
   }
 
   /** Answers the proposals whose deadline has passed. */
-  void expire(long nowNanos) {
+  void expire(long nowNanos, Refusal reason) {
     List<Pending> late = new ArrayList<>();
     for (Iterator<Pending> at = byId.values().iterator(); at.hasNext(); ) {
       Pending pending = at.next();
@@ -87,7 +87,7 @@ final class PendingProposals {
         late.add(pending);
       }
     }
-    late.forEach(pending -> pending.fail(Refusal.TIMED_OUT));
+    late.forEach(pending -> pending.fail(reason));
   }
 
   /** Answers all waiting proposals. */

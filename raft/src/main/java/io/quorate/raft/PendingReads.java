@@ -92,13 +92,13 @@ final class PendingReads {
     });
   }
 
-  void expire(long nowNanos) {
+  void expire(long nowNanos, Refusal reason) {
     List<Read> late = new ArrayList<>();
     collectLate(fresh, nowNanos, late);
     asked.values().forEach(each -> collectLate(each.reads(), nowNanos, late));
     confirmed.forEach(each -> collectLate(each.reads(), nowNanos, late));
     count -= late.size();
-    late.forEach(read -> read.callback().accept(new ReadOutcome.Refused(Refusal.TIMED_OUT)));
+    late.forEach(read -> read.callback().accept(new ReadOutcome.Refused(reason)));
   }
 
   private static void collectLate(List<Read> reads, long nowNanos, List<Read> late) {

@@ -162,8 +162,8 @@ final class Proposals {
     }
   }
 
-  void expire(long nowNanos) {
-    waiting.expire(nowNanos);
+  void expire(long nowNanos, Refusal reason) {
+    waiting.expire(nowNanos, reason);
   }
 
   void failAll(Refusal reason) {

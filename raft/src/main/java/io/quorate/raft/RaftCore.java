@@ -710,6 +710,15 @@ public class RaftCore {
     electionTimeoutTicks = config.electionTicks() + random.nextInt(spreadTicks);
   }
 
+  /** Returns to the usual election timeout, which lost elections have made longer. */
+  void resetElectionBackoff() {
+    electionsWithoutLeader = 0;
+    if (electionTimeoutTicks >= 2 * config.electionTicks()) {
+      drawElectionTimeout();
+      electionElapsedTicks = Math.min(electionElapsedTicks, 0);
+    }
+  }
+
   private int maxSpreadTicks() {
     return config.electionTicks() << MAX_DOUBLINGS;
   }
@@ -861,10 +870,7 @@ public class RaftCore {
 
   private void follow(PeerId from) {
     Invariant.check(!isLeader(), "one leader a term");
-    electionsWithoutLeader = 0;
-    if (electionTimeoutTicks >= 2 * config.electionTicks()) {
-      drawElectionTimeout();
-    }
+    resetElectionBackoff();
     if (role == RaftRole.FOLLOWER || role == RaftRole.LEARNER) {
       electionElapsedTicks = 0;
       leader = from;

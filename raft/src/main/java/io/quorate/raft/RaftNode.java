@@ -54,7 +54,7 @@ public final class RaftNode {
 
   private static final int MAX_HAND_OVER_DOUBLINGS = 5;
 
-  /** The election timeouts for which requests wait for a new leader. One vote may be split. */
+  /** The election timeouts for which requests wait for a new leader, whoever seems to be up. */
   private static final int GRACE_ELECTION_TIMEOUTS = 4;
 
   private enum Life {
@@ -86,6 +86,11 @@ public final class RaftNode {
   private Supplier<Collection<PeerId>> contacts = List::of;
 
   private Supplier<Collection<PeerId>> sickMembers = List::of;
+  private Supplier<Collection<PeerId>> liveMembers = List::of;
+
+  /** Whether a majority of the voters was up at the last tick without a leader. */
+  private boolean isMajorityUp;
+
   private int sickChecks;
 
   /** How often this member has given way as sick since it last led for long in good health. */
@@ -170,6 +175,16 @@ public final class RaftNode {
    */
   public void sickMembers(Supplier<Collection<PeerId>> sick) {
     sickMembers = sick;
+  }
+
+  /**
+   * Sets the members that are up according to a failure detector, including this one. While they
+   * are a majority, requests wait for the end of an election. Call this before {@link #start}.
+   *
+   * @param live called on the shard
+   */
+  public void liveMembers(Supplier<Collection<PeerId>> live) {
+    liveMembers = live;
   }
 
   /** Reads the log and then joins the ring. The listener is told when it has. */
@@ -437,7 +452,11 @@ public final class RaftNode {
               known == null ? 0 : known.lastIndex(),
               known == null ? config.initialVoters() : known.configuration().voters(),
               known == null ? List.of() : known.configuration().outgoing(),
-              life == Life.RUNNING ? null : failure == null ? "it is not running" : failure,
+              switch (life) {
+                case RUNNING -> null;
+                case MOVING -> RingEvidence.MOVING;
+                case NEW, STARTING, STOPPED -> failure == null ? "it is not running" : failure;
+              },
               withholdsVote));
     });
   }
@@ -589,14 +608,31 @@ public final class RaftNode {
   }
 
   /**
-   * Returns whether this member knows a leader, or has lost one a moment ago. An election or a
-   * transfer then only delays a request. After that moment, a minority refuses requests at once.
+   * Returns whether this member knows a leader, has lost one a moment ago, or sees enough voters to
+   * elect one. An election then only delays a request. A minority refuses requests at once.
    */
   private boolean expectsLeader() {
     RaftCore running = running();
     boolean isJustLost =
         leaderChanges > 0 && leaderlessTicks < GRACE_ELECTION_TIMEOUTS * config.electionTicks();
-    return running != null && (running.leader() != null || isJustLost);
+    return running != null && (running.leader() != null || isJustLost || seesMajority(running));
+  }
+
+  private boolean seesMajority(RaftCore running) {
+    Collection<PeerId> live = liveMembers.get();
+    boolean mayVote = !withholdsVote && disk.fullDisk() == null;
+    return running
+        .configuration()
+        .isMajority(voter -> live.contains(voter) && (mayVote || !voter.equals(config.self())));
+  }
+
+  /** Elections that were lost while a link failed must not delay the one after its return. */
+  private void watchMajority(RaftCore running) {
+    boolean wasUp = isMajorityUp;
+    isMajorityUp = seesMajority(running);
+    if (isMajorityUp && !wasUp) {
+      running.resetElectionBackoff();
+    }
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -775,8 +811,12 @@ public final class RaftNode {
     try {
       running.tick();
       long now = environment.clock().nanos();
-      proposals.expire(now);
-      reads.expire(now);
+      Refusal late = running.leader() == null ? Refusal.NO_LEADER : Refusal.TIMED_OUT;
+      proposals.expire(now, late);
+      reads.expire(now, late);
+      if (running.leader() == null) {
+        watchMajority(running);
+      }
       leaderlessTicks = running.leader() == null ? leaderlessTicks + 1 : 0;
       if (leaderlessTicks % config.electionTicks() == config.electionTicks() - 1) {
         running.ask(contacts.get());

@@ -31,6 +31,9 @@ public record RingEvidence(
     @Nullable String failure,
     boolean withholdsVote) {
 
+  /** The {@link #failure} of a member that is writing the log of its next ring. */
+  public static final String MOVING = "it is moving to a new ring";
+
   /** A run of entries with the same term: from {@code fromIndex} up to the next run. */
   public record TermRun(long fromIndex, long term) {}
 

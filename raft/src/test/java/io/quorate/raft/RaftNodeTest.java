@@ -145,6 +145,34 @@ class RaftNodeTest {
     assertThat(leader.machine.words).containsExactly("b");
   }
 
+  @Test
+  void electionsThatAFailingLinkHasSpoiledDoNotDelayTheNextOne() {
+    for (long seed = 1; seed <= 10; seed++) {
+      SimulatedRing ring = new SimulatedRing(seed, 3, 0, config -> config);
+      List<PeerId> live = new ArrayList<>();
+      ring.bootAll();
+      for (Member member : ring.members()) {
+        member.node().liveMembers(() -> live);
+        member.isLost = RaftNodeTest::isVoteReply;
+      }
+      ring.world.runFor(120 * SECOND);
+
+      ring.members().forEach(member -> member.isLost = message -> false);
+      live.addAll(ring.voters);
+      long before = ring.world.nowNanos();
+      ring.awaitLeader();
+      assertThat(ring.world.nowNanos() - before).as("seed " + seed).isLessThan(2 * SECOND);
+    }
+  }
+
+  private static boolean isVoteReply(byte[] message) {
+    try {
+      return MessageCodec.decode(message).message() instanceof Message.VoteReply;
+    } catch (MalformedRaftMessage e) {
+      throw new AssertionError(e);
+    }
+  }
+
   private static void awaitNoLeader(SimulatedRing ring, Member at) {
     assertThat(ring.world.runUntil(() -> at.status().leader() == null, 5 * SECOND)).isTrue();
   }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +93,9 @@ final class SimulatedRing {
     final Set<String> differing = new TreeSet<>();
     @Nullable Shard shard;
 
+    /** Chooses the messages of this member that are lost. */
+    Predicate<byte[]> isLost = message -> false;
+
     Member(PeerId id) {
       this.id = id;
       this.host = world.addHost(id.name(), 1);
@@ -118,8 +122,11 @@ final class SimulatedRing {
               Path.of("/data/raft"),
               configure.apply(RaftConfig.of(id, voters)),
               machine,
-              (to, bytes) ->
-                  messaging.send(new Endpoint(to.name(), PORT), Unpooled.wrappedBuffer(bytes)),
+              (to, bytes) -> {
+                if (!isLost.test(bytes)) {
+                  messaging.send(new Endpoint(to.name(), PORT), Unpooled.wrappedBuffer(bytes));
+                }
+              },
               this);
       node = started;
       started.contacts(() -> contacts);

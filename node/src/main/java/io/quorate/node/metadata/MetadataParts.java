@@ -63,6 +63,11 @@ public record MetadataParts(
     Peers peers = node.internode().peers();
     node.ring().setRaft(raft, node::isAlive, peers::longestWriteNanos);
     raft.contacts(() -> contacts(node));
+    raft.liveMembers(() -> {
+      Set<PeerId> live = liveMembers(node);
+      live.add(raftConfig.self());
+      return node.life().isNormal() ? live : Set.of(); // a start must not wait for the ring
+    });
     raft.sickMembers(() ->
         node.metadata().members().stream()
             .filter(member -> peers.isUnfitToLead(member, node::isAlive))
