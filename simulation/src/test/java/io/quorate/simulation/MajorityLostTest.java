@@ -54,7 +54,7 @@ class MajorityLostTest {
   }
 
   private void await(String what, BooleanSupplier condition) {
-    assertThat(world.runUntil(condition, TimeUnit.SECONDS.toNanos(120))).as(what).isTrue();
+    assertThat(world.runUntil(condition, TimeUnit.SECONDS.toNanos(300))).as(what).isTrue();
   }
 
   private String recoverAt(SimulatedHost host) {
@@ -71,7 +71,7 @@ class MajorityLostTest {
                     heard.add(
                         outcome instanceof MetadataRecovery.Refused refused
                             ? refused.why()
-                            : "done")));
+                            : outcome instanceof MetadataRecovery.Started ? "done" : "unknown")));
     await("an answer", () -> !heard.isEmpty());
     return heard.getFirst();
   }
@@ -126,7 +126,7 @@ class MajorityLostTest {
     start();
     loseTwoVoters();
     world.runFor(TimeUnit.SECONDS.toNanos(30));
-    cluster.hosts().forEach(host -> host.slowSyncs(TimeUnit.SECONDS.toNanos(2)));
+    cluster.hosts().forEach(host -> host.slowSyncs(TimeUnit.SECONDS.toNanos(10)));
 
     assertThat(recoverAt(survivor())).isEqualTo("done");
   }

@@ -229,6 +229,12 @@ final class MetadataRingApi {
             switch (outcome) {
               case MetadataRecovery.Refused refused ->
                   Reply.error(409, "nothing was done: " + refused.why());
+              case MetadataRecovery.Unknown unknown ->
+                  Reply.error(
+                      503,
+                      "the outcome is unknown: "
+                          + unknown.founder()
+                          + " has not confirmed the new ring; run 'nodetool metadata status'");
               case MetadataRecovery.Started started ->
                   Reply.json(
                       new Recovered(describe(started.findings()), sorted(started.followers())));

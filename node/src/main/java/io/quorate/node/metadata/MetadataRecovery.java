@@ -128,6 +128,9 @@ public final class MetadataRecovery {
    */
   public record Refused(String why) implements Outcome {}
 
+  /** The founder has stopped answering. It may have started the new ring. */
+  public record Unknown(PeerId founder) implements Outcome {}
+
   /** Registers a message handler, so it must be created before the messaging starts. */
   MetadataRecovery(NodeCore node) {
     this.environment = node.environment();
@@ -270,17 +273,35 @@ public final class MetadataRecovery {
 
   private void founded(Findings findings, Ring next, Poll poll, Consumer<Outcome> callback) {
     PeerId founder = next.voters().getFirst();
-    RecoveryMessage.Body answer = poll.answers.get(founder);
-    if (!(answer instanceof RecoveryMessage.Begun)) {
-      String why =
-          answer instanceof RecoveryMessage.Refused refused
-              ? refused.why()
-              : "it did not answer; check the outcome with 'nodetool metadata status'";
-      callback.accept(new Refused(founder + " cannot start the new ring: " + why));
-      return;
+    switch (poll.answers.get(founder)) {
+      case RecoveryMessage.Begun _ -> moveOthers(findings, next, callback);
+      case RecoveryMessage.Refused refused ->
+          callback.accept(new Refused(founder + " cannot start the new ring: " + refused.why()));
+      case null, default -> awaitFounder(findings, next, callback);
     }
+  }
+
+  /** Waits for as long as the founder says that it is starting the ring. */
+  private void awaitFounder(Findings findings, Ring next, Consumer<Outcome> callback) {
+    PeerId founder = next.voters().getFirst();
+    ask(
+        Set.of(founder),
+        ASK_NANOS,
+        answers -> {
+          RingEvidence state = answers.get(founder);
+          if (state != null && state.ring().equals(next)) {
+            moveOthers(findings, next, callback);
+          } else if (state != null && RingEvidence.MOVING.equals(state.failure())) {
+            shard.schedule(ASK_NANOS, () -> awaitFounder(findings, next, callback));
+          } else {
+            callback.accept(new Unknown(founder));
+          }
+        });
+  }
+
+  private void moveOthers(Findings findings, Ring next, Consumer<Outcome> callback) {
     Set<PeerId> others = new TreeSet<>(findings.answers().keySet());
-    others.remove(founder);
+    others.removeAll(next.voters());
     Consumer<Poll> followed =
         answers -> {
           List<PeerId> followers = new ArrayList<>();
