@@ -16,6 +16,7 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Outcome;
 import io.quorate.sstable.commitlog.SyncMode;
+import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -141,6 +142,25 @@ class NewDatacenterTest {
     newNodes.forEach(host -> rebuild(host, rebuilt));
     await("both are rebuilt", () -> rebuilt.size() == 2);
     assertThat(rebuilt).containsOnly("done");
+    assertThat(rowsWithoutTheOldDatacenter()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void aRebuildOutlastsAChangeOfOwnership() {
+    addEmptyDatacenter();
+    List<String> rebuilt = new ArrayList<>();
+    newNodes.forEach(host -> host.slowSyncs(TimeUnit.MILLISECONDS.toNanos(300)));
+    newNodes.forEach(host -> rebuild(host, rebuilt));
+    world.runFor(TimeUnit.SECONDS.toNanos(1));
+    replicate(Map.of("datacenter1", 2, "datacenter2", 1));
+    assertThat(rebuilt).isEmpty();
+
+    await("both are rebuilt", () -> rebuilt.size() == 2);
+    assertThat(rebuilt).containsOnly("done");
+    assertThat(cluster.node(newNodes.getFirst()).tasks())
+        .filteredOn(task -> "rebuild from datacenter1".equals(task.snapshot()))
+        .extracting(StorageTask::state)
+        .containsExactly(StorageTask.State.DONE);
     assertThat(rowsWithoutTheOldDatacenter()).isEqualTo(ROWS);
   }
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * writes reach this node directly: by then the other replicas know the new owners, and refuse
  * requests of coordinators that do not.
  *
+ * <p>A change of ownership suspends the rebuild. Afterwards it starts over, with the new ranges and
+ * sources.
+ *
  * <p>Owned by the first shard.
  */
 public final class Rebuild {
@@ -38,8 +42,15 @@ public final class Rebuild {
 
   private final NodeCore node;
   private final StreamingFactory streamingFactory;
+  private volatile @Nullable Job job;
+
+  /** The fetch of the job; null while it is suspended. */
   private volatile @Nullable Streaming running;
+
   private long runningFor;
+
+  private record Job(
+      String datacenter, @Nullable String keyspace, StorageTask task, Runnable finished) {}
 
   Rebuild(NodeCore node, StreamingFactory streamingFactory) {
     this.node = node;
@@ -47,12 +58,42 @@ public final class Rebuild {
     node.onMetadata(this::reconcile);
   }
 
-  /** Stops the rebuild if ownership has changed, since its ranges may be wrong then. */
   private void reconcile() {
+    Job now = job;
+    ClusterMetadata metadata = node.metadata();
+    if (now == null || isDone(now) || metadata.ownershipEpoch() == runningFor) {
+      return;
+    }
+    suspend();
+    if (!metadata.isChanging()) {
+      List<Streaming.Piece> pieces;
+      try {
+        pieces = pieces(metadata, now.datacenter(), now.keyspace());
+      } catch (IllegalArgumentException e) {
+        end(now, StorageTask.State.FAILED, "after a change of ownership, " + e.getMessage());
+        return;
+      }
+      fetch(now, pieces);
+    }
+  }
+
+  private static boolean isDone(Job job) {
+    return job.task().state() == StorageTask.State.DONE;
+  }
+
+  private void suspend() {
     Streaming now = running;
-    if (now != null && node.metadata().ownershipEpoch() != runningFor) {
-      running = null;
-      now.stop("the owners of rows have changed");
+    running = null;
+    if (now != null) {
+      now.abandon();
+    }
+  }
+
+  private void end(Job ended, StorageTask.State how, String why) {
+    if (ended.equals(job) && !isDone(ended)) {
+      suspend();
+      job = null;
+      ended.task().end(how, why);
     }
   }
 
@@ -63,17 +104,12 @@ public final class Rebuild {
    * @return whether the task belongs to the current rebuild
    */
   public boolean cancel(StorageTask task) {
-    Streaming now = running;
+    Job now = job;
     if (now == null || now.task() != task) {
       return false;
     }
-    node.shard()
-        .execute(() -> {
-          if (running == now) {
-            running = null;
-            now.stop("cancelled; 'nodetool rebuild' continues from here");
-          }
-        });
+    String why = "cancelled; 'nodetool rebuild' continues from here";
+    node.shard().execute(() -> end(now, StorageTask.State.CANCELLED, why));
     return true;
   }
 
@@ -85,7 +121,7 @@ public final class Rebuild {
    * @param keyspace null for all keyspaces that both data centres have
    * @param begun receives the task when the rebuild has started
    * @param refused receives the reason if it is impossible
-   * @param finished called when all rows have been fetched; not if ownership has changed meanwhile
+   * @param finished called when all rows have been fetched
    */
   public void start(
       String datacenter,
@@ -111,7 +147,7 @@ public final class Rebuild {
 
   private StorageTask start(String datacenter, @Nullable String keyspace, Runnable finished) {
     ClusterMetadata metadata = node.metadata();
-    if (running != null) {
+    if (job != null) {
       throw new IllegalArgumentException(
           "a rebuild of this node is already in progress: see 'nodetool netstats'");
     }
@@ -119,7 +155,15 @@ public final class Rebuild {
       throw new IllegalArgumentException("ownership is changing: wait until that is complete");
     }
     List<Streaming.Piece> pieces = pieces(metadata, datacenter, keyspace);
-    runningFor = metadata.ownershipEpoch();
+    StorageTask task = streamingFactory.newTask("rebuild from " + datacenter);
+    Job begun = new Job(datacenter, keyspace, task, finished);
+    job = begun;
+    fetch(begun, pieces);
+    return task;
+  }
+
+  private void fetch(Job of, List<Streaming.Piece> pieces) {
+    runningFor = node.metadata().ownershipEpoch();
     List<String> keyspaces = pieces.stream().map(Streaming.Piece::keyspace).distinct().toList();
     List<String> interrupted = keyspaces.stream().filter(name -> marker(name).exists()).toList();
     Streaming begun =
@@ -127,12 +171,11 @@ public final class Rebuild {
             pieces,
             piece -> interrupted.contains(piece.keyspace()),
             streamingFactory.openLog(FILE, runningFor),
-            () -> finish(keyspaces, finished),
-            "rebuild from " + datacenter);
+            () -> finish(keyspaces, of.finished()),
+            of.task());
 
     running = begun;
     markAndStart(keyspaces.iterator(), begun);
-    return begun.task();
   }
 
   private StreamingLog marker(String keyspace) {
@@ -151,12 +194,10 @@ public final class Rebuild {
             done -> markAndStart(keyspaces, begun),
             failure -> {
               if (running == begun) {
-                running = null;
-                begun
-                    .task()
-                    .end(
-                        StorageTask.State.FAILED,
-                        "cannot record the rebuild: " + failure.getMessage());
+                end(
+                    Objects.requireNonNull(job),
+                    StorageTask.State.FAILED,
+                    "cannot record the rebuild: " + failure.getMessage());
               }
             });
     marker(keyspaces.next()).create(marked.on(node.shard()));
@@ -164,14 +205,12 @@ public final class Rebuild {
 
   /** Deletes the log, since the next rebuild has to fetch all rows again. */
   private void finish(List<String> keyspaces, Runnable finished) {
-    Streaming ended = running;
     keyspaces.forEach(name -> streamingFactory.deleteLog(MARKER + name, () -> {}));
     streamingFactory.deleteLog(
         FILE,
         () -> {
-          if (running == ended) {
-            running = null;
-          }
+          running = null;
+          job = null;
           finished.run();
         });
   }
@@ -179,7 +218,10 @@ public final class Rebuild {
   /** Returns the progress; null if no rebuild is running. Safe for concurrent use. */
   public Streaming.@Nullable Progress progress() {
     Streaming now = running;
-    return now == null ? null : now.progress();
+    if (now != null) {
+      return now.progress();
+    }
+    return job == null ? null : new Streaming.Progress(0, 0, 0, "waits for a change of ownership");
   }
 
   /** Returns the ranges that this node has to fetch from another data centre. */

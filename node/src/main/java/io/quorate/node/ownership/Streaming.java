@@ -356,11 +356,6 @@ public final class Streaming {
                 && piece.lastToken() >= fetch.firstToken());
   }
 
-  /** Returns the task that shows the progress. */
-  StorageTask task() {
-    return task;
-  }
-
   /**
    * Stops fetching. Completed pieces stay recorded.
    *
@@ -370,6 +365,11 @@ public final class Streaming {
     if (!stopped) {
       task.end(StorageTask.State.CANCELLED, why);
     }
+    abandon();
+  }
+
+  /** Stops fetching, and leaves the task to its owner. */
+  void abandon() {
     stopped = true;
     running.forEach(fetching -> fetching.stop.run());
     running.clear();

@@ -181,16 +181,14 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
    * @param mayHaveFiles true for a piece of which an earlier attempt may have installed files just
    *     when its table got a feed. Their rows have no entries, although they are not missing
    * @param finished called once, on the shard
-   * @param what name of the task, for administrators
+   * @param task see {@link #newTask}
    */
   Streaming of(
       List<Streaming.Piece> pieces,
       Predicate<Streaming.Piece> mayHaveFiles,
       StreamingLog doneLog,
       Runnable finished,
-      String what) {
-    StorageTask task = new StorageTask(StorageTask.Kind.STREAM, what);
-    node.tasks().add(task);
+      StorageTask task) {
     return new Streaming(
         node.clock(),
         node.shard(),
@@ -204,5 +202,12 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
         doneLog,
         finished,
         task);
+  }
+
+  /** Returns a task that operators see under a name. */
+  StorageTask newTask(String name) {
+    StorageTask task = new StorageTask(StorageTask.Kind.STREAM, name);
+    node.tasks().add(task);
+    return task;
   }
 }

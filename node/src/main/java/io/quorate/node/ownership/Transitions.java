@@ -248,7 +248,8 @@ public final class Transitions implements NodeService {
           ChangeFeeds.Feed feed = node.metadata().feeds().byTable().get(piece.table());
           return feed != null && feed.since() > transition.number();
         };
-    return streamings.of(pieces, hasNewerFeed, doneLog, finished, transition.describe());
+    return streamings.of(
+        pieces, hasNewerFeed, doneLog, finished, streamings.newTask(transition.describe()));
   }
 
   private void proposeFetched(long number, int absentCount) {
