@@ -1,5 +1,7 @@
 package io.quorate.node.ownership;
 
+import static io.quorate.node.core.Procedure.steps;
+
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.RetryTimeout;
@@ -9,6 +11,7 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TokenAllocation;
+import io.quorate.metadata.Transition;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.metadata.NodeLookup;
@@ -25,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * The join of this node to its cluster. {@link #join} has all steps, in their order.
  *
  * <p>A node that the metadata contain already joins again at each start. It serves clients at once,
- * even without a majority of the metadata ring, since data requests do not need one.
+ * even without a majority of the metadata ring, since data requests do not need one. If it was
+ * removed while it was down, any node that knows this tells it by gossip.
  *
  * <p>Owned by the first shard.
  */
@@ -51,6 +55,9 @@ public final class Joining {
 
   /** True once another process has registered the identity of this node. */
   private boolean isSuperseded;
+
+  /** True while this node checks the report that it was removed. */
+  private boolean isDisowned;
 
   /** True once this node was a newcomer. If the metadata lose it, its join was cancelled. */
   private boolean isBegun;
@@ -89,6 +96,7 @@ public final class Joining {
 
   /** Starts to join. Called on the shard when the metadata log has been read. */
   public void start() {
+    core.membership().onDisowned(this::disowned);
     ClusterMetadata metadata = ring.metadata();
     if (isAccepted(metadata)) {
       if (metadata.node(self.hostId()) != null) {
@@ -421,6 +429,37 @@ public final class Joining {
     }
   }
 
+  /**
+   * Handles the report that this node was removed. The metadata ring has the last word, and gets a
+   * moment to find this node. Without the ring the node stops, but records nothing on its disk.
+   */
+  private void disowned() {
+    if (isDisowned) {
+      return;
+    }
+    isDisowned = true;
+    steps()
+        .sleep(HEAR_NANOS)
+        .then(core.catchUp())
+        .run(() -> isDisowned = false)
+        .ifFailed(_ -> {
+          if (!isHandingOver()) {
+            listener.removed();
+          }
+        })
+        .start(core.shard());
+  }
+
+  /** Returns whether this node is leaving by itself, and still has to pass on its hints. */
+  private boolean isHandingOver() {
+    Transition own = ring.metadata().transitionOf(self.hostId());
+    boolean isAtLastStep =
+        own != null
+            && own.kind() == Transition.Kind.LEAVE
+            && own.step() == Transition.Step.READ_NEW;
+    return core.life().isNormal() && (isAtLastStep || ring.ordered().isRemoved(self.hostId()));
+  }
+
   private void serve() {
     if (!isJoined) {
       isJoined = true;
@@ -433,9 +472,12 @@ public final class Joining {
    * down, and refuse requests at QUORUM.
    */
   private void serveWhenOthersKnown() {
+    if (ring.ordered().isRemoved(self.hostId())) {
+      return; // Transitions records that on disk, and stops this node
+    }
     boolean heard =
         ring.metadata().members().stream().map(NodeInfo::hostId).allMatch(core::isAlive);
-    if (heard || core.clock().nanos() - begunNanos >= HEAR_NANOS) {
+    if (!isDisowned && (heard || core.clock().nanos() - begunNanos >= HEAR_NANOS)) {
       listener.joined();
     } else {
       core.shard().schedule(HEAR_PAUSE_NANOS, this::serveWhenOthersKnown);
