@@ -8,7 +8,7 @@ import io.quorate.environment.Shards;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Messages over {@link SimulatedLinks}. The name of a host is its address. Ports are ignored. */
+/** Messages over {@link SimulatedLinks}. The name of a host is its address. */
 final class SimulatedMessaging implements Messaging {
   /** The header that each message has on a real connection. */
   private static final int FRAME_BYTES = 8;
@@ -82,16 +82,19 @@ final class SimulatedMessaging implements Messaging {
           if (target != null && !world.links().isCut(host.name(), to.host())) {
             SimulatedMessaging messaging = target.messaging();
             if (messaging != null) {
-              messaging.arrived(own, lane, bytes);
+              messaging.arrived(own, to.port(), lane, bytes);
             }
           }
         });
   }
 
-  private void arrived(Identity from, int lane, byte[] bytes) {
+  private void arrived(Identity from, int port, int lane, byte[] bytes) {
     Receiver to = receiver;
     Identity own = identity;
-    if (to == null || own == null || !own.cluster().equals(from.cluster())) {
+    if (to == null
+        || own == null
+        || own.advertised().port() != port
+        || !own.cluster().equals(from.cluster())) {
       return;
     }
     shards

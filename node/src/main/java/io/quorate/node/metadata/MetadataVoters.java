@@ -65,6 +65,9 @@ public final class MetadataVoters implements NodeService {
   /** Since when the leader misses each voter, on the environment's monotonic clock. */
   private final Map<PeerId, Long> missedSinceNanos = new TreeMap<>();
 
+  /** The addresses in the metadata, and those of voters that this node has seen there. */
+  private final Set<PeerId> registered = new TreeSet<>();
+
   MetadataVoters(NodeCore core) {
     this.core = core;
     this.raft = core.ring().raft();
@@ -74,9 +77,16 @@ public final class MetadataVoters implements NodeService {
 
   @Override
   public void start() {
+    core.ring().onNodes(this::noteRegistered);
+    noteRegistered(core.metadata());
     // React at once: a leaving node may be gone within a second.
     core.onMetadata(this::reconcile);
     changes.every(CHECK_INTERVAL_NANOS, this::reconcile);
+  }
+
+  private void noteRegistered(ClusterMetadata metadata) {
+    registered.retainAll(raft.status().voters());
+    metadata.members().forEach(node -> registered.add(RaftMetadataRing.peer(node)));
   }
 
   private void reconcile() {
@@ -117,8 +127,8 @@ public final class MetadataVoters implements NodeService {
 
   /**
    * Returns the voters that have been silent for longer than the policy allows, and those that have
-   * left the cluster for good. Until the first node is removed, a voter that is not in the metadata
-   * counts as one that has not registered yet.
+   * left the cluster or their address. Until the first node is removed, a voter that was never seen
+   * in the metadata counts as one that has not registered yet.
    */
   private Set<PeerId> lost(ClusterMetadata metadata, Set<PeerId> voters, Set<PeerId> followers) {
     Set<PeerId> members = new TreeSet<>();
@@ -133,7 +143,9 @@ public final class MetadataVoters implements NodeService {
     for (PeerId voter : voters) {
       if (!present.contains(voter)) {
         long since = missedSinceNanos.computeIfAbsent(voter, v -> now);
-        boolean isOut = !members.contains(voter) && !metadata.removed().isEmpty();
+        boolean isOut =
+            !members.contains(voter)
+                && (registered.contains(voter) || !metadata.removed().isEmpty());
         if (isOut || now - since >= graceNanos) {
           lost.add(voter);
         }

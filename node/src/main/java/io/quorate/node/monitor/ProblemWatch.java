@@ -313,6 +313,17 @@ public final class ProblemWatch {
           Alert.NODE_NOT_READY.because(
               "the port for clients is closed; 'nodetool enablebinary' opens it"));
     }
+    NodeInfo registered = node.metadata().node(node.hostId());
+    if (registered != null
+        && !registered.internode().equals(node.self().internode())
+        && wasLeaderless
+        && isLeaderless()) {
+      problems.add(
+          Alert.NO_METADATA_LEADER.because(
+              "this node cannot vote until a majority of the voters has registered its new address;"
+                  + " if the others are too few, start it at "
+                  + registered.internode()));
+    }
     String wrongClock = parts.data().clock().problem();
     if (wrongClock != null) {
       problems.add(Alert.CLOCK_WRONG.because(wrongClock));

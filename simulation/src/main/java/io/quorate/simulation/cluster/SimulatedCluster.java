@@ -77,6 +77,7 @@ public final class SimulatedCluster {
   private final TreeSet<String> witnesses = new TreeSet<>();
   private final TreeSet<String> alone = new TreeSet<>();
   private final TreeMap<String, String> racks = new TreeMap<>();
+  private final Map<String, Integer> ports = new TreeMap<>();
   private final TreeMap<String, String> datacenters = new TreeMap<>();
   private final TreeMap<String, SortedSet<String>> features = new TreeMap<>();
   private final TreeMap<String, String> names = new TreeMap<>();
@@ -181,6 +182,11 @@ public final class SimulatedCluster {
 
   boolean isWitness(SimulatedHost host) {
     return witnesses.contains(host.name());
+  }
+
+  /** Sets the port at which other nodes reach a host's node, from its next start on. */
+  public void setInternodePort(SimulatedHost host, int port) {
+    ports.put(host.name(), port);
   }
 
   /** Sets the rack of a host's node. Call this before it starts. */
@@ -458,10 +464,10 @@ public final class SimulatedCluster {
         Path.of("/data"),
         address,
         address,
-        7000,
+        ports.getOrDefault(address, 7000),
         address,
         9042,
-        7000,
+        ports.getOrDefault(address, 7000),
         9042,
         7080,
         datacenters.getOrDefault(address, "datacenter1"),
