@@ -591,9 +591,16 @@ public final class SimulatedReplicas {
         });
   }
 
-  /** Starts nodes that know each other, with a table that has the given replication. */
+  /**
+   * Starts nodes that know each other, with a table that has the given replication. Each has a data
+   * centre of its own, unless the replication is simple.
+   */
   public SimulatedReplicas(int nodes, Replication replication) throws IOException {
-    this(1, nodes, replication, node -> "dc" + node);
+    this(
+        1,
+        nodes,
+        replication,
+        node -> replication instanceof Replication.Simple ? "dc1" : "dc" + node);
   }
 
   /**
@@ -604,7 +611,7 @@ public final class SimulatedReplicas {
         seed,
         nodes,
         replication,
-        node -> "dc" + node,
+        node -> replication instanceof Replication.Simple ? "dc1" : "dc" + node,
         evenTokens(nodes),
         withSmallSegments(EngineOptions.DEFAULT));
   }

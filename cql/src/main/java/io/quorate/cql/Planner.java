@@ -16,7 +16,6 @@ import io.quorate.cql.system.VirtualTable;
 import io.quorate.cql.transaction.TransactionPlanner;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.cql.write.ModificationPlanner;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
@@ -167,15 +166,8 @@ final class Planner {
     if (table.isView()) {
       throw RequestException.invalid("Cannot directly modify a materialized view");
     }
-    ModificationPlan plan =
-        new ModificationPlanner(table, expressions(table, schema, markers, size))
-            .plan(modification);
-    // The proposer plans the statement again, and a node of release 0.1.0 would refuse it.
-    if (plan.addsToStoredValue() && !schema.metadata().features().contains(Feature.TRANSACTIONS)) {
-      throw RequestException.invalid(
-          "A conditional update can add to a value when the upgrade is finalized: run 'nodetool upgrade finalize'");
-    }
-    return plan;
+    return new ModificationPlanner(table, expressions(table, schema, markers, size))
+        .plan(modification);
   }
 
   private static Plan batch(

@@ -153,7 +153,6 @@ class Cassandra6Test {
     assertThat(cql.error("COMMENT ON KEYSPACE system IS 'a'")).contains("not user-modifiable");
     assertThat(cql.error("SECURITY LABEL ON TYPE u IS ''")).contains("label to empty string");
     assertThat(cql.error("COMMENT ON TYPE u IS '" + "a".repeat(1_025) + "'")).contains("at most");
-    assertThat(new Cql().error("COMMENT ON KEYSPACE ks IS 'a'")).contains("upgrade finalize");
   }
 
   @Test

@@ -258,18 +258,4 @@ class ConstraintsTest {
   private static String columns(String format) {
     return IntStream.range(0, 200).mapToObj(format::formatted).collect(Collectors.joining());
   }
-
-  @Test
-  void constraintsNeedTheirFeature() {
-    Cql old = new Cql();
-    old.run("CREATE TABLE t (k int PRIMARY KEY, v int)");
-
-    for (String statement :
-        List.of(
-            "CREATE TABLE u (k int PRIMARY KEY, v int NOT NULL)",
-            "ALTER TABLE t ADD w int CHECK w > 0",
-            "ALTER TABLE t ALTER v CHECK v > 0")) {
-      assertThat(old.error(statement)).contains("upgrade finalize");
-    }
-  }
 }

@@ -1,7 +1,6 @@
 package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cql.schema.Descriptions;
 import io.quorate.metadata.ChangeOutcome;
@@ -75,14 +74,5 @@ class IndexStatementsTest {
     cql.run(sasi + "{'mode': 'CONTAINS'}");
     assertThat(cql.error("SELECT * FROM t WHERE v LIKE '%" + "x".repeat(256) + "%'"))
         .contains("at most 255 bytes");
-  }
-
-  @Test
-  void aVectorIndexWaitsForTheEndOfAnUpgrade() {
-    String create = "CREATE INDEX ON near (v) USING 'sai'";
-    cql.run("CREATE TABLE near (k int PRIMARY KEY, v vector<float, 2>)");
-    assertThatThrownBy(() -> cql.run(create)).hasMessageContaining("upgrade of the cluster");
-    cql.finalizeUpgrade();
-    cql.run(create);
   }
 }

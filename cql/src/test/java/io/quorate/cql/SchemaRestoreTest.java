@@ -1,7 +1,6 @@
 package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cql.schema.Descriptions;
 import io.quorate.environment.Endpoint;
@@ -215,48 +214,24 @@ class SchemaRestoreTest {
   }
 
   @Test
-  void aViewIsNotCreatedBeforeTheUpgradeIsFinalized() {
-    ClusterMetadata notFinalized = metadata();
-    backUpAView();
-    cql.coordinator.metadata = notFinalized;
-
-    assertThat(restore().present().views()).isEmpty();
-    assertThat(plan().differences()).singleElement().asString().contains("not finalized");
-    assertThatThrownBy(
-            () -> run("CREATE MATERIALIZED VIEW m AS SELECT * FROM t PRIMARY KEY (c, k)"))
-        .hasMessageContaining("upgrade finalize");
-  }
-
-  @Test
-  void aVectorIndexIsNotCreatedBeforeTheUpgradeIsFinalized() {
-    ClusterMetadata notFinalized = metadata();
+  void aVectorIndexComesBack() {
     registerNode(Feature.KNOWN.toArray(String[]::new));
     cql.finalizeUpgrade();
     run("ALTER TABLE t ADD e vector<float, 2>; CREATE INDEX ann ON t (e) USING 'sai'");
     backup = MetadataCodec.decodeSchema(MetadataCodec.encodeSchema(metadata().keyspaces()));
-    cql.coordinator.metadata = notFinalized;
-
-    assertThat(restore().present().hasVectorIndex()).isFalse();
-    assertThat(plan().differences()).singleElement().asString().contains("ann", "not finalized");
-
-    registerNode(Feature.KNOWN.toArray(String[]::new));
-    cql.finalizeUpgrade();
+    run("DROP INDEX ann");
     assertThat(restore().present().hasVectorIndex()).isTrue();
   }
 
   @Test
-  void constraintsAndAnnotationsComeBackAfterTheUpgradeIsFinalized() {
+  void constraintsAndAnnotationsComeBack() {
     run("DROP TABLE t");
-    ClusterMetadata notFinalized = metadata();
     registerNode(Feature.KNOWN.toArray(String[]::new));
     cql.finalizeUpgrade();
     run(
         "CREATE TABLE t (k int PRIMARY KEY, v int CHECK v > 0); COMMENT ON COLUMN t.v IS 'a';"
             + " COMMENT ON FIELD u.b IS 'b'; COMMENT ON KEYSPACE ks IS 'c'");
     backup = MetadataCodec.decodeSchema(MetadataCodec.encodeSchema(metadata().keyspaces()));
-    assertThat(new SchemaRestore(backup, notFinalized, UUID::randomUUID).conflicts())
-        .hasSize(2)
-        .allMatch(text -> text.endsWith("finalize the upgrade first"));
 
     run("DROP KEYSPACE ks");
     plan().steps().forEach(step -> apply(step.change()));

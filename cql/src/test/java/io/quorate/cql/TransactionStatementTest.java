@@ -499,14 +499,6 @@ class TransactionStatementTest {
   }
 
   @Test
-  void aConditionalAdditionWaitsForTheEndOfAnUpgrade() {
-    Cql upgrading = new Cql();
-    upgrading.run("CREATE TABLE seats (k int PRIMARY KEY, n int)");
-    assertThat(upgrading.error("UPDATE seats SET n = n + 1 WHERE k = 1 IF n < 9"))
-        .contains("upgrade finalize");
-  }
-
-  @Test
   void conditionsMayBeLongButNotDeep() {
     String delete = "IF %s THEN DELETE FROM t WHERE k = 2; END IF";
     cql.run(withRows(delete.formatted("a.v < 0 OR ".repeat(1_000) + "a.v = 10")));

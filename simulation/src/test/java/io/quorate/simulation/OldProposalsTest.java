@@ -146,7 +146,7 @@ class OldProposalsTest {
             "repair.PURGE_IGNORES_OPEN_PROPOSALS",
             trial(OldProposalsTest::anOpenProposalKeepsTheTombstoneOfItsRow),
             new Edit(CLOSING, REPORT, "!ON && $")),
-        // Nodes of version 0.1.0 do not report their open proposals.
+        // Version 0.1.0 may have moved the horizon past an open proposal.
         new PlantedMistake(
             "repair.DROPS_ACCEPTED_UPDATES",
             trial(OldProposalsTest::anAcknowledgedUpdateIsAppliedHoweverLate)

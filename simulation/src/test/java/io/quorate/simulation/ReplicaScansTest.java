@@ -39,14 +39,13 @@ class ReplicaScansTest {
 
   @Test
   void equalReplicasSendLittle() {
-    Scans scans = new Scans(true);
-    Scans before = new Scans(false);
+    Scans scans = new Scans();
 
     assertThat(scans.wrongAnswers()).isEmpty();
-    assertThat(before.wrongAnswers()).as("before an upgrade is finalized").isEmpty();
+    long wholeRows = 150L * PARTITIONS * ROWS_PER_PARTITION; // about one copy of the table
     for (String query :
         List.of("count(*), sum(v), max(w) FROM k.t", "k, c FROM k.t WHERE v = 7 ALLOW FILTERING")) {
-      assertThat(scans.sentBytes(query)).as(query).isLessThan(before.sentBytes(query) / 20);
+      assertThat(scans.sentBytes(query)).as(query).isLessThan(wholeRows / 20);
     }
   }
 
@@ -65,7 +64,7 @@ class ReplicaScansTest {
 
   /** Lets each node miss some writes, and returns the queries with wrong answers. */
   private static List<String> withDifferences() {
-    Scans scans = new Scans(true);
+    Scans scans = new Scans();
     List.copyOf(scans.cluster.hosts()).forEach(scans::changeWithout);
     return scans.wrongAnswers();
   }
@@ -82,10 +81,7 @@ class ReplicaScansTest {
             Comparator.comparingLong((Row row) -> TableModel.token(row.k))
                 .thenComparingInt(Row::c));
 
-    Scans(boolean hasFeature) {
-      if (!hasFeature) {
-        cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, new TreeSet<>()));
-      }
+    Scans() {
       cluster.setTokensPerNode(1);
       cluster.setRowSizes(RowSizes.DEFAULT); // large rows are not reduced
       cluster.setHintWindow(1);

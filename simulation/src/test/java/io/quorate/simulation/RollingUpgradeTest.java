@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.gossip.Member;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
@@ -119,5 +120,41 @@ class RollingUpgradeTest {
     world.runFor(TimeUnit.SECONDS.toNanos(20));
     assertThat(cluster.serves(back)).isFalse();
     assertThat(write(cluster.hosts().getFirst(), 1)).isEqualTo(Outcome.OK);
+  }
+
+  @Test
+  void aNodeDoesNotStartBesideALiveNodeOfTheFirstRelease() {
+    cluster.startAll();
+    SimulatedHost old = cluster.hosts().getFirst();
+    cluster
+        .node(old)
+        .core()
+        .membership()
+        .updateSelf(self ->
+            new Member(
+                self.hostId(),
+                self.endpoint(),
+                self.cqlAddress(),
+                self.datacenter(),
+                self.rack(),
+                "0.1.0",
+                0,
+                0,
+                self.schemaVersion(),
+                self.builtViews(),
+                self.health(),
+                self.status()));
+    world.runFor(TimeUnit.SECONDS.toNanos(2));
+    SimulatedHost upgraded = cluster.hosts().getLast();
+    upgraded.kill();
+    cluster.mayFail(upgraded);
+    cluster.start(upgraded);
+    await("it is refused", () -> !upgraded.isUp());
+    assertThat(cluster.failure(upgraded)).contains(old.name(), "upgrade all nodes to 0.2.0 first");
+
+    old.kill();
+    world.runFor(TimeUnit.SECONDS.toNanos(5));
+    cluster.start(upgraded);
+    await("it serves", () -> cluster.serves(upgraded));
   }
 }

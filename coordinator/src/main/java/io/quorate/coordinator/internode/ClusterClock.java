@@ -35,8 +35,7 @@ import org.slf4j.LoggerFactory;
  *          | surplus u32 | merge u32, unless both are 0                          see ClockLead
  * </pre>
  *
- * <p>Release 0.1.0 sends and reads only the first line, and 0.2.0 lacks the last one. So a node of
- * these releases offers no surplus, and no node slows down.
+ * <p>Release 0.2.0 lacks the last line. So such a node offers no surplus, and no node slows down.
  *
  * <p>The exchange runs on one shard; timestamps can be taken on every shard.
  */
@@ -87,18 +86,12 @@ public final class ClusterClock {
    */
   public record Disk(long syncNanos, long mergedBytesPerSecond, boolean isBehind) {}
 
-  /**
-   * @param stamp null if the sender has release 0.1.0
-   */
   private record Message(
-      Clocks clocks, boolean isOnlyEcho, LinkProbe.@Nullable Stamp stamp, Condition condition) {
+      Clocks clocks, boolean isOnlyEcho, LinkProbe.Stamp stamp, Condition condition) {
     static final int BYTES = 2 * Long.BYTES + 3 + LinkProbe.Stamp.BYTES + 2 * Integer.BYTES;
 
     static Message read(ByteBuf in) {
       Clocks clocks = new Clocks(in.readLong(), in.readLong(), in.readBoolean(), in.readBoolean());
-      if (!in.isReadable()) {
-        return new Message(clocks, false, null, Condition.UNKNOWN);
-      }
       boolean isOnlyEcho = in.readBoolean();
       LinkProbe.Stamp stamp =
           new LinkProbe.Stamp(in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
@@ -258,9 +251,7 @@ public final class ClusterClock {
   private void received(Endpoint from, Message message, long arrivedMicros) {
     LinkProbe.Stamp stamp = message.stamp();
     NodeInfo sender = memberAt(from);
-    if (stamp == null) {
-      record(from, message.clocks(), Delay.NONE, arrivedMicros);
-    } else if (sender != null) {
+    if (sender != null) {
       Delay delay = links.received(sender, stamp, message.condition(), arrivedMicros);
       if (!message.isOnlyEcho()) {
         record(from, message.clocks(), delay, arrivedMicros);

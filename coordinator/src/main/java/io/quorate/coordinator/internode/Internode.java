@@ -831,9 +831,7 @@ public final class Internode {
     Verb verb = Verb.of(code);
     Endpoint from = kind == RELAYED ? decode(message, Internode::readAddress) : sender;
     boolean mayRelay = kind != REQUEST && verb != null && verb.isRelayed() && nodes.test(sender);
-    // Release 0.1.0 sets the highest bit of an ID at random.
-    Traffic traffic =
-        traffic(verb, isBackground(id) && metadata.get().features().contains(Feature.REGIONS));
+    Traffic traffic = traffic(verb, isBackground(id));
     if (kind == RELAYED && !(mayRelay && known.test(from))) {
       return;
     } else if (kind == TO_RELAY) {

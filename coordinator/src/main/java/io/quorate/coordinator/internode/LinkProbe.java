@@ -56,10 +56,7 @@ final class LinkProbe {
   }
 
   /** The least and the most time that a message can have taken. */
-  record Delay(long leastMicros, long mostMicros) {
-    /** For messages of release 0.1.0, which have no stamp. */
-    static final Delay NONE = new Delay(0, 0);
-  }
+  record Delay(long leastMicros, long mostMicros) {}
 
   private final long begunMicros;
   private final long[] roundTrips = new long[SAMPLES];

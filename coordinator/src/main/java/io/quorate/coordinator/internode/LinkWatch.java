@@ -93,7 +93,7 @@ final class LinkWatch {
     final Finding finding = new Finding();
     NodeInfo node;
 
-    /** Null for a node of release 0.1.0, and before the first message. */
+    /** Null before the first message. */
     @Nullable Condition condition;
 
     Watched(NodeInfo node, LinkProbe probe) {

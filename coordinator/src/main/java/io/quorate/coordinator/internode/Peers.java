@@ -2,7 +2,6 @@ package io.quorate.coordinator.internode;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import java.util.Collection;
 import java.util.HashMap;
@@ -233,17 +232,11 @@ public final class Peers {
     return IN_DATACENTER + 1 + Long.SIZE - Long.numberOfLeadingZeros(millis / 8);
   }
 
-  /**
-   * Returns whether a node is in another data centre, and understands the messages of {@link
-   * Feature#REGIONS}.
-   */
+  /** Returns whether a node is in another data centre. */
   public boolean isInOtherRegion(Endpoint address) {
     ClusterMetadata now = metadata.get();
     NodeInfo other = now.ring().nodeAt(address);
     NodeInfo self = other == null ? null : now.member(hostId);
-    return other != null
-        && self != null
-        && !self.datacenter().equals(other.datacenter())
-        && now.features().contains(Feature.REGIONS);
+    return other != null && self != null && !self.datacenter().equals(other.datacenter());
   }
 }

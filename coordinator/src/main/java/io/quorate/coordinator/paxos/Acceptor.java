@@ -681,8 +681,7 @@ public final class Acceptor {
         Callback<PaxosReply, ReplicaRefusal> answer) {
       Partition partition = forget.partition();
       boolean hasNewPromise =
-          forget.promised() != null
-              && register.promised().compareTo(forget.promised()) > 0
+          register.promised().compareTo(forget.promised()) > 0
               && !floor.covers(register.promised());
       if (hasNewPromise || !register.endsWith(forget.last())) {
         answer.succeeded(

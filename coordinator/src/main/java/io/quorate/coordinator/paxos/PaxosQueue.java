@@ -23,7 +23,6 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -623,7 +622,7 @@ final class PaxosQueue {
 
   /** Returns whether only reads wait, and the partition may be quiet. */
   private boolean mayPeek() {
-    if (locks != null || !node.replicas().has(Feature.REGIONS)) {
+    if (locks != null) {
       return false;
     }
     Submission first = queue.getFirst();

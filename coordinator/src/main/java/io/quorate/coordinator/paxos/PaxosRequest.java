@@ -29,18 +29,16 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   request   := kind u8 | partition | body
  *   partition := table 16 bytes | bytes key | bytes scope
- *   prepare   := 1 | ballot | [is polite u8]
+ *   prepare   := 1 | ballot | is polite u8
  *   read      := 2 | ballot | predecessor number | limits | statement count u16 | statement 16 bytes*
  *   accept    := 3 | has evidence u8 | [evidence] | proposal
  *   commit    := 4 | proposal | is awaited u8
  *   check     := 5 | ballot | predecessor number | has evidence u8 | [evidence]
- *   forget    := 6 | last number | is final u8 | [promise]
+ *   forget    := 6 | last number | is final u8 | promise
  *   peek      := 7 | has evidence u8 = 1 | evidence
  *   chosen    := 8 | number | is awaited u8
  *   evidence  := limits | statement count u16 | statement 16 bytes* | digest 16 bytes
  * </pre>
- *
- * <p>Release 0.1.0 neither sends nor reads the last part of a prepare and of a forget.
  */
 public sealed interface PaxosRequest {
 
@@ -176,8 +174,7 @@ public sealed interface PaxosRequest {
    * @param promised the promise of the asking replica. A replica with a later one refuses, because
    *     a {@link Peek} must find each ballot that may still make a proposal
    */
-  record Forget(
-      Partition partition, ProposalNumber last, boolean isFinal, @Nullable Ballot promised)
+  record Forget(Partition partition, ProposalNumber last, boolean isFinal, Ballot promised)
       implements PaxosRequest {}
 
   /** Asks whether the replica has the same rows, and no update under way ({@link QuietRead}). */
@@ -273,9 +270,7 @@ public sealed interface PaxosRequest {
         begin(out, 6);
         ProposalCodec.writeNumber(out, forget.last());
         out.writeBoolean(forget.isFinal());
-        if (forget.promised() != null) {
-          ProposalCodec.writeBallot(out, forget.promised());
-        }
+        ProposalCodec.writeBallot(out, forget.promised());
       }
       case Peek peek -> {
         begin(out, 7);
@@ -333,8 +328,7 @@ public sealed interface PaxosRequest {
     int kind = in.readByte();
     Partition partition = readPartition(in);
     return switch (kind) {
-      case 1 ->
-          new Prepare(partition, ProposalCodec.readBallot(in), in.isReadable() && in.readBoolean());
+      case 1 -> new Prepare(partition, ProposalCodec.readBallot(in), in.readBoolean());
       case 2 ->
           new Read(
               partition,
@@ -355,7 +349,7 @@ public sealed interface PaxosRequest {
               partition,
               ProposalCodec.readNumber(in),
               in.readBoolean(),
-              in.isReadable() ? ProposalCodec.readBallot(in) : null);
+              ProposalCodec.readBallot(in));
       case 7 -> new Peek(partition, Objects.requireNonNull(readEvidence(in), "a peek has rows"));
       case 8 -> new Chosen(partition, ProposalCodec.readNumber(in), in.readBoolean());
       default -> throw new IllegalArgumentException("unknown kind of request " + kind);

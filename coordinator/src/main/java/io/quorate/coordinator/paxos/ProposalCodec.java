@@ -19,7 +19,7 @@ import java.util.List;
  *   outcome  := statement 16 bytes | applied u8 | rows length u32 | rows
  * </pre>
  *
- * <p>{@link StepCodec} encodes intents. Version 0.1.0 reads only proposals without them.
+ * <p>{@link StepCodec} encodes intents.
  */
 final class ProposalCodec {
   /** The year 2200. A later ballot is damaged; it would leave no room for the ballots after it. */

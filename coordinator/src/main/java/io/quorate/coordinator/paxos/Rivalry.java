@@ -1,7 +1,6 @@
 package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.quorum.Replicas;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +63,6 @@ final class Rivalry {
             : replicas.ring().metadata().node(latest.node());
     return node != null
             && (roundNanos > SLOW_NANOS || !node.datacenter().equals(replicas.localDatacenter()))
-            && replicas.has(Feature.REGIONS)
             && replicas.isAlive(node)
             && !replicas.internode().peers().isSick(node)
         ? node

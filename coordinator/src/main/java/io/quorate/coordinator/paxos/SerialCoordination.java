@@ -13,7 +13,6 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
@@ -125,7 +124,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   private void send(RequestQuorum quorum) {
     mayHaveEffect |= attempts > 0;
     List<NodeInfo> candidates = ReplicaOrder.ofProposers(replicas, quorum);
-    Hop hop = attempts == 0 && replicas.has(Feature.REGIONS) ? Hop.FIRST : Hop.LAST;
+    Hop hop = attempts == 0 ? Hop.FIRST : Hop.LAST;
     send(quorum, candidates.isEmpty() ? null : candidates.get(tried++ % candidates.size()), hop);
   }
 

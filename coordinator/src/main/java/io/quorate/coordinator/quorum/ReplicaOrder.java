@@ -2,7 +2,6 @@ package io.quorate.coordinator.quorum;
 
 import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.SlowReplicas;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,18 +49,16 @@ public final class ReplicaOrder {
   /**
    * Returns the replicas that may propose the updates of a partition: the healthy ones of this data
    * centre first, in the order of their tokens. So all coordinators of a data centre choose the
-   * same one. Nodes of release 0.1.0 know only the order of the tokens.
+   * same one.
    */
   public static List<NodeInfo> ofProposers(Replicas replicas, RequestQuorum quorum) {
     Peers peers = replicas.internode().peers();
     return sorted(
         replicas,
         quorum,
-        replicas.has(Feature.REGIONS)
-            ? replica ->
-                Math.max(peers.distance(replica), Peers.IN_DATACENTER)
-                    + (peers.isSick(replica) ? SICK : 0)
-            : replica -> 0);
+        replica ->
+            Math.max(peers.distance(replica), Peers.IN_DATACENTER)
+                + (peers.isSick(replica) ? SICK : 0));
   }
 
   /** Returns a proposer if it is a live replica, else the first one; null if there is none. */

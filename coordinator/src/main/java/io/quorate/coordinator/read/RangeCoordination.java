@@ -18,7 +18,6 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.FragmentDiff;
@@ -124,7 +123,7 @@ public final class RangeCoordination {
     this.answer = answer;
     this.held = new MemoryHold(replicas.memory());
     this.rowsLeft = read.rowLimit();
-    this.reduces = read.reduction() != null && metadata.features().contains(Feature.REPLICA_SCANS);
+    this.reduces = read.reduction() != null;
   }
 
   /** Reads rows at the level of the context. */

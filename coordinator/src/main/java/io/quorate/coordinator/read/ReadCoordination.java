@@ -24,7 +24,6 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -103,10 +102,8 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
     this.deadlineNanos = context.deadlineNanos();
     this.trace = CoordinationTrace.of(context);
     AwaitedUpdates awaited = quorum.awaitedUpdates(deadlineNanos - replicas.nowNanos());
-    // A causal context relies on what it has read. Older nodes cannot be asked for a sync.
-    boolean isSynced =
-        context.session() != null
-            && replicas.ring().metadata().features().contains(Feature.CHANGE_FEED);
+    // A causal context relies on what it has read.
+    boolean isSynced = context.session() != null;
     this.updates = isSynced ? awaited.or(AwaitedUpdates.SYNC) : awaited;
     this.answer = answer;
     this.contacts = new ArrayList<>(quorum.required());

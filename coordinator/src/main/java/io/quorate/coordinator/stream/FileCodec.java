@@ -68,8 +68,8 @@ final class FileCodec {
   /**
    * A request for a chunk.
    *
-   * @param firstNeeded the receiver has the chunks before this one. It differs from {@code number}
-   *     only with {@code Feature.REGIONS}, and is not sent otherwise
+   * @param firstNeeded the receiver has the chunks before this one. It is not sent if it equals
+   *     {@code number}
    */
   record Read(long id, long number, long firstNeeded) {
     void write(ByteBuf out) {

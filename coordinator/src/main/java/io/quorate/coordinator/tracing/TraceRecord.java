@@ -125,10 +125,9 @@ public record TraceRecord(
     return bytes;
   }
 
-  /** Returns whether the client had a role. A node of release 0.1.0 notes only its name. */
+  /** Returns whether the client had a role. */
   public boolean isOf(String name, UUID id) {
-    return role().equals(name)
-        && parameters.getOrDefault(ROLE_ID, id.toString()).equals(id.toString());
+    return role().equals(name) && id.toString().equals(parameters.get(ROLE_ID));
   }
 
   /** Returns the role of the client; empty if the client has not logged in. */

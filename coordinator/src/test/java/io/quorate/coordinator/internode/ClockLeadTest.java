@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * write is acknowledged. The timestamps must increase.
  */
 class ClockLeadTest {
+  private static final LinkProbe.Delay NO_DELAY = new LinkProbe.Delay(0, 0);
   private static final long SECOND = 1_000_000;
   private static final long EPOCH = 1_800_000_000 * SECOND;
   private static final int NODES = 3;
@@ -87,7 +88,7 @@ class ClockLeadTest {
             leads[to].record(
                 node(from),
                 new Clocks(reading[to][from], wall[to][from], true, false),
-                LinkProbe.Delay.NONE,
+                NO_DELAY,
                 arrived);
             arrivesAt[to][from] = 0;
           }
@@ -207,7 +208,7 @@ class ClockLeadTest {
     ClockLead lead = new ClockLead(0, EPOCH);
     for (int i = 1; i < ClockPeers.FAN_OUT; i++) {
       assertThat(lead.hasFullSample()).isFalse();
-      lead.record(node(i), new Clocks(EPOCH, EPOCH, true, true), LinkProbe.Delay.NONE, 0);
+      lead.record(node(i), new Clocks(EPOCH, EPOCH, true, true), NO_DELAY, 0);
     }
     assertThat(lead.hasFullSample()).isTrue();
     return lead;
@@ -218,14 +219,11 @@ class ClockLeadTest {
   void aClockThatAPeerHasCheckedIsFollowedAboveTheLimit() {
     ClockLead lead = withFullSample();
 
-    lead.record(
-        node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, false), LinkProbe.Delay.NONE, 0);
+    lead.record(node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, false), NO_DELAY, 0);
     assertThat(lead.lead()).as("not checked").isEqualTo(EPOCH);
-    lead.record(
-        node(1), new Clocks(EPOCH + 93 * SECOND, EPOCH, true, true), LinkProbe.Delay.NONE, 0);
+    lead.record(node(1), new Clocks(EPOCH + 93 * SECOND, EPOCH, true, true), NO_DELAY, 0);
     assertThat(lead.lead()).as("far above the limit").isEqualTo(EPOCH);
-    lead.record(
-        node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, true), LinkProbe.Delay.NONE, 0);
+    lead.record(node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, true), NO_DELAY, 0);
     assertThat(lead.lead()).isEqualTo(EPOCH + 7 * SECOND);
   }
 
@@ -235,7 +233,7 @@ class ClockLeadTest {
     ClockLead lead = withFullSample();
     long wrong = EPOCH + 93 * SECOND;
     for (int i = 0; i < ClockPeers.FAN_OUT; i++) {
-      lead.record(node(100 + i), new Clocks(EPOCH, wrong, false, true), LinkProbe.Delay.NONE, 0);
+      lead.record(node(100 + i), new Clocks(EPOCH, wrong, false, true), NO_DELAY, 0);
     }
     lead.tick(0, wrong);
 
@@ -250,7 +248,7 @@ class ClockLeadTest {
     lead.setAllUp(true);
     lead.tick(0, EPOCH - 4 * SECOND);
     Clocks clocks = new Clocks(EPOCH, EPOCH - 3 * SECOND, true, false, offer);
-    lead.record(node(1), clocks, LinkProbe.Delay.NONE, SECOND);
+    lead.record(node(1), clocks, NO_DELAY, SECOND);
 
     assertThat(lead.pace().leadAt(20 * SECOND)).isEqualTo(EPOCH - SECOND - offer);
   }

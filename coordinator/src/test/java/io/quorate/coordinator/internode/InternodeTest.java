@@ -155,11 +155,11 @@ class InternodeTest {
   }
 
   @Test
-  void theHighestBitOfAnIdMeansNothingBeforeTheUpgradeIsComplete() {
+  void theHighestBitOfAnIdMarksBackgroundWork() {
     receive(MEMBER, request(REQUEST, Verb.READ, Long.MIN_VALUE));
     handled.getFirst().ok();
 
-    assertThat(sent).extracting(Sent::traffic).containsExactly(Traffic.REQUESTS);
+    assertThat(sent).extracting(Sent::traffic).containsExactly(Traffic.BULK);
   }
 
   @Test

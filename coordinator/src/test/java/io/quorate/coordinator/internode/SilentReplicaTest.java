@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 class SilentReplicaTest {
   private static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  private final SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+  private final SimulatedReplicas nodes =
+      new SimulatedReplicas(1, 3, new Replication.Simple(3), node -> "dc" + node);
   private final Peer reader = nodes.peer(1);
   private final int key = nodes.keyOf(reader, 0);
   private final Peer second = nodes.peer(2);

@@ -148,7 +148,7 @@ class ForgottenRegistersTest {
     old.onShard(() ->
         old.serial
             .acceptor()
-            .handle(new PaxosRequest.Forget(PARTITION, last, true, null), forgotten));
+            .handle(new PaxosRequest.Forget(PARTITION, last, true, ballot), forgotten));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(forgotten.value()).isInstanceOf(PaxosReply.Accepted.class);
 

@@ -209,12 +209,12 @@ class PaxosRulesTest {
     if (rule) {
       a.onShard(() -> a.serial.sweep().sweep(0, () -> {}));
     } else {
-      ProposalNumber last =
+      PaxosRegister own =
           Objects.requireNonNull(
-                  a.registers().get(new RegisterRows.Key(SimulatedReplicas.TABLE_ID, "")))
-              .committedNumber();
-      tell(a, new Forget(partition, last, true, null));
-      tell(b, new Forget(partition, last, true, null));
+              a.registers().get(new RegisterRows.Key(SimulatedReplicas.TABLE_ID, "")));
+      Forget forget = new Forget(partition, own.committedNumber(), true, own.promised());
+      tell(a, forget);
+      tell(b, forget);
     }
     nodes.run(LONG_NANOS);
     nodes.world.links().heal();

@@ -7,7 +7,6 @@ import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.TombstoneCount;
 import io.quorate.cql.request.Work;
-import io.quorate.metadata.Feature;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.Response;
 import java.util.ArrayList;
@@ -151,9 +150,7 @@ final class SelectExecution {
         found.order.usesCodes()
             && (!plan.isByKey() || keys.size() == 1)
             && !context.parameters().consistency().isSerial()
-            && context.parameters().causalContext() == null
-            // A restored schema can bring an index before all nodes can search it.
-            && context.coordinator().metadata().features().contains(Feature.VECTOR_SEARCH);
+            && context.parameters().causalContext() == null;
     return usesCodes
         ? new NearestCursor(this, found, plan.isByKey() ? keys.getFirst() : null)
         : cursor(null);

@@ -3,7 +3,6 @@ package io.quorate.cql.schema;
 import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.Annotations;
 import io.quorate.metadata.schema.Annotations.Kind;
@@ -26,11 +25,6 @@ final class AnnotationChanges {
   /** Returns null if there is nothing to do. */
   static @Nullable PlannedChange annotate(
       ParsedStatement.Annotate statement, Schema schema, OptionWarnings warnings) {
-    if (!schema.metadata().features().contains(Feature.ANNOTATIONS)) {
-      throw RequestException.invalid(
-          statement.kind().words()
-              + " ON can be used when the upgrade is finalized: run 'nodetool upgrade finalize'");
-    }
     KeyspaceMetadata keyspace =
         schema.existingKeyspace(schema.modifiableKeyspaceOf(statement.object()), "Keyspace");
     Annotations.Key key =

@@ -8,9 +8,7 @@ import io.quorate.cql.parser.ParsedStatement.Constraint;
 import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
-import io.quorate.cql.request.Schema;
 import io.quorate.cql.request.Work;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.schema.ColumnConstraint;
 import io.quorate.metadata.schema.ColumnConstraint.Compared;
 import io.quorate.metadata.schema.ColumnConstraint.Matched;
@@ -78,11 +76,7 @@ final class ConstraintDefinitions {
   }
 
   /** Checks the constraints of a new or changed table together, and compiles their patterns. */
-  static void check(TableMetadata table, Schema schema, Work work) {
-    if (table.hasConstraints() && !schema.metadata().features().contains(Feature.CONSTRAINTS)) {
-      throw RequestException.invalid(
-          "Columns can have constraints when the upgrade is finalized: run 'nodetool upgrade finalize'");
-    }
+  static void check(TableMetadata table, Work work) {
     int patterns = 0;
     long patternBytes = 0;
     for (ColumnMetadata column : table.columns()) {

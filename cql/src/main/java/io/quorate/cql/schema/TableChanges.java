@@ -59,7 +59,7 @@ final class TableChanges {
             warnings);
     List<ColumnMetadata> columns = TableColumns.of(create, keyspace, schema.userTypes(keyspace));
     TableMetadata table = newTable(keyspace, create.table(), columns, options);
-    ConstraintDefinitions.check(table, schema, new Work(clock));
+    ConstraintDefinitions.check(table, new Work(clock));
     return creating(table, create.ifNotExists(), Annotations.NONE);
   }
 
@@ -162,7 +162,7 @@ final class TableChanges {
         };
     checkOptions(after);
     ViewChanges.checkOptions(after);
-    ConstraintDefinitions.check(after, schema, new Work(clock));
+    ConstraintDefinitions.check(after, new Work(clock));
     return altering(before, after);
   }
 
@@ -224,10 +224,6 @@ final class TableChanges {
       throw RequestException.invalid("Table '" + create.table().name() + "' doesn't exist");
     }
     TableMetadata indexed = IndexDefinitions.added(keyspace, table, create, warnings);
-    if (indexed.hasVectorIndex() && !schema.metadata().features().contains(Feature.VECTOR_SEARCH)) {
-      throw RequestException.invalid(
-          "An index for vector search can be created when the upgrade of the cluster is finalized");
-    }
     return altering(table, indexed);
   }
 

@@ -15,7 +15,6 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.where.ViewConditions;
 import io.quorate.environment.Randomness;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -61,10 +60,6 @@ final class ViewChanges {
     if (create.table().keyspace() != null && !create.table().keyspace().equals(keyspaceName)) {
       throw RequestException.invalid(
           "Cannot create a materialized view on a table in a different keyspace");
-    }
-    if (!schema.metadata().features().contains(Feature.VIEWS)) {
-      throw RequestException.invalid(
-          "Materialized views can be created when the upgrade is finalized: run 'nodetool upgrade finalize'");
     }
     KeyspaceMetadata keyspace = schema.existingKeyspace(keyspaceName, "Keyspace");
     TableMetadata table = keyspace.table(create.table().name());

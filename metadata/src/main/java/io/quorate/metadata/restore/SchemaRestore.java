@@ -42,7 +42,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A plan is computed once, by one thread. After some of its changes, a new plan has the rest.
  */
 public final class SchemaRestore {
-  private static final String NOT_FINALIZED = "the upgrade is not finalized";
 
   private final Supplier<UUID> tableIds;
   private final List<Step> steps = new ArrayList<>();
@@ -157,7 +156,6 @@ public final class SchemaRestore {
 
   /** Brings back the texts that are still missing after the other steps for a keyspace. */
   private void annotate(KeyspaceMetadata saved, int firstStep) {
-    requireFeature(Feature.ANNOTATIONS, "keyspace " + saved.name() + " has comments or labels");
     ClusterMetadata planned = cluster;
     for (Step step : steps.subList(firstStep, steps.size())) {
       if (planned.apply(step.change()) instanceof ChangeOutcome.Applied applied) {
@@ -277,9 +275,6 @@ public final class SchemaRestore {
     if (saved.options().namesDefaultGrace()) {
       requireFeature(Feature.GRACE_PERIODS, saved + " names gc_grace_seconds");
     }
-    if (saved.hasConstraints()) {
-      requireFeature(Feature.CONSTRAINTS, saved + " has constraints");
-    }
     TableMetadata table =
         new TableMetadata(
             tableIds.get(),
@@ -389,9 +384,7 @@ public final class SchemaRestore {
         continue;
       }
       String obstacle =
-          old.isOfVectors(saved) && !cluster.features().contains(Feature.VECTOR_SEARCH)
-              ? NOT_FINALIZED
-              : obstacle(index, column.type().equals(current(saved.column(old).type())), indexes);
+          obstacle(index, column.type().equals(current(saved.column(old).type())), indexes);
       if (obstacle == null) {
         indexes.add(index);
         indexNames.add(index.name());
@@ -449,9 +442,6 @@ public final class SchemaRestore {
   }
 
   private @Nullable String obstacle(TableMetadata view, TableMetadata table, int otherViews) {
-    if (!cluster.features().contains(Feature.VIEWS)) {
-      return NOT_FINALIZED;
-    }
     if (tableNames.contains(view.name())) {
       return "a table or another view has its name";
     }

@@ -25,7 +25,7 @@ public interface TableAnswers {
       @Inline @Nullable TableSize size) {}
 
   /**
-   * @param uncompressedBytes the keys and values in the SSTables; null from version 0.1.0
+   * @param uncompressedBytes the keys and values in the SSTables
    */
   record TableSize(
       long memtableBytes,
@@ -36,7 +36,7 @@ public interface TableAnswers {
       int pendingCompactions,
       long estimatedPartitions,
       long tombstones,
-      @Nullable Long uncompressedBytes) {}
+      long uncompressedBytes) {}
 
   /** {@code /v1/endpoints}. The key is in hexadecimal. */
   record Endpoints(String token, String key, List<Endpoint> replicas) {}

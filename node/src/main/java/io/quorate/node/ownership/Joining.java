@@ -5,6 +5,7 @@ import static io.quorate.node.core.Procedure.steps;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.RetryTimeout;
+import io.quorate.gossip.Member;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
@@ -192,6 +193,9 @@ public final class Joining {
       listener.refused(ClusterMetadata.lacking("this node", missing));
       return false;
     }
+    if (!isJoined && refusesOldNode()) {
+      return false;
+    }
     NodeInfo registered = metadata.node(self.hostId());
     if (registered != null && registered.isWitness() != isWitness()) {
       refuse(
@@ -202,6 +206,22 @@ public final class Joining {
       return false;
     }
     return true;
+  }
+
+  /** Ends the start if a live node runs a release whose messages this one no longer speaks. */
+  private boolean refusesOldNode() {
+    for (Member member : core.membership().members()) {
+      if (member.releaseVersion().startsWith("0.1.") && core.isAlive(member.hostId())) {
+        listener.refused(
+            member.endpoint()
+                + " runs version "
+                + member.releaseVersion()
+                + ", which cannot work with this version; upgrade all nodes to 0.2.0 first, or"
+                + " stop all nodes before you upgrade them");
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean isWitness() {
@@ -474,6 +494,8 @@ public final class Joining {
   private void serveWhenOthersKnown() {
     if (ring.ordered().isRemoved(self.hostId())) {
       return; // Transitions records that on disk, and stops this node
+    } else if (refusesOldNode()) {
+      return;
     }
     boolean heard =
         ring.metadata().members().stream().map(NodeInfo::hostId).allMatch(core::isAlive);

@@ -277,13 +277,13 @@ final class Reports {
   }
 
   static TableSize size(TableInfo table) {
-    return Objects.requireNonNullElse(table.size(), new TableSize(0, 0, 0, 0, 0, 0, 0, 0, null));
+    return Objects.requireNonNullElse(table.size(), new TableSize(0, 0, 0, 0, 0, 0, 0, 0, 0));
   }
 
   /** As in Cassandra, a smaller ratio is better. */
   private static String compressionRatio(TableSize size) {
-    Long uncompressed = size.uncompressedBytes();
-    return uncompressed == null || uncompressed == 0
+    long uncompressed = size.uncompressedBytes();
+    return uncompressed == 0
         ? "-"
         : String.format(Locale.ROOT, "%.2f", (double) size.diskBytes() / uncompressed);
   }
