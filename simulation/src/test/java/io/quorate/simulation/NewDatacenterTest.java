@@ -188,6 +188,21 @@ class NewDatacenterTest {
     assertThat(host.disk().exists(log)).isFalse();
   }
 
+  @Test
+  void aPowerLossDoesNotBringBackTheLogOfAFinishedRebuild() {
+    addEmptyDatacenter();
+    SimulatedHost host = newNodes.getFirst();
+    for (int i = 0; i < 5; i++) {
+      List<String> ended = new ArrayList<>();
+      rebuild(host, ended);
+      await("it is rebuilt", () -> ended.contains("done"));
+      host.crash();
+      cluster.start(host);
+      await("it is back", () -> cluster.serves(host));
+      assertThat(host.disk().exists(Path.of("/data/rebuild"))).isFalse();
+    }
+  }
+
   private void rebuild(SimulatedHost host, List<String> ended) {
     rebuild(host, "datacenter1", ended);
   }

@@ -125,6 +125,8 @@ final class StreamingLog {
       try {
         if (files.exists(file)) {
           files.delete(file);
+          // If a power loss brought the file back, the next fetch would skip all its pieces.
+          files.syncDirectory(Objects.requireNonNull(file.getParent()));
         }
       } catch (IOException e) {
         log.warn("cannot delete {}; delete it before the next fetch: {}", file, e.getMessage());
