@@ -1,5 +1,8 @@
 package io.quorate.simulation;
 
+import io.quorate.protocol.QueryParameters;
+import io.quorate.cql.functions.TimeUuids;
+import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
@@ -32,6 +35,11 @@ final class RegionsCluster {
   final SimulatedWorld world;
   final SimulatedCluster cluster;
   private final CqlClient client;
+
+  /** If positive, statements have a request id, and are retried for this long, as by the driver. */
+  int retryMillis;
+
+  private int requestIds;
 
   /** The answer to a statement, and the time that it has taken. */
   record Result(String cql, Response response, long millis) {
@@ -124,15 +132,19 @@ final class RegionsCluster {
       ConsistencyLevel level,
       ConsistencyLevel serial,
       Consumer<Result> then) {
-    long beganNanos = world.nowNanos();
-    client.send(
-        host,
-        cql,
-        TransactionClients.parameters(level, serial, null),
-        response ->
-            then.accept(
-                new Result(
-                    cql, response, TimeUnit.NANOSECONDS.toMillis(world.nowNanos() - beganNanos))));
+    UUID id = retryMillis > 0 ? TimeUuids.at(cluster.clock(host).wallMicros(), ++requestIds) : null;
+    send(host, cql, TransactionClients.parameters(level, serial, id), world.nowNanos(), then);
+  }
+
+  private void send(SimulatedHost host, String cql, QueryParameters parameters, long beganNanos, Consumer<Result> then) {
+    client.send(host, cql, parameters, response -> {
+      long millis = TimeUnit.NANOSECONDS.toMillis(world.nowNanos() - beganNanos);
+      if (response instanceof Response.Failure && millis < retryMillis) {
+        world.after(TimeUnit.MILLISECONDS.toNanos(50), () -> send(host, cql, parameters, beganNanos, then));
+      } else {
+        then.accept(new Result(cql, response, millis));
+      }
+    });
   }
 
   /** A client that sends one statement after the other, until it is stopped. */

@@ -1,9 +1,10 @@
 package io.quorate.coordinator.lock;
 
+import java.util.SequencedMap;
+import java.util.Comparator;
 import io.quorate.coordinator.lock.StepReply.State;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.MemoryBudget;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Example: T1 holds a lock for writing row x. A SERIAL read of x and y arrives, and waits. A
  * lock for writing y waits behind that read. A lock for z is granted.
+ *
+ * <p>A request that has had to wait keeps its place when it is retried with the same id. Otherwise
+ * it would never reach the front of a queue that is longer than its timeout.
  *
  * <p>Locks exist only in memory, and end with the ballot. Each step is answered exactly once.
  *
@@ -52,11 +56,19 @@ public final class LockTable {
   /** After so many waiting requests, later ones wait without being compared. */
   private static final int MAX_COMPARED = 256;
 
+  /** The number of requests whose places are kept for a retry. */
+  private static final int MAX_PLACES = 2 * MAX_COMPARED;
+
+  private static final Comparator<Claimant> BY_ARRIVAL = Comparator.comparingLong(Claimant::arrival);
+
   /** A request with a claim: a lock, a conditional update or a SERIAL read. */
   public interface Claimant {
     Claim claim();
 
-    /** Returns its place in the order of arrival. */
+    /** Returns the id that all attempts of the request share. */
+    UUID request();
+
+    /** Returns its place in the order of arrival; see {@link #placeOf}. */
     long arrival();
   }
 
@@ -116,6 +128,11 @@ public final class LockTable {
     }
 
     @Override
+    public UUID request() {
+      return lock().request();
+    }
+
+    @Override
     public long arrival() {
       return arrival;
     }
@@ -145,8 +162,11 @@ public final class LockTable {
 
   private final List<Entry> locks = new ArrayList<>();
 
-  /** The requests that were blocked at the last admission, and since when. The oldest is first. */
+  /** The requests that were blocked at the last admission, by their places, and since when. */
   private Map<Claimant, Long> blocked = new LinkedHashMap<>();
+
+  /** The places of requests by their ids. The one that has met a conflict most recently is last. */
+  private final SequencedMap<UUID, Long> places = new LinkedHashMap<>();
 
   /**
    * @param memory accounts for the rows of the locks
@@ -168,6 +188,11 @@ public final class LockTable {
     return !queue.isEmpty();
   }
 
+  /** Returns the place of an earlier attempt of a request, or else that of its arrival. */
+  public long placeOf(UUID request, long arrival) {
+    return places.getOrDefault(request, arrival);
+  }
+
   /**
    * Takes a step. Some steps are answered at once.
    *
@@ -175,7 +200,8 @@ public final class LockTable {
    */
   public void add(
       Step step, Sender sender, long arrival, long nowNanos, Consumer<StepReply> receiver) {
-    Entry entry = new Entry(step, sender, arrival, nowNanos, receiver);
+    long place = step instanceof Step.Lock lock ? placeOf(lock.request(), arrival) : arrival;
+    Entry entry = new Entry(step, sender, place, nowNanos, receiver);
     switch (step) {
       case Step.Renew renew -> entry.answer(renew(step.attemptId(), nowNanos).vote());
       case Step.Release release -> {
@@ -313,7 +339,7 @@ public final class LockTable {
       return;
     }
     for (Claimant waiting : blocked.keySet()) {
-      if (waiting.arrival() > request.arrival()) {
+      if (waiting.arrival() >= request.arrival()) {
         break;
       }
       Invariant.check(
@@ -359,14 +385,14 @@ public final class LockTable {
    * Returns the requests that may run. The other ones wait, or are answered {@code BUSY}.
    *
    * @param intents the list of the latest chosen proposal
-   * @param statements the waiting statements, in the order of their arrival
+   * @param statements the waiting statements
    * @param roundNanos the usual time of a proposal
    */
   public <S extends Claimant> Admitted<S> admit(
       List<Intent> intents, Collection<S> statements, long nowNanos, long roundNanos) {
     Admitted<S> admitted = new Admitted<>(new ArrayList<>(), new Steps());
     Admission admission = new Admission(intents, nowNanos);
-    ArrayDeque<Entry> wanted = new ArrayDeque<>();
+    List<Entry> wanted = new ArrayList<>();
     long delayNanos =
         Math.max(
             locks.isEmpty() ? CLEAR_DELAY_NANOS : LOCKED_CLEAR_DELAY_NANOS,
@@ -385,15 +411,19 @@ public final class LockTable {
     if (!isUrgent) {
       admitted.steps.entries.clear();
     }
-    for (S statement : statements) {
-      while (!wanted.isEmpty() && wanted.getFirst().arrival < statement.arrival()) {
-        admission.admitLock(wanted.removeFirst(), admitted.steps);
+    List<S> ordered = new ArrayList<>(statements);
+    ordered.sort(BY_ARRIVAL);
+    wanted.sort(BY_ARRIVAL);
+    int next = 0;
+    for (S statement : ordered) {
+      while (next < wanted.size() && wanted.get(next).arrival < statement.arrival()) {
+        admission.admitLock(wanted.get(next++), admitted.steps);
       }
       if (admission.admitsStatement(statement)) {
         admitted.statements.add(statement);
       }
     }
-    wanted.forEach(lock -> admission.admitLock(lock, admitted.steps));
+    wanted.subList(next, wanted.size()).forEach(lock -> admission.admitLock(lock, admitted.steps));
     queue.removeIf(each -> each.receiver == null);
     endWaits(nowNanos); // the requests that are still blocked were taken out
     blocked = admission.stillBlocked;
@@ -439,6 +469,7 @@ public final class LockTable {
       boolean isFull = held.size() + intents.size() >= MAX_ENTRIES;
       boolean isBusy = isFull || conflicts(held, claim) || isBehind(claim);
       if (isBusy && !lock.lock().mayWait()) {
+        keepPlace(lock);
         lock.answer(State.BUSY.vote()); // its attempt may hold later locks, which others wait for
       } else if (isBusy || isStaged(unresolved, claim) || conflicts(runningStatements, claim)) {
         block(lock);
@@ -454,7 +485,18 @@ public final class LockTable {
           : !claim.rows().isEmpty();
     }
 
+    /** The end of a very long queue must not displace the places of its front. */
+    private void keepPlace(Claimant request) {
+      if (stillBlocked.size() < MAX_COMPARED) {
+        places.putLast(request.request(), request.arrival());
+        if (places.size() > MAX_PLACES) {
+          places.pollFirstEntry();
+        }
+      }
+    }
+
     private void block(Claimant request) {
+      keepPlace(request);
       Long sinceNanos = blocked.remove(request);
       if (sinceNanos == null) {
         metrics.waits.increment();
@@ -471,9 +513,9 @@ public final class LockTable {
     return intents.stream().anyMatch(intent -> intent.claim().conflicts(claim));
   }
 
-  /** Returns the time for which the first blocked request has waited; 0 if there is none. */
+  /** Returns the longest time for which a blocked request has waited; 0 if there is none. */
   public long longestWaitNanos(long nowNanos) {
-    return blocked.isEmpty() ? 0 : nowNanos - blocked.values().iterator().next();
+    return blocked.values().stream().mapToLong(since -> nowNanos - since).max().orElse(0);
   }
 
   public LockedPartition describe(Participant partition, long nowNanos) {

@@ -254,7 +254,8 @@ final class PaxosQueue {
           .filter(each -> each.id.equals(submission.id))
           .forEach(each -> each.isRepetition = true);
     }
-    submission.arrival = ++arrivals;
+    arrivals++;
+ submission.arrival = locks == null ? arrivals : locks.placeOf(submission.id, arrivals);
     queue.add(submission);
     submission.onTimeout =
         () -> RequestFailure.writeTimeout(submission.serial, grants, required, WriteType.CAS);

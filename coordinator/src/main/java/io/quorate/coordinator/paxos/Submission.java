@@ -127,6 +127,11 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
   }
 
   @Override
+  public UUID request() {
+    return id;
+  }
+
+  @Override
   public long arrival() {
     return arrival;
   }

@@ -43,7 +43,8 @@ final class Locking {
   /** Counts the rounds. */
   private int number;
 
-  private int missing;
+  /** The first partition that has answered BUSY in this round; negative if none has. */
+  private int busy;
 
   Locking(AtomicCommit attempt, Listener listener) {
     this.attempt = attempt;
@@ -63,7 +64,7 @@ final class Locking {
       return;
     }
     number++;
-    missing = end - first;
+    busy = -1;
     for (int i = first; i < end; i++) {
       int index = i;
       links.get(i).call(listener.step(i, number, mayWait), reply -> answered(index, end, reply));
@@ -78,14 +79,17 @@ final class Locking {
     if (obstacle != null) {
       releaseFrom(0);
       listener.interrupted(obstacle);
-    } else if (--missing == 0) {
-      int busy = Arrays.asList(grants).indexOf(null);
-      if (busy < 0 || busy == end) {
-        ask(end, links.size(), false);
-      } else {
-        releaseFrom(busy);
-        ask(busy, busy + 1, true);
-      }
+      return;
+    }
+    if (reply.is(State.BUSY) && (busy < 0 || index < busy)) {
+      busy = index;
+    }
+    int open = Arrays.asList(grants).indexOf(null);
+    if (open < 0 || open == end) {
+      ask(end, links.size(), end == links.size() - 1); // the last one has no later locks
+    } else if (open == busy) { // the answers of later partitions do not matter
+      releaseFrom(busy);
+      ask(busy, busy + 1, true);
     }
   }
 

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction stops waiting for its locks when too little time is left for its commit. It is
  * then refused as not applied. Otherwise each transaction of a long queue would get the locks just
- * before its time limit, and end with an unknown outcome.
+ * before its time limit, and end with an unknown outcome. A transaction with a request id waits to the end, because its retry learns the outcome.
  *
  * <p>The outcome is stored with the changes of the <em>homes</em>: in each table, the first
  * partition that may be written. Each lock looks it up. So a transaction is applied once, also if
@@ -260,7 +260,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
 
   /** Returns the time at which the client gets an error. */
   private long endNanos() {
-    return locking == null || !mayWrite() || hasStaged
+    return locking == null || !mayWrite() || hasStaged || isRepeatable
         ? context.deadlineNanos()
         : Math.max(earliestEndNanos(), context.deadlineNanos() - locking.commitNanos());
   }
