@@ -1,22 +1,22 @@
 package io.quorate.simulation;
 
-import io.quorate.protocol.QueryParameters;
-import io.quorate.cql.functions.TimeUuids;
-import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.lock.HeldIntent;
+import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedPipe;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -136,15 +136,26 @@ final class RegionsCluster {
     send(host, cql, TransactionClients.parameters(level, serial, id), world.nowNanos(), then);
   }
 
-  private void send(SimulatedHost host, String cql, QueryParameters parameters, long beganNanos, Consumer<Result> then) {
-    client.send(host, cql, parameters, response -> {
-      long millis = TimeUnit.NANOSECONDS.toMillis(world.nowNanos() - beganNanos);
-      if (response instanceof Response.Failure && millis < retryMillis) {
-        world.after(TimeUnit.MILLISECONDS.toNanos(50), () -> send(host, cql, parameters, beganNanos, then));
-      } else {
-        then.accept(new Result(cql, response, millis));
-      }
-    });
+  private void send(
+      SimulatedHost host,
+      String cql,
+      QueryParameters parameters,
+      long beganNanos,
+      Consumer<Result> then) {
+    client.send(
+        host,
+        cql,
+        parameters,
+        response -> {
+          long millis = TimeUnit.NANOSECONDS.toMillis(world.nowNanos() - beganNanos);
+          if (response instanceof Response.Failure && millis < retryMillis) {
+            world.after(
+                TimeUnit.MILLISECONDS.toNanos(50),
+                () -> send(host, cql, parameters, beganNanos, then));
+          } else {
+            then.accept(new Result(cql, response, millis));
+          }
+        });
   }
 
   /** A client that sends one statement after the other, until it is stopped. */

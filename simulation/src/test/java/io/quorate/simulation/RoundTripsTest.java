@@ -64,8 +64,6 @@ class RoundTripsTest {
   @Test
   void aTransactionOnTwoPartitionsTakesThreeAndTwoIfItOnlyReads() {
     prepare();
-    // The first repair round changes the metadata, and a request may wait for such a change.
-    regions.runSeconds(20);
     for (int key = 0; key < 24; key += 4) {
       for (int side = 0; side < 2; side++) {
         SimulatedHost host = regions.host(side, key);

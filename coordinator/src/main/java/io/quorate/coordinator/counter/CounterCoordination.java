@@ -99,7 +99,7 @@ final class CounterCoordination extends TimeoutWheel.Entry {
             leader.internode(),
             Verb.INCREMENT,
             increment.sizeBytes(),
-            new RemoteLeader(),
+            new RemoteLeader().about(increment.update().mutation().tableId()),
             deadlineNanos,
             quorum.epoch());
     increment.write(request);

@@ -57,6 +57,10 @@ import org.slf4j.LoggerFactory;
  * Feature#WORKLOADS}). It is that of the task which sends the request. The receiver serves the
  * request in a turn of this workload. The next bit marks a write as {@linkplain #urgent urgent}.
  *
+ * <p>The next eight bits are the <em>allowed lag</em>: the number of epochs that the receiver may
+ * lack, because they do not concern the table of the request ({@link TableEpochs}). They need the
+ * same feature.
+ *
  * <p>A request to several nodes of another data centre crosses the link once ({@link #relay}). One
  * of them passes it on, and all answer the first sender. Large messages to other data centres are
  * {@link PackedMessages}.
@@ -91,6 +95,9 @@ public final class Internode {
   private static final long BACKGROUND_BIT = Long.MIN_VALUE;
   private static final int WORKLOAD_BIT = Integer.MIN_VALUE;
   private static final int URGENT_BIT = 1 << 30;
+  private static final int LAG_SHIFT = 22;
+  private static final int MAX_LAG = 0xFF;
+  private static final int MILLIS_MASK = (1 << LAG_SHIFT) - 1;
 
   /** Beyond this memory of a shard, requests do not wait for a turn. That slows their senders. */
   private static final int MAX_DEFERRED_BYTES = 8 << 20;
@@ -145,6 +152,13 @@ public final class Internode {
     private WorkloadId workload = WorkloadId.NODE;
     private long id;
     private long sentNanos;
+    private @Nullable UUID table;
+
+    /** Lets the request wait only for the epochs that concern a table. Returns this request. */
+    public final Pending about(UUID tableId) {
+      table = tableId;
+      return this;
+    }
 
     /** Returns whether the request has neither an answer nor has expired. */
     public final boolean isOpen() {
@@ -305,6 +319,7 @@ public final class Internode {
   private final Peers peers;
   private final List<Lane> lanes = new ArrayList<>();
   private final AtomicLong newestRefusalEpoch = new AtomicLong();
+  private final TableEpochs tableEpochs = new TableEpochs();
   private final RequestSenders senders = new RequestSenders();
   private final LongAdder awaitedRequests = new LongAdder();
   private final LogLimit logLimit;
@@ -362,6 +377,10 @@ public final class Internode {
   /** Returns the replicas that are slow, as the current shard has measured them. */
   public SlowReplicas slowReplicas() {
     return lane().slowReplicas;
+  }
+
+  public TableEpochs tableEpochs() {
+    return tableEpochs;
   }
 
   /** Returns the distance and the health of the other nodes. */
@@ -486,6 +505,7 @@ public final class Internode {
         id,
         pending.workload,
         plannedEpoch,
+        allowedLag(pending, plannedEpoch),
         deadlineNanos,
         pending.sentNanos,
         payloadBytes);
@@ -516,10 +536,13 @@ public final class Internode {
       long id,
       WorkloadId workload,
       long epoch,
+      int allowedLag,
       long deadlineNanos,
       long nowNanos,
       int payloadBytes) {
-    long millisLeft = Math.clamp((deadlineNanos - nowNanos) / 1_000_000, 1, URGENT_BIT - 1);
+    int limit =
+        Math.clamp((deadlineNanos - nowNanos) / 1_000_000, 1, MILLIS_MASK)
+            | (allowedLag << LAG_SHIFT);
     ByteBuf head =
         PooledByteBufAllocator.DEFAULT
             .ioBuffer(REQUEST_HEADER_BYTES + Integer.BYTES + payloadBytes)
@@ -528,8 +551,14 @@ public final class Internode {
             .writeLong(id)
             .writeLong(epoch);
     return workload.isNode() || !namesWorkloads()
-        ? head.writeInt((int) millisLeft)
-        : head.writeInt((int) millisLeft | WORKLOAD_BIT).writeInt(workload.code());
+        ? head.writeInt(limit)
+        : head.writeInt(limit | WORKLOAD_BIT).writeInt(workload.code());
+  }
+
+  private int allowedLag(Pending request, long plannedEpoch) {
+    return request.table == null || !namesWorkloads()
+        ? 0
+        : (int) Math.min(tableEpochs.allowedLag(request.table, plannedEpoch), MAX_LAG);
   }
 
   private boolean namesWorkloads() {
@@ -619,6 +648,7 @@ public final class Internode {
         answer.id,
         answer.workload,
         request.plannedEpoch(),
+        allowedLag(answer, request.plannedEpoch()),
         request.deadlineNanos(),
         clock.nanos(),
         request.payload().length + (kind == TO_RELAY ? 64 : 0));
@@ -664,6 +694,17 @@ public final class Internode {
       Decoder<T> decoder,
       Callback<T, ReplicaRefusal> answer) {
     ask(to, verb, payload, plannedEpoch, deadlineNanos, false, pending(decoder, answer));
+  }
+
+  /** Like the method above, with a {@link #pending} request. */
+  public void ask(
+      Endpoint to,
+      Verb verb,
+      Consumer<ByteBuf> payload,
+      long plannedEpoch,
+      long deadlineNanos,
+      Pending pending) {
+    ask(to, verb, payload, plannedEpoch, deadlineNanos, false, pending);
   }
 
   /**
@@ -821,7 +862,8 @@ public final class Internode {
     long id = message.readLong();
     long senderEpoch = message.readLong();
     int limit = message.readInt();
-    long millisLeft = Math.min(limit & (URGENT_BIT - 1), MAX_MILLIS_LEFT);
+    long millisLeft = Math.min(limit & MILLIS_MASK, MAX_MILLIS_LEFT);
+    int allowedLag = (limit >> LAG_SHIFT) & MAX_LAG;
     WorkloadId workload =
         (limit & WORKLOAD_BIT) == 0
             ? WorkloadId.NODE
@@ -845,13 +887,23 @@ public final class Internode {
               long laterId = laterId(id, place);
               ByteBuf head =
                   header(
-                      RELAYED, code, laterId, workload, senderEpoch, deadlineNanos, nowNanos, 32);
+                      RELAYED,
+                      code,
+                      laterId,
+                      workload,
+                      senderEpoch,
+                      allowedLag,
+                      deadlineNanos,
+                      nowNanos,
+                      32);
               writeAddress(head, from);
               return head;
             });
       }
     }
-    Reply reply = new Reply(from, id, traffic, (limit & URGENT_BIT) != 0, message.readableBytes());
+    Reply reply =
+        new Reply(
+            from, id, traffic, (limit & URGENT_BIT) != 0, allowedLag, message.readableBytes());
     RequestRoute<?> route = verb == null ? null : requestRoutes.get(verb);
     if (route == null) {
       reply.failed("verb " + code + " is unknown to this version");
@@ -978,14 +1030,22 @@ public final class Internode {
     private final long id;
     private final Traffic traffic;
     private final boolean isUrgent;
+    private final int allowedLag;
     private final int requestBytes;
 
-    Reply(Endpoint to, long id, Traffic traffic, boolean isUrgent, int requestBytes) {
+    Reply(
+        Endpoint to, long id, Traffic traffic, boolean isUrgent, int allowedLag, int requestBytes) {
+      this.allowedLag = allowedLag;
       this.isUrgent = isUrgent;
       this.traffic = traffic;
       this.to = to;
       this.id = id;
       this.requestBytes = requestBytes;
+    }
+
+    /** Returns the number of epochs, up to that of the request, that this node may lack. */
+    public int allowedLag() {
+      return allowedLag > 0 && namesWorkloads() ? allowedLag : 0;
     }
 
     public boolean isUrgent() {

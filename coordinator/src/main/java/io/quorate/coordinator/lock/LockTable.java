@@ -1,16 +1,16 @@
 package io.quorate.coordinator.lock;
 
-import java.util.SequencedMap;
-import java.util.Comparator;
 import io.quorate.coordinator.lock.StepReply.State;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.MemoryBudget;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -59,7 +59,8 @@ public final class LockTable {
   /** The number of requests whose places are kept for a retry. */
   private static final int MAX_PLACES = 2 * MAX_COMPARED;
 
-  private static final Comparator<Claimant> BY_ARRIVAL = Comparator.comparingLong(Claimant::arrival);
+  private static final Comparator<Claimant> BY_ARRIVAL =
+      Comparator.comparingLong(Claimant::arrival);
 
   /** A request with a claim: a lock, a conditional update or a SERIAL read. */
   public interface Claimant {

@@ -105,8 +105,8 @@ public final class ForwardedSteps {
             new Request(partition, sender, step)::write,
             epoch,
             deadlineNanos,
-            StepCodec::readReply,
-            Callback.of(heard, answer::failed));
+            Internode.pending(StepCodec::readReply, Callback.of(heard, answer::failed))
+                .about(partition.table()));
   }
 
   /** Returns whether a proposer has answered any step after a time. */

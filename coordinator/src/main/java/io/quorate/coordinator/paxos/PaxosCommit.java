@@ -106,7 +106,8 @@ final class PaxosCommit {
         }
         distant.add(
             replica,
-            Internode.pending(PaxosReply::read, new Applied(replica, isKnownAfar ? commit : null)));
+            Internode.pending(PaxosReply::read, new Applied(replica, isKnownAfar ? commit : null))
+                .about(partition.table()));
       } else {
         send(replica, commit);
       }

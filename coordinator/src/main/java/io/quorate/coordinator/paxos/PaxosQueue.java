@@ -255,7 +255,7 @@ final class PaxosQueue {
           .forEach(each -> each.isRepetition = true);
     }
     arrivals++;
- submission.arrival = locks == null ? arrivals : locks.placeOf(submission.id, arrivals);
+    submission.arrival = locks == null ? arrivals : locks.placeOf(submission.id, arrivals);
     queue.add(submission);
     submission.onTimeout =
         () -> RequestFailure.writeTimeout(submission.serial, grants, required, WriteType.CAS);

@@ -133,7 +133,10 @@ final class PaxosRound extends TimeoutWheel.Entry {
             distant == null
                 ? fanout(replicas, request, quorum.epoch(), deadlineNanos, () -> !ended)
                 : distant;
-        distant.add(replica, Internode.pending(PaxosReply::read, new Reply(replica, false)));
+        distant.add(
+            replica,
+            Internode.pending(PaxosReply::read, new Reply(replica, false))
+                .about(request.partition().table()));
       } else {
         ask(replica);
       }
@@ -210,8 +213,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
             request::write,
             epoch,
             deadlineNanos,
-            PaxosReply::read,
-            answer);
+            Internode.pending(PaxosReply::read, answer).about(request.partition().table()));
   }
 
   private final class Reply implements Callback<PaxosReply, ReplicaRefusal> {

@@ -1,5 +1,6 @@
 package io.quorate.coordinator.paxos;
 
+import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
@@ -165,8 +166,11 @@ final class SerialCoordination extends TimeoutWheel.Entry {
             out -> SerialCodec.writeRequest(out, id, isRepetition, hop, statement, serial, commit),
             quorum.epoch(),
             deadlineNanos,
-            SerialCodec::readReply,
-            Callback.of(reply -> reply.tell(waiting, waiting::redirected), waiting::refused));
+            Internode.pending(
+                    SerialCodec::readReply,
+                    Callback.of(
+                        reply -> reply.tell(waiting, waiting::redirected), waiting::refused))
+                .about(statement.table().id()));
   }
 
   private RequestFailure timeout(RequestQuorum quorum) {

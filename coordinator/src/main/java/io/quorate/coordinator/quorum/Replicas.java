@@ -106,6 +106,7 @@ public final class Replicas {
     this.hints = hints;
     this.liveness = liveness;
     this.memory = memory;
+    ring.onMetadata(internode.tableEpochs()::follow);
   }
 
   public CheckedClock clock() {

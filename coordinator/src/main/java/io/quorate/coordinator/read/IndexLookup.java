@@ -113,6 +113,7 @@ final class IndexLookup extends RingLookup<Candidates, Candidates> {
     deliver(
         request,
         Verb.SEARCH_INDEX,
+        command.tableId(),
         ofNode::write,
         IndexRequest::readCandidates,
         taker -> replicas.local().search(metadata, ofNode, taker));

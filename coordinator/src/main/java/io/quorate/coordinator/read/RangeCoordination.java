@@ -320,6 +320,7 @@ public final class RangeCoordination {
       deliver(
           request,
           Verb.SCAN,
+          piece.table().id(),
           out -> ScanRequest.write(out, wanted, updates, wantsDigest),
           ScanAnswer::read,
           taker -> replicas.scanLocally(wanted, updates, wantsDigest, taker));
@@ -369,6 +370,7 @@ public final class RangeCoordination {
       deliver(
           request,
           Verb.READ_RANGE,
+          piece.table().id(),
           out -> ReadCodec.writeRange(out, piece, updates),
           ReadCodec::readRows,
           taker -> replicas.readRangeLocally(piece, updates, taker));

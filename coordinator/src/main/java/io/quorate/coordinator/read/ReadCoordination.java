@@ -289,7 +289,13 @@ public final class ReadCoordination extends TimeoutWheel.Entry {
   private void sendRead(NodeInfo replica, Verb verb, Internode.Pending response) {
     Internode internode = replicas.internode();
     ByteBuf request =
-        internode.request(replica.internode(), verb, 128, response, deadlineNanos, quorum.epoch());
+        internode.request(
+            replica.internode(),
+            verb,
+            128,
+            response.about(read.table().id()),
+            deadlineNanos,
+            quorum.epoch());
     ReadCodec.write(request, read.table().id(), read.token(), read.key(), read.limits(), updates);
     internode.send(replica.internode(), request);
   }

@@ -220,6 +220,7 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
   final void deliver(
       NodeRequest request,
       Verb verb,
+      UUID table,
       Consumer<ByteBuf> writer,
       Internode.Decoder<A> decoder,
       Consumer<Callback<A, ReplicaRefusal>> locally) {
@@ -231,7 +232,7 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
               node.internode(),
               verb,
               256,
-              new Response(request, decoder),
+              new Response(request, decoder).about(table),
               context.deadlineNanos(),
               metadata.epoch());
       writer.accept(message);

@@ -70,6 +70,7 @@ public final class VectorLookup extends RingLookup<Neighbours, Neighbours> {
     deliver(
         request,
         Verb.SEARCH_VECTORS,
+        read.table().id(),
         ofNode::write,
         VectorRequest::readNeighbours,
         taker -> replicas.local().search(ofNode, context.deadlineNanos(), taker));

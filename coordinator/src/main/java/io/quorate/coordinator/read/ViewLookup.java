@@ -123,6 +123,7 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
     deliver(
         request,
         Verb.READ_VIEW,
+        wanted.table(),
         wanted::write,
         ViewAnswer::read,
         taker ->

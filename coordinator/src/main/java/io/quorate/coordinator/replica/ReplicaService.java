@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the requests of other coordinators to this node as a replica. A request with a newer epoch
- * waits until this node has applied that epoch. A request with an older epoch is refused if this
- * node no longer owns the row. Handlers run on the shard that received the message.
+ * waits until this node has the changes that concern it. A request with an older epoch is refused
+ * if this node no longer owns the row. Handlers run on the shard that received the message.
  */
 public final class ReplicaService {
   /** The memory of a decoded request, besides the bytes of its payload and its slices. */
@@ -308,12 +308,12 @@ public final class ReplicaService {
   }
 
   /**
-   * Runs a request once this node has applied the epoch with which it was planned. An invalid epoch
-   * never arrives, so the memory of waiting requests is bounded.
+   * Runs a request once this node has applied the epoch with which it was planned, less its allowed
+   * lag. An invalid epoch never arrives, so the memory of waiting requests is bounded.
    */
   public void whenApplied(
       long epoch, long deadlineNanos, int slices, Reply reply, Runnable request) {
-    if (epoch <= ring.metadata().epoch()) {
+    if (epoch <= ring.metadata().epoch() || epoch - reply.allowedLag() <= ring.metadata().epoch()) {
       request.run();
       return;
     }
@@ -325,7 +325,7 @@ public final class ReplicaService {
     }
     Waiting waiting = new Waiting(sizeBytes, request);
     internode.timeouts().enter(waiting, deadlineNanos);
-    ring.whenApplied(epoch, deadlineNanos, waiting);
+    ring.whenApplied(epoch - reply.allowedLag(), deadlineNanos, waiting);
   }
 
   /** Returns the memory that a decoded request takes while it waits. */

@@ -57,7 +57,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction stops waiting for its locks when too little time is left for its commit. It is
  * then refused as not applied. Otherwise each transaction of a long queue would get the locks just
- * before its time limit, and end with an unknown outcome. A transaction with a request id waits to the end, because its retry learns the outcome.
+ * before its time limit, and end with an unknown outcome. A transaction with a request id waits to
+ * the end, because its retry learns the outcome.
  *
  * <p>The outcome is stored with the changes of the <em>homes</em>: in each table, the first
  * partition that may be written. Each lock looks it up. So a transaction is applied once, also if

@@ -136,7 +136,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       } else if (Fanout.reaches(replicas, replica)) {
         trace.asksToStore(replica, mutation.sizeBytes());
         distant = distant == null ? fanout() : distant;
-        distant.add(replica, new RemoteCopy(replica));
+        distant.add(replica, new RemoteCopy(replica).about(mutation.tableId()));
       } else {
         Internode internode = replicas.internode();
         byte[] bytes = mutation.bytes();
@@ -148,7 +148,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
                     replica.internode(),
                     Verb.MUTATION,
                     bytes.length,
-                    new RemoteCopy(replica),
+                    new RemoteCopy(replica).about(mutation.tableId()),
                     deadlineNanos,
                     quorum.epoch())
                 .writeBytes(bytes));
