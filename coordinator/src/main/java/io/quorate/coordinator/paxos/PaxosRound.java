@@ -1,5 +1,6 @@
 package io.quorate.coordinator.paxos;
 
+import java.util.function.Consumer;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.SharedRequest;
 import io.quorate.coordinator.internode.ReplicaRefusal;
@@ -35,9 +36,19 @@ import org.jspecify.annotations.Nullable;
  * have confirmed the rows before, and are a majority with any other one. They, too, accept after
  * that other one.
  *
+ * <p>After an outage, the timeout of a round may have grown to minutes. So an overdue round
+ * <em>probes</em> its silent replicas with an empty check, like TCP's tail loss probe. A slow link
+ * or disk delays the probe as well. If its answer comes first, the request is sent again.
+ *
  * <p>Owned by the shard of the proposer.
  */
 final class PaxosRound extends TimeoutWheel.Entry {
+
+  /** The least interval between the probes of a replica. */
+  private static final long PROBE_NANOS = 1_000_000_000;
+
+  /** A request that probes keep overtaking is slow, and further copies would add to the load. */
+  private static final int MAX_RESENDS = 2;
 
   /** Receives the end of a round: {@link #granted} or {@link #failed} is called, once. */
   interface Listener {
@@ -84,6 +95,10 @@ final class PaxosRound extends TimeoutWheel.Entry {
   /** The number of replicas that were asked and have neither granted nor refused. */
   private int unheard;
 
+  /** The messages without an answer. */
+  private final List<Reply> unanswered = new ArrayList<>();
+
+  private long deadlineNanos;
   private long beganNanos;
   private boolean ended;
 
@@ -118,7 +133,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
 
   void start() {
     beganNanos = replicas.nowNanos();
-    long deadlineNanos = prolong();
+    prolong();
     last = request.isStaggered() ? confirming : List.of();
     Fanout distant = null;
     for (NodeInfo replica : quorum.targets()) {
@@ -135,7 +150,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
                 : distant;
         distant.add(
             replica,
-            Internode.pending(PaxosReply::read, new Reply(replica, false))
+            Internode.pending(PaxosReply::read, await(replica, request, false))
                 .about(request.partition().table()));
       } else {
         ask(replica);
@@ -161,9 +176,10 @@ final class PaxosRound extends TimeoutWheel.Entry {
 
   /** Gives a further message its time, and returns the end of that time. */
   private long prolong() {
-    long deadlineNanos = replicas.nowNanos() + timeoutNanos;
+    long now = replicas.nowNanos();
+ deadlineNanos = now + timeoutNanos;
     if (!ended) {
-      replicas.internode().timeouts().enter(this, deadlineNanos);
+      replicas.internode().timeouts().enter(this, now + Math.min(timeoutNanos, PROBE_NANOS));
     }
     return deadlineNanos;
   }
@@ -183,7 +199,12 @@ final class PaxosRound extends TimeoutWheel.Entry {
         asked,
         quorum.epoch(),
         prolong(),
-        new Reply(replica, prepares));
+        await(replica, asked, prepares));
+  }
+
+  private Reply await(NodeInfo replica, PaxosRequest asked, boolean prepares) {
+    unanswered.add(new Reply(replica, asked, prepares));
+    return unanswered.getLast();
   }
 
   /** Sends a request to a replica, which may be this node. */
@@ -218,15 +239,42 @@ final class PaxosRound extends TimeoutWheel.Entry {
 
   private final class Reply implements Callback<PaxosReply, ReplicaRefusal> {
     private final NodeInfo replica;
+    private final PaxosRequest asked;
     private final boolean prepares;
 
-    Reply(NodeInfo replica, boolean prepares) {
+    /** The copies that were sent after the first one. Only the first answer counts. */
+    private int resends;
+
+    Reply(NodeInfo replica, PaxosRequest asked, boolean prepares) {
+      this.asked = asked;
       this.replica = replica;
       this.prepares = prepares;
     }
 
+    void probe(PaxosRequest check) {
+      int earlier = resends;
+      Consumer<PaxosReply> overtaken = _ -> {
+        if (!ended && resends == earlier && unanswered.contains(this)) {
+          resends++;
+          send(replicas, acceptor, replica, asked, quorum.epoch(), deadlineNanos, this);
+        }
+      };
+      if (resends < MAX_RESENDS && !replicas.isLocal(replica) && replicas.isAlive(replica)) {
+        send(replicas, acceptor, replica, check, quorum.epoch(), deadlineNanos, Callback.of(overtaken, this::probeFailed));
+      }
+    }
+
+    private void probeFailed(ReplicaRefusal refusal) {
+      if (refusal.isStale()) { // the request has the same epoch
+        failed(refusal);
+      }
+    }
+
     @Override
     public void succeeded(PaxosReply reply) {
+      if (!unanswered.remove(this)) {
+        return;
+      }
       if (ended) {
         if (reply instanceof PaxosReply.Missing && predecessor != null) {
           // It need not wait for the next update to get this one.
@@ -292,7 +340,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
       if (refusal.isStale()) {
         replicas.internode().refusedAsStale(refusal.neededEpoch());
       }
-      if (!ended) {
+      if (unanswered.remove(this) && !ended) {
         refused(replica);
       }
     }
@@ -364,6 +412,28 @@ final class PaxosRound extends TimeoutWheel.Entry {
 
   @Override
   public void timedOut() {
-    fail();
+    long now = replicas.nowNanos();
+    if (now - deadlineNanos >= 0) {
+      fail();
+      return;
+    }
+    long overdueNanos = Math.max(PROBE_NANOS, 2 * replicas.roundNanos(quorum));
+    replicas.internode().timeouts().enter(this, now + Math.min(overdueNanos, deadlineNanos - now));
+    Ballot ballot = ballot();
+    if (ballot != null && now - beganNanos >= overdueNanos) {
+      var check = new PaxosRequest.Check(request.partition(), ballot, ProposalNumber.NONE, null);
+      List.copyOf(unanswered).forEach(each -> each.probe(check));
+    }
+  }
+
+  /** Returns null for a request that belongs to no ballot. */
+  private @Nullable Ballot ballot() {
+    return switch (request) {
+      case PaxosRequest.Prepare prepare -> prepare.ballot();
+      case PaxosRequest.Read read -> read.ballot();
+      case PaxosRequest.Check check -> check.ballot();
+      case PaxosRequest.Accept accept -> accept.proposal().number().ballot();
+      case PaxosRequest.Commit _, PaxosRequest.Chosen _, PaxosRequest.Peek _, PaxosRequest.Forget _ -> null;
+    };
   }
 }

@@ -38,7 +38,7 @@ import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -65,8 +65,8 @@ public final class SerialService {
   private final ForwardedSteps steps;
   private final TransactionMetrics metrics = new TransactionMetrics();
 
-  /** The partitions that this node is settling. */
-  private final Set<Partition> settling = ConcurrentHashMap.newKeySet();
+  /** The partitions that this node is settling, and since when. */
+  private final Map<Partition, Long> settling = new ConcurrentHashMap<>();
 
   private volatile BiConsumer<Partition, HeldIntent> recovery = (partition, old) -> {};
 
@@ -361,17 +361,23 @@ public final class SerialService {
       RequestQuorum majority = partition.deciding(replicas);
       if (table == null
           || majority == null
-          || !isDecidedHere(partition)
-          || !settling.add(partition)) {
+          || !isDecidedHere(partition)) {
         return;
       }
       long limitNanos =
           Math.max(SETTLE_NANOS, SETTLE_ROUNDS / 2 * replicas.roundTimeoutNanos(majority, 0));
+      // The limit shrinks when the replicas answer again. The last request may have been lost.
+      long now = replicas.nowNanos();
+      Long sinceNanos = settling.get(partition);
+      if (sinceNanos != null && now - sinceNanos < limitNanos) {
+        return;
+      }
+      settling.put(partition, now);
       ReadLimits nothing = new ReadLimits(List.of(), false, false, 1, 0);
       read(
           new PartitionRead(table, partition.token(), partition.key(), nothing),
-          new RequestContext(majority.level(), replicas.nowNanos() + limitNanos),
-          Callback.ended(() -> settling.remove(partition))); // if it fails, the replica asks again
+          new RequestContext(majority.level(), now + limitNanos),
+          Callback.ended(() -> settling.remove(partition, now))); // the replica asks again
     }
   }
 
