@@ -1,6 +1,7 @@
 package io.quorate.coordinator.write;
 
 import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replanning;
@@ -161,7 +162,12 @@ public final class BatchLog {
         (from, epoch, deadline, entry, reply) ->
             store(
                 entry.keptSince(environment.clock().wallMicros()),
-                Callback.of(done -> reply.ok(), refusal -> reply.failed(refusal.why()))));
+                Callback.of(
+                    done -> reply.ok(),
+                    refusal ->
+                        reply.refused(
+                            refusal.isOverload() ? Status.OVERLOADED : Status.FAILED,
+                            refusal.why()))));
     internode.onOneWay(Verb.BATCH_REMOVE, Removal::read, (from, removal) -> removeHere(removal));
   }
 

@@ -55,6 +55,9 @@ final class LoggedBatch extends TimeoutWheel.Entry {
   private int stored;
   private int refused;
 
+  /** The refusals for overload. After any other one, a node may have the entry and replay it. */
+  private int overloaded;
+
   /**
    * @param candidates nodes that can store a copy; empty if the log of this node has to be enough
    * @param send sends the mutations when the batch is logged
@@ -133,6 +136,7 @@ final class LoggedBatch extends TimeoutWheel.Entry {
     }
     String why = refusal.why();
     refused++;
+    overloaded += refusal.isOverload() ? 1 : 0;
     if (!isLogging) {
       return;
     }
@@ -142,7 +146,7 @@ final class LoggedBatch extends TimeoutWheel.Entry {
       isLogging = false;
       leaveWheel();
       answer.failed(
-          stored == 0 && refused == 1 + asked.size()
+          overloaded == 1 + asked.size()
               ? RequestFailure.overloaded("the batch could not be logged: " + why)
               : RequestFailure.writeFailure(
                   level(), stored, required, refused, WriteType.BATCH_LOG, why));

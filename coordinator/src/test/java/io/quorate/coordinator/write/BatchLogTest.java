@@ -9,6 +9,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordingCallback;
+import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableOptions;
@@ -290,5 +291,20 @@ public class BatchLogTest {
         options.allowAutoSnapshot(),
         options.incrementalBackups(),
         false);
+  }
+
+  /** A client would send the batch again, and append to its lists twice. */
+  @Test
+  void aBatchWhoseEntryMayBeReplayedIsNotReportedAsWithoutEffect() throws IOException {
+    write(nodes.peer(1));
+    nodes.run(MOMENT_NANOS);
+    for (int node = 1; node <= 3; node++) {
+      nodes.peer(node).host.disk().fail(SimulatedFileSystem.Operation.SYNC, "commitlog");
+    }
+    RecordingCallback<Done, RequestFailure> batch = write(nodes.peer(1));
+    nodes.run(4 * MOMENT_NANOS);
+
+    assertThat(nodes.peer(1).loggedBatches()).isOne();
+    assertThat(batch.failure().hasNoEffect()).isFalse();
   }
 }
