@@ -1,6 +1,7 @@
 package io.quorate.coordinator.transaction;
 
 import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.request.Transaction;
 import io.quorate.coordinator.request.Transaction.Part;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.FragmentReader;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows that one attempt locks in one partition. A scan needs only the beginning of its range.
@@ -67,16 +69,13 @@ record RowsToLock(TableMetadata table, ReadLimits rows, List<ReadLimits> shorten
     long spare = (1L << Math.min(2 * misses, MAX_SPARE_DOUBLINGS)) - 1;
     for (ReadLimits scan : part.scans()) {
       int rows = (int) Math.min(Integer.MAX_VALUE, scan.liveRows() + spare);
-      reader.accept(
+      findEnd(
+          part.table(),
+          scan,
           scan.withLiveRows(rows).withCells(part.rows().cells()),
-          found -> {
-            byte[] reached = found.reached();
-            // Hidden rows first cause a miss, because the whole range may be too large to lock.
-            boolean isEnough =
-                2 * misses < MAX_SPARE_DOUBLINGS
-                    ? found.liveRows() >= scan.liveRows()
-                    : hasAllRows(part.table(), found.fragment(), scan);
-            if (reached == null || !isEnough) {
+          reader,
+          reached -> {
+            if (reached == null) {
               covered.add(scan);
             } else {
               covered.add(scan.upTo(reached));
@@ -90,6 +89,31 @@ record RowsToLock(TableMetadata table, ReadLimits rows, List<ReadLimits> shorten
     if (part.scans().isEmpty()) {
       then.accept(widest(part));
     }
+  }
+
+  /**
+   * Reads twice as many rows each time, until enough of them are visible.
+   *
+   * @param then gets the end of these rows; null if the scan needs its whole range
+   */
+  private static void findEnd(
+      TableMetadata table,
+      ReadLimits scan,
+      ReadLimits asked,
+      BiConsumer<ReadLimits, Consumer<ReadResult>> reader,
+      Consumer<byte @Nullable []> then) {
+    reader.accept(
+        asked,
+        found -> {
+          if (found.reached() == null || hasAllRows(table, found.fragment(), scan)) {
+            then.accept(found.reached());
+          } else if (found.liveRows() < asked.liveRows()
+              || found.fragment().length > Transaction.MAX_BYTES) {
+            then.accept(null); // no answer holds more
+          } else {
+            findEnd(table, scan, asked.withLiveRows(2 * asked.liveRows()), reader, then);
+          }
+        });
   }
 
   /** Returns whether each scan finds all its rows among those that were locked. */

@@ -40,10 +40,10 @@ class RowsToLockTest {
 
   /** The first rows have only a cell of the dropped column, as after an UPDATE. */
   @ParameterizedTest
-  @CsvSource({"0, 1", "1, 4", "20, 64", "1500, 2000"})
+  @CsvSource({"0, 1", "1, 2", "20, 32", "1500, 2048"})
   void theLockReachesBeyondRowsThatHaveOnlyDroppedColumns(int hiddenRows, int lockedRows) {
     FragmentWriter rows = new FragmentWriter().begin();
-    for (int i = 0; i < 2_000; i++) {
+    for (int i = 0; i < 5_000; i++) {
       rows.beginRow(ByteBuffer.allocate(5).put((byte) 0x40).putInt(i).array());
       if (i >= hiddenRows) {
         rows.rowLiveness(10);
