@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A transaction has committed {@code n = 1} in one row, and cannot resolve its intents. If this
@@ -93,5 +95,35 @@ class BlockedRowsTest {
     assertThat(answer).isInstanceOf(Response.Failure.class);
     assertThat(RaceCluster.lines(race.send(race.coordinator, blocked.select(), SERIAL).get()))
         .containsExactly("0");
+  }
+
+  /** The nodes seem healthy all the time, so the timeouts of rounds have grown to half a minute. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void rowsAreFreeSoonAfterTheirReplicasAnswerAgain(boolean isTransaction) {
+    String cql = isTransaction ? race.incrementBoth() : blocked.set("n = 3") + " IF n != -1";
+    Gate outage = race.hold(message -> message.isPaxos(blocked));
+    for (int second = 0; second < 37; second++) {
+      race.begin(cql);
+      race.run(970);
+    }
+    outage.lose();
+    race.run(2_000);
+
+    assertThat(send(cql)).isNotInstanceOf(Response.Failure.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {41, 58, 78})
+  void aTransactionGoesOnSoonAfterItsProposersAnswerAgain(int seconds) {
+    RaceCluster patient = new RaceCluster(cluster -> cluster.stretchTimeLimits(120));
+    Gate outage = patient.hold(message -> message.step() != null);
+    var answer = patient.begin(patient.incrementBoth());
+    patient.run(1_000 * seconds);
+    outage.lose();
+    long healedNanos = patient.world.nowNanos();
+
+    assertThat(answer.get()).isNotInstanceOf(Response.Failure.class);
+    assertThat(patient.world.nowNanos() - healedNanos).isLessThan(2_000_000_000L);
   }
 }

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * proposer is silent or cannot decide, the link turns to the next replica.
  *
  * <p>A slow proposer must not get more work. So a renewal is sent only after the last one was
- * answered, and a proposer that answers the steps of other attempts does not count as silent.
+ * answered or seems lost, and a proposer that answers the steps of other attempts does not count as
+ * silent.
  *
  * <p>Owned by the shard of the attempt.
  */
@@ -45,6 +46,9 @@ final class ProposerLink {
   private static final long STEP_NANOS = 5_000_000_000L;
 
   private static final int STEP_ROUNDS = 16;
+
+  /** A renewal counts as lost after this time, however long the timeout has grown. */
+  private static final long RENEWAL_NANOS = 1_000_000_000;
 
   private final Replicas replicas;
   private final ForwardedSteps steps;
@@ -78,6 +82,7 @@ final class ProposerLink {
 
   private long calledNanos;
   private long heardNanos;
+  private long renewedNanos;
   private long timeoutNanos = TIMEOUT_NANOS;
   private long roundNanos;
   private Hop hop = Hop.FIRST;
@@ -269,11 +274,13 @@ final class ProposerLink {
         hop = Hop.LAST; // the next one must not send the step back
       }
     }
+    isRenewing &= now - renewedNanos < Math.max(RENEWAL_NANOS, 4 * travelNanos());
     if (step != null && !isSent) {
       send(step);
     } else if ((step != null || holdsLock) && proposer != null && !isRenewing) {
       int copy = copies;
       isRenewing = true;
+      renewedNanos = now;
       ask(
           proposer,
           new Step.Renew(attempt.id()),
