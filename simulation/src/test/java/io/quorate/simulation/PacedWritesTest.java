@@ -50,6 +50,7 @@ class PacedWritesTest {
     final String table;
     final int valueBytes;
     final List<Response.Failure> failures = new ArrayList<>();
+    boolean isConditional;
     int written;
     long longestNanos;
 
@@ -77,8 +78,8 @@ class PacedWritesTest {
       byte[] key = ByteBuffer.allocate(4).putInt(random.nextInt(4_000)).array();
       long beganNanos = world.nowNanos();
       cql.send(
-          cql.anyWith("ks", table),
-          "UPDATE ks." + table + " SET v = ? WHERE k = ?",
+          isConditional ? cluster.hosts().getFirst() : cql.anyWith("ks", table),
+          "UPDATE ks." + table + " SET v = ? WHERE k = ?" + (isConditional ? " IF n = null" : ""),
           QueryParameters.of(ConsistencyLevel.QUORUM, BoundValues.of(List.of(value, key))),
           response -> {
             longestNanos = Math.max(longestNanos, world.nowNanos() - beganNanos);
@@ -209,6 +210,19 @@ class PacedWritesTest {
     assertThat(writer.failures.stream().distinct()).isEmpty();
     assertThat(mostBacklog).isLessThan(30);
     assertThat(applied(2)).isGreaterThanOrEqualTo(writer.written - 10);
+  }
+
+  @Test
+  void aSlowerReplicaSetsThePaceOfConditionalUpdatesThroughAnotherNode() {
+    start(UNIFIED, DISK, DISK, DISK);
+    limitCompaction(800_000, 800_000, 250_000);
+    Writer writer = new Writer("t", 4_000);
+    writer.isConditional = true;
+
+    measure(writer.inFlight(4), 100);
+
+    assertThat(writer.failures.stream().distinct()).isEmpty();
+    assertThat(mostBacklog).isLessThan(30);
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.environment.Backoff;
@@ -605,7 +606,9 @@ public final class Acceptor {
             register,
             register.withAccepted(accept.proposal()),
             answer,
-            new PaxosReply.Accepted());
+            new PaxosReply.Accepted(
+                (int)
+                    (local.waitNanos(accept.partition().table(), WriteClass.INTERACTIVE) / 1_000)));
       } else {
         answer.succeeded(new PaxosReply.Higher(register.promised()));
       }

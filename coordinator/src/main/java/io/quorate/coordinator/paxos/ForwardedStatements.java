@@ -5,10 +5,12 @@ import io.quorate.coordinator.internode.Internode.Reply;
 import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.ReplicaWaits;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
@@ -16,8 +18,10 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.ReadLimits;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -113,8 +117,26 @@ public final class ForwardedStatements {
                 datacenterOf(from),
                 deadlineNanos,
                 proposer.caller(),
-                answer)
+                paced(statement, request.token(), deadlineNanos, answer))
             .arrivingBy(request.hop(), answer::redirected));
+  }
+
+  /** Only the proposer hears the waits of the acceptors. The next batch does not wait. */
+  private Callback<Outcome, RequestFailure> paced(
+      SerialStatement statement, long token, long deadlineNanos, Decided answer) {
+    if (statement instanceof SerialRead || replicas.waits().isEmpty()) {
+      return answer;
+    }
+    // The coordinator turns to another proposer after half of its time.
+    long endNanos = deadlineNanos - (deadlineNanos - replicas.nowNanos()) / 2;
+    RequestContext context = new RequestContext(ConsistencyLevel.LOCAL_QUORUM, endNanos);
+    return replicas
+        .waits()
+        .hold(
+            List.of(new ReplicaWaits.Written(statement.table(), token)),
+            context.level(),
+            context,
+            answer);
   }
 
   private String datacenterOf(Endpoint coordinator) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *   reply    := kind u8 | body
  *   promised := 1 | has open u8 | [proposal] | has committed u8 | [proposal]
  *   rows     := 2 | outcomes | result
- *   accepted := 3
+ *   accepted := 3 | [wait in microseconds u32]      release 0.2.0 ignores the wait
  *   higher   := 4 | ballot
  *   missing  := 5
  *   differs  := 6
@@ -60,8 +60,16 @@ sealed interface PaxosReply {
     }
   }
 
-  /** The proposal was accepted or applied, or the rows are equal. */
-  record Accepted() implements PaxosReply {}
+  /**
+   * The proposal was accepted or applied, or the rows are equal.
+   *
+   * @param waitMicros the wait that the replica imposes on the next write of the table; mostly 0
+   */
+  record Accepted(int waitMicros) implements PaxosReply {
+    public Accepted() {
+      this(0);
+    }
+  }
 
   /** A refusal: the replica follows a later ballot. */
   record Higher(Ballot ballot) implements PaxosReply {}
@@ -100,7 +108,12 @@ sealed interface PaxosReply {
         ProposalCodec.writeOutcomes(out, rows.outcomes());
         ReadCodec.writeResult(out, rows.result());
       }
-      case Accepted accepted -> out.writeByte(3);
+      case Accepted accepted -> {
+        out.writeByte(3);
+        if (accepted.waitMicros() > 0) {
+          out.writeInt(accepted.waitMicros());
+        }
+      }
       case Higher higher -> {
         out.writeByte(4);
         ProposalCodec.writeBallot(out, higher.ballot());
@@ -127,7 +140,7 @@ sealed interface PaxosReply {
     return switch (kind) {
       case 1 -> new Promised(readOptional(in), readOptional(in));
       case 2 -> new Rows(ProposalCodec.readOutcomes(in), ReadCodec.readResult(in));
-      case 3 -> new Accepted();
+      case 3 -> new Accepted(in.isReadable() ? in.readInt() : 0);
       case 4 -> new Higher(ProposalCodec.readBallot(in));
       case 5 -> new Missing();
       case 6 -> new Differs();

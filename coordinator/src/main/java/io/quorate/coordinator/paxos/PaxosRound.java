@@ -1,6 +1,5 @@
 package io.quorate.coordinator.paxos;
 
-import java.util.function.Consumer;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.SharedRequest;
 import io.quorate.coordinator.internode.ReplicaRefusal;
@@ -9,6 +8,7 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Fanout;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,7 +178,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
   /** Gives a further message its time, and returns the end of that time. */
   private long prolong() {
     long now = replicas.nowNanos();
- deadlineNanos = now + timeoutNanos;
+    deadlineNanos = now + timeoutNanos;
     if (!ended) {
       replicas.internode().timeouts().enter(this, now + Math.min(timeoutNanos, PROBE_NANOS));
     }
@@ -253,14 +254,22 @@ final class PaxosRound extends TimeoutWheel.Entry {
 
     void probe(PaxosRequest check) {
       int earlier = resends;
-      Consumer<PaxosReply> overtaken = _ -> {
-        if (!ended && resends == earlier && unanswered.contains(this)) {
-          resends++;
-          send(replicas, acceptor, replica, asked, quorum.epoch(), deadlineNanos, this);
-        }
-      };
+      Consumer<PaxosReply> overtaken =
+          _ -> {
+            if (!ended && resends == earlier && unanswered.contains(this)) {
+              resends++;
+              send(replicas, acceptor, replica, asked, quorum.epoch(), deadlineNanos, this);
+            }
+          };
       if (resends < MAX_RESENDS && !replicas.isLocal(replica) && replicas.isAlive(replica)) {
-        send(replicas, acceptor, replica, check, quorum.epoch(), deadlineNanos, Callback.of(overtaken, this::probeFailed));
+        send(
+            replicas,
+            acceptor,
+            replica,
+            check,
+            quorum.epoch(),
+            deadlineNanos,
+            Callback.of(overtaken, this::probeFailed));
       }
     }
 
@@ -274,6 +283,12 @@ final class PaxosRound extends TimeoutWheel.Entry {
     public void succeeded(PaxosReply reply) {
       if (!unanswered.remove(this)) {
         return;
+      }
+      if (reply instanceof PaxosReply.Accepted(int waitMicros) && waitMicros > 0) {
+        replicas
+            .waits()
+            .note(
+                replica, request.partition().table(), WriteClass.INTERACTIVE, 1_000L * waitMicros);
       }
       if (ended) {
         if (reply instanceof PaxosReply.Missing && predecessor != null) {
@@ -433,7 +448,11 @@ final class PaxosRound extends TimeoutWheel.Entry {
       case PaxosRequest.Read read -> read.ballot();
       case PaxosRequest.Check check -> check.ballot();
       case PaxosRequest.Accept accept -> accept.proposal().number().ballot();
-      case PaxosRequest.Commit _, PaxosRequest.Chosen _, PaxosRequest.Peek _, PaxosRequest.Forget _ -> null;
+      case PaxosRequest.Commit _,
+          PaxosRequest.Chosen _,
+          PaxosRequest.Peek _,
+          PaxosRequest.Forget _ ->
+          null;
     };
   }
 }

@@ -80,12 +80,7 @@ public final class ReplicaWaits {
       Callback<T, RequestFailure> answer,
       Consumer<Callback<T, RequestFailure>> request) {
     long now = replicas.nowNanos();
-    if (Math.abs(now - sweptNanos) > MOST_NANOS) {
-      sweptNanos = now;
-      untilNanos.values().removeIf(until -> until - now <= 0);
-    }
     ClusterMetadata metadata = replicas.ring().metadata();
-    long longestNanos = 0;
     for (Written each : partitions) {
       String keyspace = each.table.keyspace();
       ToLongFunction<NodeInfo> waits =
@@ -102,21 +97,45 @@ public final class ReplicaWaits {
                     + ": write more slowly, or add nodes"));
         return;
       }
-      for (NodeInfo replica : metadata.replicas(keyspace, each.token)) {
+    }
+    request.accept(hold(partitions, level, context, answer));
+  }
+
+  /** Returns an answer whose success is held back, as by {@link #pace}. Refuses nothing. */
+  public <T> Callback<T, RequestFailure> hold(
+      List<Written> partitions,
+      ConsistencyLevel level,
+      RequestContext context,
+      Callback<T, RequestFailure> answer) {
+    long now = replicas.nowNanos();
+    if (Math.abs(now - sweptNanos) > MOST_NANOS) {
+      sweptNanos = now;
+      untilNanos.values().removeIf(until -> until - now <= 0);
+    }
+    WriteClass writer = WriteClass.ofClient(context.isBatch());
+    long longestNanos = 0;
+    for (Written each : partitions) {
+      for (NodeInfo replica :
+          replicas.ring().metadata().replicas(each.table.keyspace(), each.token)) {
         if (setsPace(replica, level)) {
-          longestNanos = Math.max(longestNanos, waits.applyAsLong(replica));
+          longestNanos = Math.max(longestNanos, waitNanos(replica, each.table.id(), writer, now));
         }
       }
     }
     long mostNanos = Math.min(WriteThrottle.LONGEST_NANOS, (context.deadlineNanos() - now) / 2);
-    request.accept(
-        longestNanos == 0 ? answer : new Held<>(now + Math.min(longestNanos, mostNanos), answer));
+    return longestNanos == 0 ? answer : new Held<>(now + Math.min(longestNanos, mostNanos), answer);
   }
 
   private long waitNanos(NodeInfo replica, UUID table, WriteClass writer, long nowNanos) {
-    return replicas.isLocal(replica)
-        ? replicas.local().waitNanos(table, writer)
-        : untilNanos.getOrDefault(new Key(replica.hostId(), table, writer), nowNanos) - nowNanos;
+    if (replicas.isLocal(replica)) {
+      return replicas.local().waitNanos(table, writer);
+    }
+    long nanos =
+        untilNanos.getOrDefault(new Key(replica.hostId(), table, writer), nowNanos) - nowNanos;
+    // Acceptors name only the wait of interactive clients, which is the shorter one.
+    return writer == WriteClass.BATCH
+        ? Math.max(nanos, waitNanos(replica, table, WriteClass.INTERACTIVE, nowNanos))
+        : nanos;
   }
 
   /** Other data centres count only for clients that depend on them anyway. */
