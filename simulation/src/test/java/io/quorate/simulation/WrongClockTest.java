@@ -486,4 +486,22 @@ class WrongClockTest {
   void randomRunsLoseNoValue() {
     ScenarioRuns.pass(Scenario.CLOCKS, 20, "clocks_hours_ahead");
   }
+
+  @Test
+  void theTimeoutOfARetryableUpdateNamesTheClockOfItsOnlyReplica() {
+    RegionsCluster regions = new RegionsCluster(3, 1);
+    regions.change("CREATE KEYSPACE solo" + RaceCluster.replication(1));
+    regions.change("CREATE TABLE solo.t (k int PRIMARY KEY)");
+    regions.host(0, 2).jumpClock(60_000_000);
+    regions.runSeconds(10);
+    regions.retryMillis = 1;
+
+    assertThat(
+            IntStream.range(0, 12)
+                .mapToObj(key -> "INSERT INTO solo.t (k) VALUES (" + key + ") IF NOT EXISTS")
+                .map(cql -> regions.execute(regions.host(0, 0), cql, ConsistencyLevel.QUORUM))
+                .filter(RegionsCluster.Result::isFailure))
+        .isNotEmpty()
+        .allSatisfy(result -> assertThat(result.toString()).contains("WRITE_TIMEOUT", "clock"));
+  }
 }

@@ -194,6 +194,11 @@ public final class LockTable {
     return places.getOrDefault(request, arrival);
   }
 
+  /** Returns whether a request has recently met a conflict here. */
+  public boolean hasWaited(UUID request) {
+    return places.containsKey(request);
+  }
+
   /**
    * Takes a step. Some steps are answered at once.
    *

@@ -82,7 +82,8 @@ public sealed interface Step {
 
   /**
    * Keeps the lock and the waiting steps of an attempt from expiring. Answered at once: {@code
-   * WAITING}, {@code CROWDED} or {@code UNKNOWN}.
+   * WAITING}, {@code CROWDED} or {@code UNKNOWN}. With the id of a statement, it asks whether
+   * transactions hold that statement up.
    */
   record Renew(UUID attemptId) implements Step {}
 

@@ -274,6 +274,13 @@ final class PaxosQueue {
       receiver.accept(new StepReply.Redirect(ANY_PROPOSER));
       return;
     }
+    if (step instanceof Step.Renew
+        && ballot != null
+        && locks != null
+        && locks.hasWaited(step.attemptId())) {
+      receiver.accept(StepReply.State.WAITING.vote()); // to the coordinator of a statement
+      return;
+    }
     lockTable().add(step, sender, ++arrivals, node.clock().nanos(), receiver);
     if (step instanceof Step.Renew) {
       planTick();
@@ -460,7 +467,11 @@ final class PaxosQueue {
       locks = null;
     }
     // A proposal of an earlier batch may still be completed by another node.
-    failed.forEach(each -> each.fail(each.isRepetition ? each.timeout() : failure));
+    failed.forEach(each ->
+        each.fail(
+            each.isRepetition
+                ? each.timeout().withMessage(Submission.UNDECIDED + failure.message())
+                : failure));
     idle.accept(this);
   }
 

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *            | 2 | message                the statement is invalid
  *            | 3 | message                overloaded, nothing was done
  *            | 4 | level u16 | required u32 | alive u32      unavailable
- *            | 5 | level u16 | received u32 | required u32   the outcome is not known
+ *            | 5 | level u16 | received u32 | required u32 | [message]
+ *                                         the outcome is not known
  *            | 6 | message                server error, nothing was done
  *            | 7 | count u16 | name keyspace | name function | name argument type* | message
  *                                         a function has failed
@@ -152,8 +153,10 @@ final class SerialCodec {
         it.argumentTypes().forEach(type -> writeName(out, type));
         writeText(out, failure.message());
       }
-      case ErrorDetails.WriteTimeout it ->
-          writeUnknown(out, it.consistency(), it.received(), it.required());
+      case ErrorDetails.WriteTimeout it -> {
+        writeUnknown(out, it.consistency(), it.received(), it.required());
+        writeText(out, failure.message()); // release 0.2.0 ignores it
+      }
       case ErrorDetails.WriteFailure it ->
           writeUnknown(out, it.consistency(), it.received(), it.required());
       default -> {
@@ -211,13 +214,7 @@ final class SerialCodec {
           failed(
               RequestFailure.unavailable(
                   ConsistencyLevel.ofCode(in.readUnsignedShort()), in.readInt(), in.readInt()));
-      case 5 ->
-          failed(
-              RequestFailure.writeTimeout(
-                  ConsistencyLevel.ofCode(in.readUnsignedShort()),
-                  in.readInt(),
-                  in.readInt(),
-                  WriteType.CAS));
+      case 5 -> failed(readTimeout(in));
       case 6 -> failed(RequestFailure.notEvaluated(in.toString(StandardCharsets.UTF_8)));
       case 7 -> failed(readFunctionFailure(in));
       case 8 ->
@@ -229,6 +226,16 @@ final class SerialCodec {
       }
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
     };
+  }
+
+  private static RequestFailure readTimeout(ByteBuf in) {
+    RequestFailure timeout =
+        RequestFailure.writeTimeout(
+            ConsistencyLevel.ofCode(in.readUnsignedShort()),
+            in.readInt(),
+            in.readInt(),
+            WriteType.CAS);
+    return in.isReadable() ? timeout.withMessage(in.toString(StandardCharsets.UTF_8)) : timeout;
   }
 
   private static RequestFailure readFunctionFailure(ByteBuf in) {

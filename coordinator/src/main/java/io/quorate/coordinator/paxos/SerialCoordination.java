@@ -5,6 +5,10 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.lock.Hop;
+import io.quorate.coordinator.lock.LockTable;
+import io.quorate.coordinator.lock.Step;
+import io.quorate.coordinator.lock.StepReply;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.ReplicaOrder;
 import io.quorate.coordinator.quorum.Replicas;
@@ -29,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * does not answer, sends it to the next one, with the same identifier, so that the statement is
  * applied once at most.
  *
+ * <p>A statement that waits for transactions stays with its proposer, as long as that confirms the
+ * wait. Another proposer would end all locks of the partition, and the order of its queue.
+ *
  * <p>An answer "not applied" counts only if it comes from the node that was asked last. An earlier
  * one has decided without knowing that the statement was sent again, and the next one may still
  * apply it.
@@ -41,16 +48,21 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   /** A proposer gets half of the time that is left, but at least this many rounds. */
   private static final int TIMEOUT_ROUNDS = 6;
 
+  /** A proposer gives up in this last part of the time. Another one would only preempt it. */
+  private static final int LAST_FRACTION = 16;
+
   private final Replicas replicas;
   private final CoordinationTrace trace;
 
   private final Proposer proposer;
+  private final ForwardedSteps steps;
   private final UUID id;
   private final boolean isRepeatable;
   private final SerialStatement statement;
   private final long token;
   private final ConsistencyLevel serial;
   private final ConsistencyLevel commit;
+  private final long beganNanos;
   private final long deadlineNanos;
   private final Callback<Outcome, RequestFailure> answer;
   private int attempts;
@@ -62,6 +74,12 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   private boolean mayHaveEffect;
 
   private boolean answered;
+
+  /** The proposer that has the statement; null if it has failed, or has yet to confirm a wait. */
+  private @Nullable NodeInfo awaited;
+
+  /** The last reason that a proposer has given for a timeout; null if there is none. */
+  private @Nullable String reason;
 
   /** The timeout of the proposer that has had most answers; null if none has had any. */
   private ErrorDetails.@Nullable WriteTimeout furthest;
@@ -75,6 +93,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   SerialCoordination(
       Replicas replicas,
       Proposer proposer,
+      ForwardedSteps steps,
       UUID id,
       boolean isRepeatable,
       SerialStatement statement,
@@ -85,6 +104,8 @@ final class SerialCoordination extends TimeoutWheel.Entry {
     this.replicas = replicas;
 
     this.proposer = proposer;
+    this.steps = steps;
+    this.beganNanos = replicas.nowNanos();
     this.id = id;
     this.isRepeatable = isRepeatable;
     this.statement = statement;
@@ -130,16 +151,12 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   }
 
   private void send(RequestQuorum quorum, @Nullable NodeInfo next, Hop hop) {
-    long now = replicas.nowNanos();
-    long left = deadlineNanos - now;
-    if (next == null || left <= 0) {
-      fail(timeout(quorum));
+    if (next == null || deadlineNanos - replicas.nowNanos() <= 0) {
+      fail(reason == null ? timeout(quorum) : timeout(quorum).withMessage(reason));
       return;
     }
     Attempt waiting = new Attempt(++attempts, hop);
-    // Half of the time is left for another proposer, unless that would only disturb a slow one.
-    long timeoutNanos = Math.max(left / 2, TIMEOUT_ROUNDS * replicas.roundNanos(quorum));
-    replicas.internode().timeouts().enter(this, now + Math.min(left, timeoutNanos));
+    await(quorum, next);
     boolean isRepetition = isRepeatable || attempts > 1;
     trace.asksProposer(next);
     if (replicas.isLocal(next)) {
@@ -173,6 +190,18 @@ final class SerialCoordination extends TimeoutWheel.Entry {
                 .about(statement.table().id()));
   }
 
+  /** Half of the time is left for another proposer, unless that would only disturb a slow one. */
+  private void await(RequestQuorum quorum, NodeInfo next) {
+    awaited = next;
+    long left = deadlineNanos - replicas.nowNanos();
+    wakeAfter(Math.max(left / 2, TIMEOUT_ROUNDS * replicas.roundNanos(quorum)));
+  }
+
+  private void wakeAfter(long nanos) {
+    long now = replicas.nowNanos();
+    replicas.internode().timeouts().enter(this, now + Math.min(nanos, deadlineNanos - now));
+  }
+
   private RequestFailure timeout(RequestQuorum quorum) {
     return furthest == null
         ? RequestFailure.writeTimeout(serial, 0, quorum.required(), WriteType.CAS)
@@ -182,9 +211,45 @@ final class SerialCoordination extends TimeoutWheel.Entry {
 
   @Override
   public void timedOut() {
-    if (!answered) {
+    if (answered) {
+      return;
+    }
+    long left = deadlineNanos - replicas.nowNanos();
+    if (left > 0 && left < (deadlineNanos - beganNanos) / LAST_FRACTION) {
+      wakeAfter(left);
+    } else if (left > 0 && awaited != null && mayWaitForLocks(awaited)) {
+      confirmWait(quorum(serial), awaited);
+    } else {
       send(quorum(serial));
     }
+  }
+
+  private boolean mayWaitForLocks(NodeInfo at) {
+    return replicas.ring().metadata().transactions().tables().contains(statement.table().id())
+        && replicas.isAlive(at)
+        && !replicas.internode().peers().isSick(at);
+  }
+
+  /** Asks a proposer whether the statement waits there. Without a quick yes, it is passed over. */
+  private void confirmWait(RequestQuorum quorum, NodeInfo at) {
+    int attempt = attempts;
+    awaited = null;
+    wakeAfter(Replicas.MIN_OVERDUE_NANOS + 2 * replicas.internode().peers().roundTripNanos(at));
+    String scope = serial == ConsistencyLevel.LOCAL_SERIAL ? replicas.localDatacenter() : "";
+    steps.send(
+        at,
+        new Partition(statement.table().id(), token, statement.key(), scope),
+        new Step.Renew(id),
+        new LockTable.Sender(Hop.LAST, LockTable.LEASE_NANOS),
+        quorum.epoch(),
+        deadlineNanos,
+        Callback.of(
+            reply -> {
+              if (!answered && attempt == attempts && reply.is(StepReply.State.WAITING)) {
+                await(quorum, at);
+              }
+            },
+            refusal -> {}));
   }
 
   private void fail(RequestFailure failure) {
@@ -229,6 +294,9 @@ final class SerialCoordination extends TimeoutWheel.Entry {
           && late.received() > (furthest == null ? 0 : furthest.received())) {
         furthest = late;
       }
+      if (failure.message().startsWith(Submission.UNDECIDED)) {
+        reason = failure.message();
+      }
       if (number != attempts) {
         return;
       }
@@ -250,10 +318,8 @@ final class SerialCoordination extends TimeoutWheel.Entry {
     /** Asks the next replica, after a pause in which this node may get newer metadata. */
     private void tryAgain() {
       if (!answered && number == attempts) {
-        replicas
-            .internode()
-            .timeouts()
-            .enter(SerialCoordination.this, replicas.nowNanos() + PAUSE_NANOS);
+        awaited = null;
+        wakeAfter(PAUSE_NANOS);
       }
     }
   }

@@ -310,7 +310,7 @@ public final class SerialService {
       Callback<Outcome, RequestFailure> answer) {
     long token = Murmur3.token(statement.key());
     new SerialCoordination(
-            replicas, proposer, id, isRepeatable, statement, token, serial, context, answer)
+            replicas, proposer, steps, id, isRepeatable, statement, token, serial, context, answer)
         .start();
   }
 
@@ -359,9 +359,7 @@ public final class SerialService {
     public void settle(Partition partition) {
       TableMetadata table = ring.metadata().table(partition.table());
       RequestQuorum majority = partition.deciding(replicas);
-      if (table == null
-          || majority == null
-          || !isDecidedHere(partition)) {
+      if (table == null || majority == null || !isDecidedHere(partition)) {
         return;
       }
       long limitNanos =
