@@ -13,11 +13,9 @@ import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -34,7 +32,6 @@ final class TransactionClients {
   static final String ERASABLE = "lists.erasable";
 
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
-  private static final long STARVING_NANOS = TimeUnit.SECONDS.toNanos(100);
   private static final Response NO_NODE = new Response.Failure(ErrorCode.UNAVAILABLE, "no node");
 
   private final SimulatedCluster cluster;
@@ -43,12 +40,6 @@ final class TransactionClients {
   private final CqlClient client;
   private final Predicate<SimulatedHost> isNear;
   private final ConsistencyLevel serial;
-
-  /**
-   * The requests that have failed for {@link #STARVING_NANOS} in a slow world. No other request
-   * begins until they have ended, because a timeout there leaves no time to wait for a rival.
-   */
-  private final Set<UUID> starving = new HashSet<>();
 
   private boolean isWorking = true;
   private int running;
@@ -103,10 +94,7 @@ final class TransactionClients {
     later(
         mostPauseMillis,
         () -> {
-          if (isWorking && !starving.isEmpty()) {
-            running--;
-            start(mostPauseMillis, step);
-          } else if (isWorking) {
+          if (isWorking) {
             step.accept(() -> {
               running--;
               start(mostPauseMillis, step);
@@ -236,7 +224,6 @@ final class TransactionClients {
     private final String cql;
     private final UUID id;
     private final Consumer<Response> then;
-    private final long beganNanos = world.nowNanos();
     private @Nullable Response first;
 
     Repetitions(String cql, UUID id, Consumer<Response> then) {
@@ -254,12 +241,8 @@ final class TransactionClients {
         compare(first, response);
       } else if (response instanceof Response.Failure failure
           && failure.code() != ErrorCode.INVALID) {
-        if (cluster.timeFactor() > 1 && world.nowNanos() - beganNanos > STARVING_NANOS) {
-          starving.add(id);
-        }
         next();
       } else {
-        starving.remove(id);
         first = response;
         then.accept(response);
       }

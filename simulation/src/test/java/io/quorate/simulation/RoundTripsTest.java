@@ -89,11 +89,17 @@ class RoundTripsTest {
     return clients;
   }
 
-  /** With the default of two seconds, a few fail if their two proposers are on different sides. */
+  /**
+   * LOCAL_QUORUM gets 3 s, because its client also waits for the resolution. If the two proposers
+   * are on different sides, the other client's turn takes four round trips, and the own one six.
+   * That alone is the default of 2 s.
+   */
   @ParameterizedTest
   @EnumSource(names = {"QUORUM", "LOCAL_QUORUM"})
-  void twoClientsOnTheSameRowsNeedLessThanThreeSeconds(ConsistencyLevel level) {
-    regions = new RegionsCluster(3, 2, cluster -> cluster.stretchTimeLimits(3));
+  void twoClientsOnTheSameRowsNeverTimeOut(ConsistencyLevel level) {
+    if (level == LOCAL_QUORUM) {
+      regions = new RegionsCluster(3, 2, cluster -> cluster.stretchTimeLimits(3));
+    }
     prepare();
     int key = 0;
     for (int pauseMillis : List.of(0, 130, 710)) {
@@ -126,7 +132,7 @@ class RoundTripsTest {
       assertThat(Long.parseLong(TransactionClients.rows(sum).getFirst().getFirst()))
           .isBetween(succeeded, succeeded + unknown);
     }
-    assertThat(applied.getLast()).isGreaterThan(applied.getFirst() * 6 / 10);
+    assertThat(applied.getLast()).isGreaterThan(applied.getFirst() * 8 / 10);
   }
 
   @Test
