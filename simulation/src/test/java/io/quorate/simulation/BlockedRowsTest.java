@@ -126,4 +126,17 @@ class BlockedRowsTest {
     assertThat(answer.get()).isNotInstanceOf(Response.Failure.class);
     assertThat(patient.world.nowNanos() - healedNanos).isLessThan(2_000_000_000L);
   }
+
+  /** As in seed 91000 of TRANSACTIONS. The lock would stay until the end of its lease. */
+  @Test
+  void aLockWhoseReleaseHasOvertakenItIsReleasedAgain() {
+    Gate late = race.hold(message -> message.is(Step.Lock.class));
+    assertThat(send(race.incrementBoth())).isInstanceOf(Response.Failure.class);
+    race.run(30);
+    late.open();
+    long beganNanos = race.world.nowNanos();
+
+    assertThat(send(race.incrementBoth())).isNotInstanceOf(Response.Failure.class);
+    assertThat(race.world.nowNanos() - beganNanos).isLessThan(100_000_000);
+  }
 }

@@ -70,6 +70,9 @@ final class ProposerLink {
   /** Counts the copies of steps. Only the latest one is waited for. */
   private int copies;
 
+  /** The locks up to this {@link Step.Lock#number} were given up. */
+  private int released;
+
   private boolean isSent;
   private boolean isRenewing;
   private boolean holdsLock;
@@ -161,10 +164,15 @@ final class ProposerLink {
 
   /** Gives up the lock, or the wait for it. If the message is lost, the lock expires. */
   void release(int number) {
+    released = number;
     if ((holdsLock || step != null) && proposer != null) {
-      ask(proposer, new Step.Release(attempt.id(), number), Callback.ended(() -> {}));
+      releaseAt(proposer);
     }
     stop();
+  }
+
+  private void releaseAt(NodeInfo at) {
+    ask(at, new Step.Release(attempt.id(), released), Callback.ended(() -> {}));
   }
 
   void stop() {
@@ -181,7 +189,16 @@ final class ProposerLink {
     isRenewing = false;
     heardNanos = replicas.nowNanos();
     if (to != null) {
-      ask(to, sent, Callback.of(reply -> answered(copy, reply), refusal -> refused(copy, refusal)));
+      Consumer<StepReply> take =
+          reply -> {
+            if (reply instanceof StepReply.Locked
+                && sent instanceof Step.Lock lock
+                && lock.number() <= released) {
+              releaseAt(to); // the release may have overtaken the request
+            }
+            answered(copy, reply);
+          };
+      ask(to, sent, Callback.of(take, refusal -> refused(copy, refusal)));
     }
   }
 
