@@ -105,6 +105,9 @@ public final class RaftNode {
   /** Owned by the shard. */
   private boolean withholdsVote;
 
+  /** True if this process began the ring. Then no earlier voter can have had its address. */
+  private boolean isFounder;
+
   private @Nullable RaftCore core;
   private @Nullable Timer timer;
   private long tick;
@@ -391,10 +394,10 @@ public final class RaftNode {
    */
   public void withholdVote(boolean yes) {
     onShard(() -> {
-      withholdsVote = yes;
+      withholdsVote = yes && !isFounder;
       RaftCore running = running();
       if (running != null) {
-        running.withholdVote(yes);
+        running.withholdVote(withholdsVote);
         pumpSoon();
       }
     });
@@ -514,6 +517,8 @@ public final class RaftNode {
 
   private void moved(RingMove moving, RingMove.InitialState from) {
     ring = moving.to();
+    isFounder = moving.isFounder();
+    withholdsVote &= !isFounder;
     core = new RaftCore(config, environment.random(), from.hardState(), from.snapshot(), List.of());
     core.withholdVote(withholdsVote);
     proposals.forgetLog();

@@ -122,6 +122,24 @@ class MajorityLostTest {
   }
 
   @Test
+  void aNewRingStartsFromSurvivorsWithNewAddresses() {
+    cluster.startAll();
+    registers.create(3);
+    world.runFor(TimeUnit.SECONDS.toNanos(5));
+    List<SimulatedHost> moved = cluster.hosts().subList(1, 3);
+    moved.forEach(SimulatedHost::kill);
+    moved.forEach(host -> cluster.setInternodePort(host, 7001));
+    moved.forEach(cluster::start);
+    world.runFor(TimeUnit.SECONDS.toNanos(10));
+    cluster.hosts().getFirst().crash();
+    world.runFor(TimeUnit.SECONDS.toNanos(30));
+
+    assertThat(recoverAt(moved.getLast())).isEqualTo("done");
+    world.runFor(TimeUnit.SECONDS.toNanos(30));
+    moved.forEach(host -> assertThat(change(host, anything())).isEqualTo(Outcome.OK));
+  }
+
+  @Test
   void aNewRingStartsOnSlowDisks() {
     start();
     loseTwoVoters();

@@ -7,6 +7,8 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
+import io.quorate.gossip.Member;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.raft.PeerId;
@@ -16,6 +18,7 @@ import io.quorate.raft.RecoveryPlan;
 import io.quorate.raft.Ring;
 import io.quorate.raft.RingEvidence;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +57,7 @@ public final class MetadataRecovery {
   private final Internode internode;
   private final List<Endpoint> seeds;
   private final Predicate<UUID> alive;
+  private final Supplier<Collection<Member>> gossiped;
   private final PeerId self;
 
   /** Open polls by question ID. */
@@ -141,6 +146,7 @@ public final class MetadataRecovery {
     this.self = RaftMetadataRing.peer(node.self());
     this.seeds = node.config().seeds();
     this.alive = node::isAlive;
+    this.gossiped = () -> node.membership().members();
     internode.onOneWay(
         Verb.RECOVERY,
         payload -> RecoveryMessage.decode(ByteBufUtil.getBytes(payload)),
@@ -233,10 +239,25 @@ public final class MetadataRecovery {
     all.addAll(status.voters());
     all.addAll(status.outgoingVoters());
     seeds.forEach(seed -> all.add(new PeerId(seed.toString())));
-    new Poll(all, poll -> then.accept(findings(poll))).start(new RecoveryMessage.Ask(), ASK_NANOS);
+    Map<PeerId, PeerId> moved = movedMembers();
+    all.addAll(moved.values());
+    new Poll(all, poll -> then.accept(findings(poll, moved)))
+        .start(new RecoveryMessage.Ask(), ASK_NANOS);
   }
 
-  private static Findings findings(Poll poll) {
+  /** Returns the new addresses that members could not register, by their old ones. */
+  private Map<PeerId, PeerId> movedMembers() {
+    Map<PeerId, PeerId> moved = new TreeMap<>();
+    for (Member member : gossiped.get()) {
+      NodeInfo registered = ring.metadata().member(member.hostId());
+      if (registered != null && !registered.internode().equals(member.endpoint())) {
+        moved.put(RaftMetadataRing.peer(registered), new PeerId(member.endpoint().toString()));
+      }
+    }
+    return moved;
+  }
+
+  private static Findings findings(Poll poll, Map<PeerId, PeerId> moved) {
     Map<PeerId, RingEvidence> answers = evidence(poll);
     Set<PeerId> living = new TreeSet<>();
     for (RecoveryMessage.Body body : poll.answers.values()) {
@@ -244,6 +265,7 @@ public final class MetadataRecovery {
         living.addAll(answer.alive());
       }
     }
+    living.removeIf(old -> moved.containsKey(old) && answers.containsKey(moved.get(old)));
     return new Findings(
         RecoveryPlan.of(List.copyOf(answers.values()), living), answers, Set.copyOf(poll.open));
   }
