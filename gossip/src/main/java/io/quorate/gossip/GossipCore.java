@@ -81,9 +81,7 @@ final class GossipCore {
     DOWN,
     CHANGED,
     /** The node was down, and has made room for another one. */
-    EVICTED,
-    /** Another node says that this one was removed from the cluster. */
-    DISOWNED
+    EVICTED
   }
 
   record Event(Change change, Member member) {}
@@ -266,11 +264,7 @@ final class GossipCore {
       evict();
     }
     switch (message) {
-      case Removed m -> {
-        if (m.target().equals(self.hostId)) {
-          events.add(new Event(Change.DISOWNED, selfMember()));
-        }
-      }
+      case Removed _ -> {} // only the owner of this object knows whom to believe
       case Syn m -> onSyn(from, m);
       case Ack m -> onAck(from, m);
       case Ack2 m -> onAck2(from, m);

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
@@ -77,7 +78,7 @@ public final class Membership {
   private final LogLimit warningLimit;
 
   private @Nullable Timer timer;
-  private Runnable onDisowned = () -> {};
+  private BiConsumer<UUID, Endpoint> onDisowned = (_, _) -> {};
   private boolean isRunning;
 
   // Written on the shard, read from any thread.
@@ -125,9 +126,9 @@ public final class Membership {
 
   /**
    * Sets the task that runs whenever a node that has {@linkplain #forget forgotten} this one says
-   * so. It runs on the shard.
+   * so. It runs on the shard, and gets the sender's host id and address.
    */
-  public void onDisowned(Runnable task) {
+  public void onDisowned(BiConsumer<UUID, Endpoint> task) {
     onShard(() -> onDisowned = task);
   }
 
@@ -159,7 +160,12 @@ public final class Membership {
       long generation = core.self().generation;
       core.wallSeconds(environment.clock().wallSeconds());
       try {
-        core.receive(from, GossipCodec.decode(message), environment.clock().nanos());
+        GossipMessage decoded = GossipCodec.decode(message);
+        core.receive(from, decoded, environment.clock().nanos());
+        if (decoded instanceof GossipMessage.Removed removed
+            && removed.target().equals(core.self().hostId)) {
+          onDisowned.accept(removed.sender().hostId(), from);
+        }
       } catch (GossipCodec.Malformed e) {
         if (warningLimit.permits()) {
           log.warn("gossip message from {} is dropped: {}", from, e.getMessage());
@@ -266,7 +272,6 @@ public final class Membership {
       Member member = event.member();
       switch (event.change()) {
         case LEARNED, EVICTED -> {}
-        case DISOWNED -> onDisowned.run();
         case ALIVE -> {
           log.info("node {} at {} is up", member.hostId(), member.endpoint());
           listeners.forEach(listener -> listener.onAlive(member));

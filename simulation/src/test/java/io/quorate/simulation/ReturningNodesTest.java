@@ -3,15 +3,20 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Callback;
+import io.quorate.environment.Endpoint;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.node.core.NodeCore;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import io.quorate.simulation.model.History.Outcome;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -81,6 +86,35 @@ class ReturningNodesTest {
     restart(victim, 7000);
 
     assertThat(run.cluster.serves(victim)).isTrue();
+  }
+
+  @Test
+  void onlyAMemberCanReportARemoval() {
+    List<SimulatedHost> hosts = start(3);
+    NodeInfo member = run.cluster.node(hosts.get(0)).core().self();
+    SimulatedHost victim = hosts.get(2);
+    hosts.subList(0, 2).forEach(SimulatedHost::crash);
+
+    reportRemoval(new UUID(1, 1), member.internode(), victim);
+    reportRemoval(member.hostId(), new Endpoint("10.9.9.9", 7000), victim);
+    assertThat(run.cluster.serves(victim)).isTrue();
+
+    reportRemoval(member.hostId(), member.internode(), victim);
+    assertThat(run.cluster.serves(victim)).isFalse();
+  }
+
+  /** Forges a message; see GossipCodec. */
+  private void reportRemoval(UUID sender, Endpoint from, SimulatedHost victim) {
+    NodeCore node = run.cluster.node(victim).core();
+    UUID target = node.hostId();
+    ByteBuffer message = ByteBuffer.allocate(40).put(new byte[] {1, 8});
+    message.putLong(sender.getMostSignificantBits()).putLong(sender.getLeastSignificantBits());
+    message.put(new byte[] {1, 1});
+    message.putLong(target.getMostSignificantBits()).putLong(target.getLeastSignificantBits());
+    CRC32C checksum = new CRC32C();
+    checksum.update(message.array(), 0, message.position());
+    node.membership().receive(from, message.putInt((int) checksum.getValue()).array());
+    run.world.runFor(20 * SECOND);
   }
 
   private void restart(SimulatedHost host, int port) {

@@ -124,6 +124,7 @@ class RollingUpgradeTest {
 
   @Test
   void aNodeDoesNotStartBesideALiveNodeOfTheFirstRelease() {
+    cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, OLD));
     cluster.startAll();
     SimulatedHost old = cluster.hosts().getFirst();
     cluster

@@ -4,10 +4,12 @@ import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
+import io.quorate.environment.Endpoint;
 import io.quorate.environment.RetryTimeout;
 import io.quorate.gossip.Member;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -193,7 +196,7 @@ public final class Joining {
       listener.refused(ClusterMetadata.lacking("this node", missing));
       return false;
     }
-    if (!isJoined && refusesOldNode()) {
+    if (!isJoined && refusesOldNode(metadata)) {
       return false;
     }
     NodeInfo registered = metadata.node(self.hostId());
@@ -208,10 +211,18 @@ public final class Joining {
     return true;
   }
 
-  /** Ends the start if a live node runs a release whose messages this one no longer speaks. */
-  private boolean refusesOldNode() {
+  /**
+   * Ends the start if a live node runs a release whose messages this one no longer speaks. A
+   * finalized cluster has no such node, whatever gossip says.
+   */
+  private boolean refusesOldNode(ClusterMetadata metadata) {
+    if (metadata.features().contains(Feature.REGIONS)) {
+      return false;
+    }
     for (Member member : core.membership().members()) {
-      if (member.releaseVersion().startsWith("0.1.") && core.isAlive(member.hostId())) {
+      if (member.releaseVersion().startsWith("0.1.")
+          && metadata.member(member.hostId()) != null
+          && core.isAlive(member.hostId())) {
         listener.refused(
             member.endpoint()
                 + " runs version "
@@ -450,11 +461,13 @@ public final class Joining {
   }
 
   /**
-   * Handles the report that this node was removed. The metadata ring has the last word, and gets a
-   * moment to find this node. Without the ring the node stops, but records nothing on its disk.
+   * Handles a member's report that this node was removed. The metadata ring has the last word, and
+   * gets a moment to find this node. Without the ring the node stops, but records nothing on its
+   * disk.
    */
-  private void disowned() {
-    if (isDisowned) {
+  private void disowned(UUID senderId, Endpoint address) {
+    NodeInfo sender = ring.ordered().member(senderId);
+    if (isDisowned || sender == null || !sender.internode().equals(address)) {
       return;
     }
     isDisowned = true;
@@ -494,7 +507,7 @@ public final class Joining {
   private void serveWhenOthersKnown() {
     if (ring.ordered().isRemoved(self.hostId())) {
       return; // Transitions records that on disk, and stops this node
-    } else if (refusesOldNode()) {
+    } else if (refusesOldNode(ring.ordered())) {
       return;
     }
     boolean heard =
