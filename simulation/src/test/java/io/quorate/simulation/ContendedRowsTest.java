@@ -28,6 +28,9 @@ class ContendedRowsTest {
     RegionsCluster regions =
         prepared(new RegionsCluster(3, 1, cluster -> cluster.stretchTimeLimits(8)));
     regions.cluster.hosts().forEach(host -> host.slowSyncs(TimeUnit.MILLISECONDS.toNanos(600)));
+    // Until all nodes have measured their disks, some seem sick. A new proposer has a new queue.
+    regions.fill(4);
+    regions.runSeconds(20);
     regions.retryMillis = 40_000;
 
     assertAllGetTurns(regions, 200);
