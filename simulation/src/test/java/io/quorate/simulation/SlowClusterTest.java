@@ -63,6 +63,24 @@ class SlowClusterTest {
     assertThat(cluster.metadata().table("ks", "t")).isNull();
   }
 
+  /** Flushes end the segments of the commit log. No write may wait for the next one. */
+  @Test
+  void aTransactionTakesFewSyncsBetweenFrequentFlushes() {
+    RegionsCluster regions =
+        new RegionsCluster(
+            1,
+            1,
+            cluster -> {
+              cluster.stretchTimeLimits(30);
+              cluster.setRepairInterval(TimeUnit.MINUTES.toMillis(2));
+              cluster.beforeStart(host -> host.slowSyncs(TimeUnit.SECONDS.toNanos(2)));
+            });
+    regions.fill(2);
+
+    assertThat(regions.execute(regions.host(0, 0), RegionsCluster.transfer(0, 1), QUORUM))
+        .matches(it -> !it.isFailure() && it.millis() < 14_000);
+  }
+
   private static KeptBackup backUpBusyTables(int tables, int syncMillis, int lastNodeSyncMillis) {
     RegionsCluster regions =
         new RegionsCluster(
@@ -109,8 +127,7 @@ class SlowClusterTest {
             2,
             1,
             cluster -> {
-              // With syncs of 2 s, the first transaction of a table takes 12 to 38 s.
-              cluster.stretchTimeLimits(60);
+              cluster.stretchTimeLimits(30);
               cluster.setBackups(SimulatedBackups.config(0));
               cluster.setRepairInterval(TimeUnit.MINUTES.toMillis(2));
               cluster.beforeStart(host -> {

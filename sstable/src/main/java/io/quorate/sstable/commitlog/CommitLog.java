@@ -75,6 +75,8 @@ public final class CommitLog {
   /** A smaller round is slow because of the disk's latency. Fewer writes would not help. */
   private static final int LARGE_ROUND_BYTES = 64 << 10;
 
+  private static final long SLOW_SYNC_NANOS = 50_000_000;
+
   /** No working disk takes this long for the writes of one round. */
   private static final long STALL_NANOS = 1_000_000_000;
 
@@ -131,6 +133,9 @@ public final class CommitLog {
   private final SegmentWriter writer;
   private long nextSegmentId;
   private boolean prepareAsked;
+
+  /** Whether the current segment stays in use only until the next one is prepared. */
+  private boolean awaitsNext;
 
   /** When the current segment was begun. */
   private long begunAtNanos;
@@ -482,7 +487,7 @@ public final class CommitLog {
       return new ApplyOutcome.Unavailable(before.reason());
     }
     try {
-      if (writer.segment() != null && isOld()) {
+      if (writer.segment() != null && isOld() && mayEndEarly()) {
         writer.sync();
         endSegment();
       }
@@ -631,8 +636,26 @@ public final class CommitLog {
         && writer.segment() != null
         && writer.usedBytes() > options.segmentBytes() / 2) {
       prepareAsked = true;
-      segments.prepare(nextSegmentId++);
+      segments.prepare(nextSegmentId++, () -> {});
     }
+  }
+
+  /**
+   * Returns whether a segment that has room may end now. A new one takes three syncs. So a slow
+   * disk prepares it first, while the writes continue.
+   */
+  private boolean mayEndEarly() {
+    if (!prepareAsked && syncs.lastNanos() > SLOW_SYNC_NANOS) {
+      prepareAsked = true;
+      awaitsNext = true;
+      Runnable prepared =
+          () -> {
+            awaitsNext = false;
+            endUnneededSegment();
+          };
+      segments.prepare(nextSegmentId++, () -> thread.execute(prepared));
+    }
+    return !awaitsNext;
   }
 
   private void endSegment() {
@@ -722,6 +745,9 @@ public final class CommitLog {
       if (appender.neededSegmentId() <= segment.id) {
         return;
       }
+    }
+    if (!mayEndEarly()) {
+      return;
     }
     try {
       writer.sync();

@@ -163,9 +163,14 @@ final class CommitLogSegments {
     }
   }
 
-  /** Creates a segment in the background that will be needed soon. */
-  void prepare(long id) {
-    thread.execute(() -> prepareNow(id));
+  /**
+   * Creates a segment in the background that will be needed soon. Calls back even if that fails.
+   */
+  void prepare(long id, Runnable then) {
+    thread.execute(() -> {
+      prepareNow(id);
+      then.run();
+    });
   }
 
   /** Like {@link #prepare}, but on the calling thread. Other threads call it only at the start. */
