@@ -31,9 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Makes, cancels and deletes backups while a client writes. Each kept backup must be readable at
@@ -133,15 +131,8 @@ final class BackupClients extends SimulatedBackups implements Actor {
   }
 
   private void schedule(BackupSchedule schedule) {
-    Supplier<String> attempt =
-        () ->
-            command(serving().getFirst(), (control, answer) -> control.schedule(schedule, answer));
-    String refusal = attempt.get();
-    if (refusal.contains("has no leader")) {
-      // A leader that is no longer a voter hands over, also without a fault.
-      world.runFor(TimeUnit.SECONDS.toNanos(3));
-      refusal = attempt.get();
-    }
+    String refusal =
+        command(serving().getFirst(), (control, answer) -> control.schedule(schedule, answer));
     if (!refusal.isEmpty()) {
       throw new Simulation.Stuck("a schedule is refused without faults: " + refusal);
     }
