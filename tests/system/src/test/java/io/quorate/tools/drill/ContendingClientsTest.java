@@ -296,6 +296,7 @@ class ContendingClientsTest {
     System.out.printf(
         "%d locks, %d names, %d sales, %d visits and %d unknown ones%n",
         locksTaken.get(), names.size(), sold.get(), counted.get(), perhapsCounted.get());
+    cluster.start(List.of(), TestTimeout.LIMIT); // until all nodes have noticed the end of the cut
     checkRows();
     assumeTrue(network != null, "needs root and network namespaces, to cut nodes off");
   }
