@@ -26,8 +26,10 @@ import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.Transition;
 import io.quorate.node.RunningNode;
 import io.quorate.node.backup.BackupFolder;
+import io.quorate.node.backup.LogArchiver;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.restore.RestoreSource;
+import io.quorate.node.state.NodeState;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
@@ -157,6 +159,26 @@ class PointInTimeTest {
         .singleElement()
         .asString()
         .contains("10.0.0.2");
+  }
+
+  @Test
+  void aLeavingNodeRetriesItsLastUpload() throws IOException {
+    begin(2);
+    SimulatedHost leaving = cluster.hosts().getLast();
+    runFor(2);
+    bucket.lose(1);
+    LogArchiver archiver = cluster.node(leaving).parts().backup().archiver();
+    runFor(3);
+    long failures = archiver.failures();
+    List<Double> lagsAtStop = new ArrayList<>();
+    cluster
+        .shard(leaving, 0)
+        .execute(() -> archiver.stop(() -> lagsAtStop.add(archiver.lagSeconds())));
+    await(() -> archiver.failures() > failures + 1 || !lagsAtStop.isEmpty());
+    bucket.lose(0);
+
+    await(() -> !lagsAtStop.isEmpty());
+    assertThat(lagsAtStop.getFirst()).isLessThan(1);
   }
 
   /** The negative control: the checker notices another time, and missing parts of the logs. */
@@ -617,7 +639,7 @@ class PointInTimeTest {
     cluster.mayFail(leaving);
     change(BeginTransition.of(Transition.Kind.LEAVE, node().core().metadata().node(id), false));
     await(() -> node().core().metadata().isRemoved(id));
-    runFor(3);
+    await(() -> cluster.state(leaving) == NodeState.DECOMMISSIONED);
     cluster.retire(leaving);
   }
 

@@ -50,6 +50,9 @@ public final class LogArchiver implements NodeService {
   /** A store that does not answer delays the stop of the node by this time. */
   private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  private static final int LAST_ATTEMPTS = 20;
+  private static final long LAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private static final long GAP_REPORTED_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final double LATE_SECONDS = 120;
 
@@ -112,16 +115,38 @@ public final class LogArchiver implements NodeService {
 
   @Override
   public void stop(Runnable done) {
+    finish(() -> {
+      isStarted = false;
+      done.run();
+    });
+  }
+
+  /**
+   * Uploads the rest of the log, with a few retries: a node that leaves has no later chance. Called
+   * on the first shard.
+   *
+   * @param done called within ten seconds, even after a failure
+   */
+  public void finish(Runnable done) {
     AtomicBoolean isDone = new AtomicBoolean();
     Runnable once =
         () -> {
           if (!isDone.getAndSet(true)) {
-            isStarted = false;
             done.run();
           }
         };
     node.shard().schedule(STOP_NANOS, once);
-    uploadNow(once);
+    uploadLast(LAST_ATTEMPTS, once);
+  }
+
+  private void uploadLast(int attempts, Runnable done) {
+    uploadNow(() -> {
+      if (failure == null || attempts == 1) {
+        done.run();
+      } else {
+        node.shard().schedule(LAST_PAUSE_NANOS, () -> uploadLast(attempts - 1, done));
+      }
+    });
   }
 
   /**
