@@ -172,6 +172,24 @@ class PastFailuresTest {
     assertThat(verdict.violations()).isEmpty();
   }
 
+  /** The refill asked each source once for each table and range, which took minutes. */
+  @Test
+  @Tag("soak")
+  void damagedRegistersAreRestoredSoonBesideManyTables() {
+    List<Ingredient> ingredients =
+        List.of(
+            Fault.DAMAGED_REGISTERS,
+            Fault.SLOW_LINKS,
+            Setting.FIVE_REPLICAS,
+            Setting.YOUNG_MEMTABLES,
+            Setting.MANY_TABLES);
+    Verdict verdict =
+        Simulation.run(new Recipe(1799327213000024L, 11, 0, 1, ingredients, FaultSelection.ALL));
+
+    assertThat(verdict.violations()).isEmpty();
+    assertThat(verdict.story()).anyMatch(line -> line.contains("a bit flips"));
+  }
+
   private static Recipe recipe(Ingredient... ingredients) {
     return new Recipe(1, 4, 0, 1, List.of(ingredients), FaultSelection.ALL);
   }

@@ -235,6 +235,13 @@ public final class RegisterRows {
   /** Identifies a register among those of a partition key. */
   public record Key(UUID table, String scope) {}
 
+  /** Returns the tables that have a register in a fragment, even a deleted one. */
+  public static SortedSet<UUID> tablesOf(byte[] fragment) {
+    SortedSet<UUID> tables = new TreeSet<>();
+    forEachRow(fragment, new byte[1], (key, _) -> tables.add(key.table()));
+    return tables;
+  }
+
   /** Decodes all registers in a fragment of the internal table. */
   public static Map<Key, PaxosRegister> registers(byte[] fragment) {
     Map<Key, PaxosRegister> found = new LinkedHashMap<>();

@@ -76,7 +76,7 @@ public final class RangeFetch {
     void done();
 
     /** A fetch of registers has received those of a token. */
-    default void receivedRegisters(long token) {}
+    default void receivedRegisters(PartitionRows registers) {}
 
     /**
      * The fetch has failed and does not retry.
@@ -440,7 +440,7 @@ public final class RangeFetch {
       return;
     }
     if (ofRegisters) {
-      partitions.forEach(partition -> listener.receivedRegisters(partition.token()));
+      partitions.forEach(listener::receivedRegisters);
     }
     new Application(page.rows, epoch, page.sizeBytes).apply(partitions);
   }

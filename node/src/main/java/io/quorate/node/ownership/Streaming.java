@@ -15,6 +15,7 @@ import io.quorate.metadata.Receivers.Fetch;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
@@ -564,7 +565,7 @@ public final class Streaming {
     }
 
     @Override
-    public void receivedRegisters(long token) {
+    public void receivedRegisters(PartitionRows registers) {
       withRegisters.add(left.getFirst());
     }
 

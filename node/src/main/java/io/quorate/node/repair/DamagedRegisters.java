@@ -4,6 +4,7 @@ import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
+import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -17,6 +18,7 @@ import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
 import io.quorate.sstable.RepairState;
 import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,13 +100,15 @@ public final class DamagedRegisters implements NodeService {
     }
   }
 
+  private record Received(UUID table, TokenRange token) {}
+
   /** The restoration of the registers that are damaged at its start. */
   private final class Refill implements RefillFetch.Progress {
     private final Set<Long> files = state.quarantinedFiles(TABLE);
     private final List<TokenRange> damaged = damagedTokens();
 
-    /** The tokens whose registers the present fetch has received. */
-    private final List<Long> received = new ArrayList<>();
+    /** The partitions whose registers the present fetch has received. */
+    private final List<Received> received = new ArrayList<>();
 
     /** The forgotten requests were planned under this epoch, or earlier. */
     private long forgottenEpoch;
@@ -166,15 +170,19 @@ public final class DamagedRegisters implements NodeService {
               : damaged;
       List<RefillFetch> parts = new ArrayList<>();
       for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
-        for (TableMetadata table : keyspace.tables().values()) {
-          for (DamagedRows.Piece piece :
-              DamagedRows.pieces(metadata, node.hostId(), table, tokens)) {
-            if (piece.sources().isEmpty()) {
-              withoutSource.add(keyspace.name());
-            }
-            for (NodeInfo source : piece.sources()) {
-              parts.add(new RefillFetch(source, table.id(), piece.tokens(), true));
-            }
+        // The tables of a keyspace have the same sources, and their registers are stored together.
+        List<TableMetadata> tables = List.copyOf(keyspace.tables().values());
+        if (tables.isEmpty()) {
+          continue;
+        }
+        List<UUID> ids = tables.stream().map(TableMetadata::id).toList();
+        for (DamagedRows.Piece piece :
+            DamagedRows.pieces(metadata, node.hostId(), tables.getFirst(), tokens)) {
+          if (piece.sources().isEmpty()) {
+            withoutSource.add(keyspace.name());
+          }
+          for (NodeInfo source : piece.sources()) {
+            parts.add(new RefillFetch(source, ids, piece.tokens(), true));
           }
         }
       }
@@ -192,14 +200,16 @@ public final class DamagedRegisters implements NodeService {
       return part.all(fetches, this, refusal -> readable)
           .forEach(
               received,
-              token ->
-                  new RefillFetch(source, part.table(), new TokenRange(token, token), false)
+              rows ->
+                  new RefillFetch(source, List.of(rows.table()), rows.token(), false)
                       .all(fetches, this, Procedure::fail));
     }
 
     @Override
-    public void receivedRegisters(long token) {
-      received.add(token);
+    public void receivedRegisters(PartitionRows registers) {
+      TokenRange token = new TokenRange(registers.token(), registers.token());
+      RegisterRows.tablesOf(registers.fragment())
+          .forEach(table -> received.add(new Received(table, token)));
     }
 
     private void end() {

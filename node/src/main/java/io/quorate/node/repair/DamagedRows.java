@@ -260,7 +260,7 @@ public final class DamagedRows implements NodeService {
     /** Returns the fetches of a piece from the sources that are not known to be damaged. */
     private List<RefillFetch> completeParts(Piece piece) {
       return piece.sources.stream()
-          .map(source -> new RefillFetch(source, table.id(), piece.tokens, false))
+          .map(source -> new RefillFetch(source, List.of(table.id()), piece.tokens, false))
           .filter(part -> !incomplete.contains(part))
           .toList();
     }

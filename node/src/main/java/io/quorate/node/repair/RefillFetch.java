@@ -7,8 +7,10 @@ import static io.quorate.node.core.Procedure.steps;
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.core.Procedure;
+import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -16,15 +18,15 @@ import java.util.function.Function;
 /**
  * The fetch of some tokens from one replica, in place of a damaged SSTable.
  *
- * @param ofRegisters true for the Paxos registers of the table, false for its rows
+ * @param ofRegisters true for the Paxos registers of the tables, false for the rows of one table
  */
-record RefillFetch(NodeInfo source, UUID table, TokenRange tokens, boolean ofRegisters) {
+record RefillFetch(NodeInfo source, List<UUID> tables, TokenRange tokens, boolean ofRegisters) {
 
   /** Receives the progress, on the shard. */
   interface Progress {
     default void copied(long bytes) {}
 
-    default void receivedRegisters(long token) {}
+    default void receivedRegisters(PartitionRows registers) {}
   }
 
   /**
@@ -53,7 +55,14 @@ record RefillFetch(NodeInfo source, UUID table, TokenRange tokens, boolean ofReg
               RangeFetch.Listener listener = new Outcome(progress, ifRefused, next);
               RangeFetch fetch =
                   new RangeFetch(
-                      services, source, table, ofRegisters, false, tokens.last(), listener);
+                          services,
+                          source,
+                          tables.getFirst(),
+                          ofRegisters,
+                          false,
+                          tokens.last(),
+                          listener)
+                      .withRegistersOf(tables);
               (acceptsDamage ? fetch.acceptingDamage() : fetch)
                   .start(RangePosition.startOf(tokens.first()));
             },
@@ -69,8 +78,8 @@ record RefillFetch(NodeInfo source, UUID table, TokenRange tokens, boolean ofReg
     }
 
     @Override
-    public void receivedRegisters(long token) {
-      progress.receivedRegisters(token);
+    public void receivedRegisters(PartitionRows registers) {
+      progress.receivedRegisters(registers);
     }
 
     @Override
