@@ -277,7 +277,8 @@ final class PaxosQueue {
     if (step instanceof Step.Renew
         && ballot != null
         && locks != null
-        && locks.hasWaited(step.attemptId())) {
+        && locks.hasWaited(step.attemptId())
+        && queue.stream().anyMatch(each -> each.id.equals(step.attemptId()))) {
       receiver.accept(StepReply.State.WAITING.vote()); // to the coordinator of a statement
       return;
     }
