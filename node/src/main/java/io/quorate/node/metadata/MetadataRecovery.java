@@ -265,9 +265,12 @@ public final class MetadataRecovery {
         living.addAll(answer.alive());
       }
     }
-    living.removeIf(old -> moved.containsKey(old) && answers.containsKey(moved.get(old)));
-    return new Findings(
-        RecoveryPlan.of(List.copyOf(answers.values()), living), answers, Set.copyOf(poll.open));
+    Set<PeerId> vacated = new TreeSet<>(moved.keySet());
+    vacated.removeIf(old -> !answers.containsKey(moved.get(old)));
+    living.removeAll(vacated);
+    poll.open.removeAll(vacated);
+    RecoveryPlan plan = RecoveryPlan.of(List.copyOf(answers.values()), living);
+    return new Findings(plan.withSurvivors(vacated), answers, Set.copyOf(poll.open));
   }
 
   /** Starts a new ring if the majority of this one is lost. */
