@@ -153,7 +153,7 @@ public final class AutoSnapshots {
     try {
       Set<String> unused = new TreeSet<>(files.list(directory));
       if (unused.remove(RESTORING)) {
-        exempt = new String(files.readAll(directory.resolve(RESTORING)), StandardCharsets.UTF_8);
+        loadExempt();
       }
       List<Kept> found = new ArrayList<>();
       for (String entry : List.copyOf(unused)) {
@@ -219,6 +219,14 @@ public final class AutoSnapshots {
     if (!name.equals(exempt)) {
       exempt = name;
       execute(() -> storeExempt(name));
+    }
+  }
+
+  private void loadExempt() {
+    try {
+      exempt = new String(files.readAll(directory.resolve(RESTORING)), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      events.backgroundWorkFailed("reading which auto snapshot is being restored", e);
     }
   }
 
