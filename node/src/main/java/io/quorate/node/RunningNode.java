@@ -415,7 +415,7 @@ public final class RunningNode {
         .then(() -> handOver(LAST_HAND_OVER_NANOS))
         .run(node.membership()::stop)
         .await(this::drainEngine)
-        .await(parts.backup().archiver()::finish)
+        .await(parts.backup().archiver()::beforeLeaving)
         .run(gone);
   }
 

@@ -162,7 +162,24 @@ class PointInTimeTest {
   }
 
   @Test
-  void aLeavingNodeRetriesItsLastUpload() throws IOException {
+  void aDecommissionWaitsForTheArchive() throws IOException {
+    begin(2);
+    SimulatedHost leaving = cluster.addHost();
+    cluster.start(leaving);
+    await(() -> cluster.serves(leaving));
+    runFor(2);
+    bucket.lose(1);
+    world.after(15 * SECOND, () -> bucket.lose(0));
+    decommission(leaving);
+    runFor(15);
+    long last = nowMicros();
+    end();
+
+    assertThat(source(last, "any").notes()).isEmpty();
+  }
+
+  @Test
+  void aStoppingNodeRetriesItsLastUpload() throws IOException {
     begin(2);
     SimulatedHost leaving = cluster.hosts().getLast();
     runFor(2);

@@ -50,8 +50,9 @@ public final class LogArchiver implements NodeService {
   /** A store that does not answer delays the stop of the node by this time. */
   private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private static final int LAST_ATTEMPTS = 20;
-  private static final long LAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final int STOP_ATTEMPTS = 5;
+  private static final long LEAVE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long LAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final long GAP_REPORTED_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final double LATE_SECONDS = 120;
@@ -115,19 +116,27 @@ public final class LogArchiver implements NodeService {
 
   @Override
   public void stop(Runnable done) {
-    finish(() -> {
-      isStarted = false;
-      done.run();
-    });
+    finish(
+        STOP_NANOS,
+        STOP_ATTEMPTS,
+        () -> {
+          isStarted = false;
+          done.run();
+        });
   }
 
   /**
-   * Uploads the rest of the log, with a few retries: a node that leaves has no later chance. Called
-   * on the first shard.
+   * Uploads the rest of the log, because a node that leaves may be wiped. Called on the first
+   * shard.
    *
-   * @param done called within ten seconds, even after a failure
+   * @param done called within a minute. If the store fails for so long, the node reports that as a
+   *     problem, and keeps trying while it runs
    */
-  public void finish(Runnable done) {
+  public void beforeLeaving(Runnable done) {
+    finish(LEAVE_NANOS, (int) (LEAVE_NANOS / LAST_PAUSE_NANOS), done);
+  }
+
+  private void finish(long limitNanos, int attempts, Runnable done) {
     AtomicBoolean isDone = new AtomicBoolean();
     Runnable once =
         () -> {
@@ -135,8 +144,8 @@ public final class LogArchiver implements NodeService {
             done.run();
           }
         };
-    node.shard().schedule(STOP_NANOS, once);
-    uploadLast(LAST_ATTEMPTS, once);
+    node.shard().schedule(limitNanos, once);
+    uploadLast(attempts, once);
   }
 
   private void uploadLast(int attempts, Runnable done) {
