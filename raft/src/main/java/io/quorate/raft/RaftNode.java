@@ -88,7 +88,7 @@ public final class RaftNode {
   private Supplier<Collection<PeerId>> sickMembers = List::of;
   private Supplier<Collection<PeerId>> liveMembers = List::of;
 
-  /** Whether a majority of the voters was up at the last tick without a leader. */
+  /** True if a majority of the voters was up at the last tick without a leader. */
   private boolean isMajorityUp;
 
   private int sickChecks;

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PaxosRound extends TimeoutWheel.Entry {
 
-  /** The least interval between the probes of a replica. */
+  /** The least interval between the probes of a replica. Slow rounds lengthen it. */
   private static final long PROBE_NANOS = 1_000_000_000;
 
   /** A request that probes keep overtaking is slow, and further copies would add to the load. */

@@ -47,7 +47,7 @@ final class ProposerLink {
 
   private static final int STEP_ROUNDS = 16;
 
-  /** A renewal counts as lost after this time, however long the timeout has grown. */
+  /** The least time after which a renewal counts as lost. A slow link lengthens it. */
   private static final long RENEWAL_NANOS = 1_000_000_000;
 
   private final Replicas replicas;

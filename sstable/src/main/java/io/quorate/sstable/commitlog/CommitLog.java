@@ -75,9 +75,13 @@ public final class CommitLog {
   /** A smaller round is slow because of the disk's latency. Fewer writes would not help. */
   private static final int LARGE_ROUND_BYTES = 64 << 10;
 
+  /** With slower syncs, no write should wait for a new segment. Only latency depends on this. */
   private static final long SLOW_SYNC_NANOS = 50_000_000;
 
-  /** No working disk takes this long for the writes of one round. */
+  /**
+   * A longer task counts as a running sync. Slow disks reach this time too, but a node is sick only
+   * in comparison with its peers.
+   */
   private static final long STALL_NANOS = 1_000_000_000;
 
   private final Clock clock;
@@ -134,7 +138,7 @@ public final class CommitLog {
   private long nextSegmentId;
   private boolean prepareAsked;
 
-  /** Whether the current segment stays in use only until the next one is prepared. */
+  /** True while the early end of the current segment waits for the next segment. */
   private boolean awaitsNext;
 
   /** When the current segment was begun. */
