@@ -8,6 +8,7 @@ import io.quorate.node.config.VoterPolicy;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.row.RowSizes;
+import io.quorate.sstable.transfer.TransferSizes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -152,6 +153,9 @@ public enum Setting implements Ingredient {
         // With pieces of 48 bytes, a scan takes three pages for each row, and each page reads all
         // SSTables. No repair could end in time on these disks.
         cluster.setRowSizes(RowSizes.DEFAULT);
+        // Streams have the sizes of a real node, too. Each chunk waits 6 ms for the busy disk, and
+        // then yields for twelve times as long. Tiny parts and chunks would bring only 30 kB/s.
+        cluster.setTransferSizes(TransferSizes.DEFAULT);
         cluster.beforeStart(host -> host.limitBandwidth(2_000_000L + random.nextInt(1_000_000)));
       }
       // No server could merge large rows on the small disks: their free fifth holds about one
