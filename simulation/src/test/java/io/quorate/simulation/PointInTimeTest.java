@@ -179,6 +179,28 @@ class PointInTimeTest {
   }
 
   @Test
+  @Tag("soak")
+  void aNodeThatHasLeftReportsASlowLastUpload() throws IOException {
+    begin(2);
+    SimulatedHost leaving = cluster.addHost();
+    cluster.start(leaving);
+    await(() -> cluster.serves(leaving));
+    RunningNode node = cluster.node(leaving);
+    bucket.observe((request, key) -> {
+      if (node.core().life().isDraining() && key.contains(node.core().hostId().toString())) {
+        bucket.observe((_, _) -> {});
+        node.core().environment().background().sleep(80 * SECOND);
+      }
+    });
+    leave(leaving);
+
+    LogArchiver archiver = node.parts().backup().archiver();
+    assertThat(archiver.problems()).singleElement().asString().contains("the store is slow");
+    runFor(30);
+    assertThat(archiver.problems()).isEmpty();
+  }
+
+  @Test
   void aStoppingNodeRetriesItsLastUpload() throws IOException {
     begin(2);
     SimulatedHost leaving = cluster.hosts().getLast();
@@ -651,13 +673,17 @@ class PointInTimeTest {
   }
 
   private void decommission(SimulatedHost leaving) {
+    leave(leaving);
+    cluster.retire(leaving);
+  }
+
+  private void leave(SimulatedHost leaving) {
     UUID id = cluster.node(leaving).core().hostId();
     await(() -> !node().core().metadata().isChanging());
     cluster.mayFail(leaving);
     change(BeginTransition.of(Transition.Kind.LEAVE, node().core().metadata().node(id), false));
     await(() -> node().core().metadata().isRemoved(id));
     await(() -> cluster.state(leaving) == NodeState.DECOMMISSIONED);
-    cluster.retire(leaving);
   }
 
   private void change(MetadataChange change) {

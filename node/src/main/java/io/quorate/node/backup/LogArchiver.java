@@ -93,6 +93,9 @@ public final class LogArchiver implements NodeService {
   private volatile @Nullable String failure;
   private volatile @Nullable Gap lastGap;
 
+  /** True while the last upload continues, although the node no longer waits for it. */
+  private volatile boolean isLastOverdue;
+
   private record Gap(long foundNanos, String what) {}
 
   /**
@@ -129,8 +132,8 @@ public final class LogArchiver implements NodeService {
    * Uploads the rest of the log, because a node that leaves may be wiped. Called on the first
    * shard.
    *
-   * @param done called within a minute. If the store fails for so long, the node reports that as a
-   *     problem, and keeps trying while it runs
+   * @param done called within a minute. If the upload has not succeeded by then, the node reports
+   *     that as a problem, and keeps trying while it runs
    */
   public void beforeLeaving(Runnable done) {
     finish(LEAVE_NANOS, (int) (LEAVE_NANOS / LAST_PAUSE_NANOS), done);
@@ -138,14 +141,16 @@ public final class LogArchiver implements NodeService {
 
   private void finish(long limitNanos, int attempts, Runnable done) {
     AtomicBoolean isDone = new AtomicBoolean();
-    Runnable once =
-        () -> {
-          if (!isDone.getAndSet(true)) {
+    Consumer<Boolean> end =
+        isOverdue -> {
+          boolean isFirst = !isDone.getAndSet(true);
+          isLastOverdue = isOverdue && isFirst;
+          if (isFirst) {
             done.run();
           }
         };
-    node.shard().schedule(limitNanos, once);
-    uploadLast(attempts, once);
+    node.shard().schedule(limitNanos, () -> end.accept(true));
+    uploadLast(attempts, () -> end.accept(false));
   }
 
   private void uploadLast(int attempts, Runnable done) {
@@ -365,7 +370,7 @@ public final class LogArchiver implements NodeService {
   public List<Problem> problems() {
     List<Problem> problems = new ArrayList<>();
     String why = failure;
-    if (why != null || lagSeconds() > LATE_SECONDS) {
+    if (why != null || isLastOverdue || lagSeconds() > LATE_SECONDS) {
       problems.add(
           Alert.ARCHIVE_LATE.because(
               "the commit log was not archived for %d s: %s"

@@ -2,11 +2,13 @@ package io.quorate.tools.nodetool;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.node.api.OwnershipAnswers.Begun;
 import io.quorate.node.api.OwnershipAnswers.Change;
 import io.quorate.node.api.OwnershipAnswers.Changes;
 import io.quorate.node.api.OwnershipAnswers.Participant;
 import io.quorate.node.ownership.Streaming.Progress;
+import io.quorate.node.state.Alert;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.Pause;
@@ -100,7 +102,7 @@ final class TransitionWatch {
    * Waits until a change is complete, and prints its progress.
    *
    * @param begun the response to the request that started the change
-   * @throws CommandFailed when the change was cancelled
+   * @throws CommandFailed when the change was cancelled, or a node that has left must keep running
    */
   Changes awaitEnd(Begun begun) {
     Change transition = begun.begun();
@@ -126,6 +128,9 @@ final class TransitionWatch {
           Pause.millis(PAUSE_MILLIS, INTERRUPTED); // the node is still draining
           continue;
         }
+        if (state.equals("DECOMMISSIONED")) {
+          checkArchive();
+        }
         return now;
       }
       String line = OwnershipReports.line(current);
@@ -134,6 +139,18 @@ final class TransitionWatch {
         progress.println(line);
       }
       Pause.millis(PAUSE_MILLIS, INTERRUPTED);
+    }
+  }
+
+  /** A node that has left cannot start again, so it must not stop before its log is archived. */
+  private void checkArchive() {
+    for (SeenProblem each : node.get("/v1/problems", SeenProblem[].class)) {
+      if (each.problem().equals(Alert.ARCHIVE_LATE.alert())) {
+        throw new CommandFailed(
+            "the node has left the cluster, but "
+                + each.what()
+                + "; keep it running until 'nodetool info' no longer shows this");
+      }
     }
   }
 
