@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.RestoreRequest;
@@ -93,14 +94,18 @@ class AutoSnapshotTest {
     assertThat(story.values()).isEqualTo(ROWS);
   }
 
-  @Test
-  void aStartOnAFullDiskKeepsTheSnapshotThatIsBeingRestored() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStartOnAFullDiskKeepsTheSnapshotThatIsBeingRestored(boolean canReadItsName) {
     start(3, 1, "");
     story.run("DROP TABLE k.t");
     story.runFor(1);
     SimulatedRestore.begin(story.cluster, story.first, request(PresentRows.KEEP, false));
     story.await(() -> story.cluster.metadata(story.last).keyspace("k").table("t") != null);
     story.last.crash();
+    if (!canReadItsName) {
+      story.last.disk().fail(Operation.READ, "restoring");
+    }
     story.last.disk().pretendSpace("auto-snapshots", 1L << 40, () -> 1_000);
     story.start(story.last);
 

@@ -26,6 +26,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -87,7 +88,10 @@ public final class AutoSnapshots {
   private final List<Command> commands = new ArrayList<>();
 
   private volatile long lifetimeMillis = Long.MAX_VALUE;
-  private volatile String exempt = "";
+
+  /** The snapshot that is being restored: empty for none, and null if it may be any. */
+  private volatile @Nullable String exempt = "";
+
   private volatile boolean isClosed;
 
   /**
@@ -226,6 +230,7 @@ public final class AutoSnapshots {
     try {
       exempt = new String(files.readAll(directory.resolve(RESTORING)), StandardCharsets.UTF_8);
     } catch (IOException e) {
+      exempt = null;
       events.backgroundWorkFailed("reading which auto snapshot is being restored", e);
     }
   }
@@ -475,7 +480,8 @@ public final class AutoSnapshots {
     List<Kept> cleared = kept.values().stream().filter(one -> chosen.test(one.summary())).toList();
     if (cleared.stream().anyMatch(this::isExempt)) {
       throw new IOException(
-          exempt + " is being restored: wait, or run 'nodetool restore --cancel'");
+          Objects.toString(exempt, "a snapshot")
+              + " is being restored: wait, or run 'nodetool restore --cancel'");
     }
     for (Kept one : cleared) {
       remove(one, "an operator has cleared it");
@@ -525,7 +531,7 @@ public final class AutoSnapshots {
   }
 
   private boolean isExempt(Kept one) {
-    return one.summary().name().equals(exempt);
+    return exempt == null || one.summary().name().equals(exempt);
   }
 
   private void planCheck() {
