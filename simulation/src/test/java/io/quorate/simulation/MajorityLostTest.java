@@ -134,6 +134,11 @@ class MajorityLostTest {
     cluster.hosts().getFirst().crash();
     world.runFor(TimeUnit.SECONDS.toNanos(30));
 
+    MetadataRecovery recovery = cluster.node(moved.getLast()).parts().metadataRing().recovery();
+    List<MetadataRecovery.Findings> found = new ArrayList<>();
+    cluster.shard(moved.getLast(), 0).execute(() -> recovery.collect(found::add));
+    await("the findings", () -> !found.isEmpty());
+    assertThat(found.getFirst().plan().lost()).singleElement().hasToString("10.0.0.1:7000");
     assertThat(recoverAt(moved.getLast())).isEqualTo("done");
     world.runFor(TimeUnit.SECONDS.toNanos(30));
     moved.forEach(host -> assertThat(change(host, anything())).isEqualTo(Outcome.OK));

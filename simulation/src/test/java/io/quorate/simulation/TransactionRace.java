@@ -275,6 +275,23 @@ enum TransactionRace {
         .isZero();
   }),
 
+  /** A conditional update waits for a lock. Then it is applied, but its answer is lost. */
+  ANSWER_IS_LOST_AFTER_A_WAIT(race -> {
+    SimulatedHost other = race.b.proposer();
+    Gate stages = race.hold(m -> m.is(Stage.class));
+    race.begin(race.incrementBoth());
+    Supplier<Response> answer = race.send(other, race.a.set("n = 5") + " IF n = 1", QUORUM);
+    race.run(30);
+    Gate answers = race.hold(m -> m.sender() == race.a.proposer() && m.isTo(other));
+    for (int i = 0; i < 4; i++) { // a busy partition remembers who has waited
+      repeat(race, transaction(race.a.next().increment(), race.b.next().increment()), any -> {});
+    }
+    stages.open();
+    race.run(100);
+    answers.lose();
+    assertThat(lines(answer.get())).containsExactly("true");
+  }),
+
   /** Many copies of a transaction wait for its intent. Then each ends without taking a lock. */
   REPETITIONS_PILE_UP(race -> {
     UUID id = TimeUuids.at(race.cluster.clock(race.coordinator).wallMicros(), 1);
