@@ -190,6 +190,16 @@ class PastFailuresTest {
     assertThat(verdict.story()).anyMatch(line -> line.contains("a bit flips"));
   }
 
+  /** The checker demanded a whole batch, although it had failed and both its logs were lost. */
+  @Test
+  @Tag("soak")
+  void aFailedBatchDoesNotOutliveBothOfItsLogs() {
+    Verdict verdict = Simulation.run(Scenario.SWARM.recipe(1798834674000151L));
+
+    assertThat(verdict.violations()).isEmpty();
+    assertThat(verdict.story()).filteredOn(line -> line.endsWith("dies for good")).hasSize(2);
+  }
+
   private static Recipe recipe(Ingredient... ingredients) {
     return new Recipe(1, 4, 0, 1, List.of(ingredients), FaultSelection.ALL);
   }

@@ -41,6 +41,9 @@ public final class LoggedBatches {
   /** The nodes that have replayed a batch without a second copy. */
   private final Set<UUID> alone = new HashSet<>();
 
+  /** The nodes that have died for good, with their batch logs. */
+  private final Set<UUID> dead = new HashSet<>();
+
   private long lastStepEpoch;
   private int sent;
 
@@ -93,6 +96,7 @@ public final class LoggedBatches {
     }
     ClusterMetadata metadata =
         cluster.serves(host) ? cluster.metadata(host) : ClusterMetadata.EMPTY;
+    metadata.transitions().forEach(transition -> dead.addAll(transition.dead()));
     RunningBackup backup = metadata.backups().running();
     TransactionPause pause = backup == null ? null : metadata.transactions().pauseOf(backup);
     if (pause == null || pause.stepEpoch() <= lastStepEpoch) {
@@ -109,7 +113,8 @@ public final class LoggedBatches {
 
   /**
    * Returns the {@link #halves} that a restore from a backup must not have. Two nodes have logged
-   * each batch, except a failed one whose replay found no second node.
+   * each batch, except a failed one whose replay found no second node. If both die for good, no
+   * node has all parts of a failed batch any more (promise K2c).
    */
   public List<List<Integer>> wrongHalves(Exports folder, KeptBackup backup, Stream<String> keys)
       throws IOException {
@@ -117,10 +122,13 @@ public final class LoggedBatches {
     Set<UUID> lacking = new HashSet<>(exports.getFirst().origin().hosts());
     exports.forEach(export -> lacking.remove(export.origin().hostId()));
     lacking.addAll(unheard.getOrDefault(backup.number(), Set.of()));
-    int logsOfFailed = lacking.stream().anyMatch(alone::contains) ? 1 : 2;
+    Set<UUID> lost = new HashSet<>(lacking);
+    lost.addAll(dead);
+    boolean completesAcknowledged = lacking.size() < 2;
+    boolean completesFailed = lost.size() < (lost.stream().anyMatch(alone::contains) ? 1 : 2);
     return halves(keys).stream()
         .filter(half ->
-            lacking.size() < (acknowledged.contains(half.getFirst() / ROWS) ? 2 : logsOfFailed))
+            acknowledged.contains(half.getFirst() / ROWS) ? completesAcknowledged : completesFailed)
         .toList();
   }
 
