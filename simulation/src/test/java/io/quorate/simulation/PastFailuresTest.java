@@ -200,6 +200,15 @@ class PastFailuresTest {
     assertThat(verdict.story()).filteredOn(line -> line.endsWith("dies for good")).hasSize(2);
   }
 
+  /** A node learned of a conflict just after the deadline of its statement. */
+  @Test
+  @Tag("soak")
+  void aLateConflictOfSchemaChangesIsNoServerError() {
+    Recipe recipe = Scenario.SWARM.recipe(1799337200000130L).with(Setting.MANY_SHARDS);
+
+    assertThat(Simulation.run(recipe).violations()).isEmpty();
+  }
+
   private static Recipe recipe(Ingredient... ingredients) {
     return new Recipe(1, 4, 0, 1, List.of(ingredients), FaultSelection.ALL);
   }

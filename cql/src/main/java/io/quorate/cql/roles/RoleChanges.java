@@ -197,7 +197,7 @@ public final class RoleChanges {
         propose();
       } else {
         failed(
-            RequestFailure.metadataRefused(
+            RequestFailure.overloaded(
                 "The roles were changed by other statements at the same time. Nothing was done;"
                     + " try again"));
       }

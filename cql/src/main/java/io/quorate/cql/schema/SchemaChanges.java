@@ -125,10 +125,11 @@ public final class SchemaChanges {
 
           private void again() {
             ClusterMetadata now = cluster.metadata();
-            if (now.epoch() == schema.metadata().epoch() || clock.nanos() - deadlineNanos >= 0) {
+            boolean isLate = clock.nanos() - deadlineNanos >= 0;
+            if (isLate || now.epoch() == schema.metadata().epoch()) {
               answer.accept(
                   new Response.Failure(
-                      ErrorCode.SERVER_ERROR,
+                      isLate ? ErrorCode.OVERLOADED : ErrorCode.SERVER_ERROR,
                       "The schema was changed by other statements at the same time. Nothing was"
                           + " done; try again"));
               return;
