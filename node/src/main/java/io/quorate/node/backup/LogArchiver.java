@@ -51,7 +51,11 @@ public final class LogArchiver implements NodeService {
   private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int STOP_ATTEMPTS = 5;
+
+  /** A slow store or disk can exceed this wait. The upload then continues, and is reported late. */
   private static final long LEAVE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** The pause between two attempts of the last upload. It does not limit their duration. */
   private static final long LAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final long GAP_REPORTED_NANOS = TimeUnit.HOURS.toNanos(1);
