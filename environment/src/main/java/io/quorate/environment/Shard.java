@@ -5,6 +5,10 @@ import java.util.concurrent.Executor;
 /**
  * One event loop: a thread, its slices of the token range, and its timers. Tasks run one at a time.
  * Tasks from the same thread run in submission order. A task must never block.
+ *
+ * <p>There is no order between senders. A shard collects its tasks for other shards, and submits
+ * them later. If A hands x to C and then y to B, a task that y hands to C may run before x. Only a
+ * task that A hands to itself finds all earlier tasks of A in their queues.
  */
 public interface Shard extends Executor {
 

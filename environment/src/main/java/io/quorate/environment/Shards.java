@@ -180,14 +180,24 @@ public final class Shards {
     onEachFrom(0, action, then);
   }
 
-  /** Runs a task on the last shard, after all tasks that any shard is running or has queued now. */
+  /**
+   * Runs a task on the last shard, after all tasks that any shard is running or has in its queue
+   * now.
+   */
   public void afterAll(Runnable then) {
     onEach(shard -> {}, then);
   }
 
   /** As {@link #afterAll}, but also after the tasks that those tasks hand to another shard. */
   public void afterAllTwice(Runnable then) {
-    afterAll(() -> afterAll(then));
+    afterSubmissionsFrom(0, () -> afterAll(then));
+  }
+
+  /** Leaves each shard by a task of its own, so that it overtakes no task of that {@link Shard}. */
+  private void afterSubmissionsFrom(int index, Runnable then) {
+    Shard shard = shards.get(index);
+    Runnable next = index + 1 < count() ? () -> afterSubmissionsFrom(index + 1, then) : then;
+    shard.execute(() -> shard.execute(next));
   }
 
   private void onEachFrom(int index, Consumer<Shard> action, Runnable then) {

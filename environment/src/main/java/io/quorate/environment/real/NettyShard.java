@@ -7,23 +7,16 @@ import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
+import io.quorate.environment.threads.TaskBatches;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A Netty event loop as a shard. Safe for use from any thread.
- *
- * <p>Tasks for other shards are collected and submitted together, once all received input is
- * handled. In a burst of requests half of them belong to another shard, and waking it for each one
- * would cost more than the requests. This shard runs its own tasks after that, so that all shards
- * work in parallel.
- */
-final class NettyShard implements Shard {
+/** A Netty event loop as a shard. Safe for use from any thread. */
+final class NettyShard implements Shard, TaskBatches.Loop {
   private static final FastThreadLocal<NettyShard> CURRENT = new FastThreadLocal<>();
 
   private final int index;
@@ -31,17 +24,13 @@ final class NettyShard implements Shard {
   private final double scale;
   private final Consumer<Throwable> onFailure;
 
-  /** The tasks for other shards of this node, by shard index. Used by this shard only. */
-  private final List<@Nullable TaskBatch> outgoing = new ArrayList<>();
-
-  private List<Runnable> own = new ArrayList<>();
+  /** Used by this shard only. */
+  private final TaskBatches batches = new TaskBatches(this);
 
   /** The tasks of {@link #afterCurrentBatch}. Used by this shard only. */
   private final ArrayDeque<Runnable> afterInput = new ArrayDeque<>();
 
   private final Runnable runAfterInput = this::runAfterInput;
-  private final Runnable submitBatches = this::submitBatches;
-  private boolean submitPlanned;
 
   NettyShard(int index, EventLoop loop, double scale, Consumer<Throwable> onFailure) {
     this.scale = scale;
@@ -91,53 +80,18 @@ final class NettyShard implements Shard {
     if (sender == null) {
       submit(() -> run(task));
     } else {
-      sender.collect(task, this);
+      sender.batches.add(task, this);
     }
   }
 
-  private void collect(Runnable task, NettyShard receiver) {
-    if (receiver == this) {
-      own.add(task);
-    } else {
-      TaskBatch taskBatch = batchFor(receiver);
-      if (taskBatch.receiver != receiver) {
-        // The receiver is a shard of another node in this process.
-        receiver.submit(() -> receiver.run(task));
-        return;
-      }
-      taskBatch.tasks.add(task);
-    }
-    if (!submitPlanned) {
-      submitPlanned = true;
-      submit(submitBatches);
-    }
+  @Override
+  public void planSubmission(Runnable submission) {
+    submit(submission);
   }
 
-  private TaskBatch batchFor(NettyShard receiver) {
-    while (outgoing.size() <= receiver.index) {
-      outgoing.add(null);
-    }
-    TaskBatch taskBatch = outgoing.get(receiver.index);
-    if (taskBatch == null) {
-      taskBatch = new TaskBatch(receiver);
-      outgoing.set(receiver.index, taskBatch);
-    }
-    return taskBatch;
-  }
-
-  private void submitBatches() {
-    submitPlanned = false;
-    for (TaskBatch taskBatch : outgoing) {
-      if (taskBatch != null && !taskBatch.tasks.isEmpty()) {
-        List<Runnable> batch = taskBatch.take();
-        taskBatch.receiver.submit(() -> taskBatch.receiver.runAll(batch));
-      }
-    }
-    if (!own.isEmpty()) {
-      List<Runnable> batch = own;
-      own = new ArrayList<>(batch.size());
-      runAll(batch);
-    }
+  @Override
+  public void submitAll(List<Runnable> tasks) {
+    submit(() -> runAll(tasks));
   }
 
   private void submit(Runnable task) {
@@ -183,25 +137,10 @@ final class NettyShard implements Shard {
     }
   }
 
-  private void runAll(List<Runnable> batch) {
+  @Override
+  public void runAll(List<Runnable> batch) {
     for (int i = 0; i < batch.size(); i++) {
       run(batch.get(i));
-    }
-  }
-
-  /** The collected tasks for one shard. */
-  private static final class TaskBatch {
-    private final NettyShard receiver;
-    private List<Runnable> tasks = new ArrayList<>();
-
-    TaskBatch(NettyShard receiver) {
-      this.receiver = receiver;
-    }
-
-    List<Runnable> take() {
-      List<Runnable> batch = tasks;
-      tasks = new ArrayList<>(batch.size());
-      return batch;
     }
   }
 }

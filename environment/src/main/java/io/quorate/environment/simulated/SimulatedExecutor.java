@@ -33,6 +33,9 @@ class SimulatedExecutor implements Executor {
 
   long finishedTasks;
 
+  /** A step of the thread that takes no time, and does not count as a task. */
+  interface Immediate extends Runnable {}
+
   SimulatedExecutor(SimulatedHost host, int label, boolean touchesDisk) {
     this.host = host;
     this.incarnation = host.incarnation();
@@ -65,7 +68,12 @@ class SimulatedExecutor implements Executor {
     return age;
   }
 
-  private void add(Runnable task) {
+  /** Lets a task follow the running task. */
+  void addFirst(Runnable task) {
+    tasks.addFirst(task);
+  }
+
+  void add(Runnable task) {
     if (!alive()) {
       return;
     }
@@ -92,6 +100,11 @@ class SimulatedExecutor implements Executor {
 
   private void schedule() {
     scheduled = true;
+    if (tasks.peek() instanceof Immediate) {
+      finishedTasks--;
+      host.world().after(0, label, this::runNext);
+      return;
+    }
     long delay = host.world().random().nextInt(DISPATCH_NANOS);
     delay += touchesDisk ? 0 : host.taskNanos();
     if (touchesDisk) {

@@ -2,10 +2,13 @@ package io.quorate.environment.simulated;
 
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
+import io.quorate.environment.threads.TaskBatches;
+import java.util.List;
 
 /** An event loop of a simulated host. */
-final class SimulatedShard extends SimulatedExecutor implements Shard {
+final class SimulatedShard extends SimulatedExecutor implements Shard, TaskBatches.Loop {
   private final int index;
+  private final TaskBatches batches = new TaskBatches(this);
 
   SimulatedShard(SimulatedHost host, int label, int index) {
     super(host, label, false);
@@ -20,6 +23,31 @@ final class SimulatedShard extends SimulatedExecutor implements Shard {
   @Override
   public boolean isCurrent() {
     return host.world().current == this;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    if (host.world().current instanceof SimulatedShard sender && sender.host == host && alive()) {
+      sender.batches.add(task, this);
+    } else {
+      super.execute(task);
+    }
+  }
+
+  @Override
+  public void planSubmission(Runnable submission) {
+    add((Immediate) submission::run);
+  }
+
+  @Override
+  public void submitAll(List<Runnable> tasks) {
+    tasks.forEach(super::execute);
+  }
+
+  /** Each task is an event of its own, so that faults and checkers come between them. */
+  @Override
+  public void runAll(List<Runnable> tasks) {
+    tasks.reversed().forEach(this::addFirst);
   }
 
   @Override
@@ -39,7 +67,7 @@ final class SimulatedShard extends SimulatedExecutor implements Shard {
 
   @Override
   public void afterCurrentBatch(Runnable task) {
-    execute(task);
+    super.execute(task);
   }
 
   private static final class Waiting implements Timer, Runnable {

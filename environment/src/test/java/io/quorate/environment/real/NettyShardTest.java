@@ -9,14 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** If this breaks, requests to other shards are lost, repeated or reordered. */
+/** If this breaks, real shards do not work in parallel, or take too much memory. */
 class NettyShardTest {
-  private static final int TASKS = 10_000;
-
   private final List<Throwable> failures = new ArrayList<>();
   private final RealEnvironment real = new RealEnvironment(3, this::failed);
   private final Shards shards = real.environment().shards();
@@ -28,61 +25,6 @@ class NettyShardTest {
   @AfterEach
   void close() {
     real.close();
-  }
-
-  /**
-   * Sends numbers from several shards to one shard, and returns them in the order of their arrival.
-   */
-  private List<Integer> received(Shard receiver, List<Shard> senders) throws InterruptedException {
-    List<Integer> received = new ArrayList<>();
-    CountDownLatch all = new CountDownLatch(senders.size() * TASKS);
-    for (int sender = 0; sender < senders.size(); sender++) {
-      int base = sender * TASKS;
-      senders
-          .get(sender)
-          .execute(() -> {
-            for (int i = 0; i < TASKS; i++) {
-              int number = base + i;
-              receiver.execute(() -> {
-                received.add(number);
-                all.countDown();
-              });
-            }
-          });
-    }
-    assertThat(all.await(30, TimeUnit.SECONDS)).isTrue();
-    return received;
-  }
-
-  @Test
-  void tasksRunOnceAndInTheOrderOfTheirSender() throws InterruptedException {
-    List<Integer> received = received(shards.get(0), shards.all());
-    for (int sender = 0; sender < shards.count(); sender++) {
-      int base = sender * TASKS;
-      assertThat(received.stream().filter(number -> number / TASKS == base / TASKS))
-          .containsExactlyElementsOf(IntStream.range(base, base + TASKS).boxed().toList());
-    }
-    assertThat(received).hasSize(shards.count() * TASKS);
-  }
-
-  @Test
-  void aFailedTaskDoesNotStopOthers() throws InterruptedException {
-    CountDownLatch ran = new CountDownLatch(2);
-    shards
-        .get(1)
-        .execute(() -> {
-          shards.get(0).execute(ran::countDown);
-          shards
-              .get(0)
-              .execute(() -> {
-                throw new IllegalStateException("on purpose");
-              });
-          shards.get(0).execute(ran::countDown);
-        });
-    assertThat(ran.await(30, TimeUnit.SECONDS)).isTrue();
-    synchronized (this) {
-      assertThat(failures).hasSize(1);
-    }
   }
 
   /**

@@ -1,0 +1,12 @@
+/**
+ * The rules between threads that hold in both the real and the simulated environment.
+ *
+ * <ul>
+ *   <li>{@link io.quorate.environment.threads.TaskBatches}: the order in which a shard delivers its
+ *       tasks.
+ * </ul>
+ */
+@NullMarked
+package io.quorate.environment.threads;
+
+import org.jspecify.annotations.NullMarked;
