@@ -224,6 +224,16 @@ groups:
           summary: "{{ $labels.instance }} reports that repair is overdue"
           description: >-
             Run 'nodetool repair status' to see which node is holding up the round, and why.
+      - alert: QuorateHorizonAhead
+        expr: quorate_problems{problem="QuorateHorizonAhead"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The purge horizon is ahead of the clock of {{ $labels.instance }}"
+          description: >-
+            Correct the clocks, start the voters that are down, and finalize any upgrade. The
+            horizon then falls by itself; see docs/clocks.md.
+
       - alert: QuorateCanaryLost
         expr: quorate_problems{problem="QuorateCanaryLost"} > 0
         labels: {severity: critical}

@@ -45,6 +45,7 @@ tests:
       - {series: 'quorate_problems{instance="a", problem="QuorateCursorExpires"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateLargeData"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateFutureTimestamps"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateHorizonAhead"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateWorkSetAside"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateSchemaDisagreement"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateCertificateExpires"}', values: '0x10 1x120'}
@@ -121,6 +122,7 @@ tests:
           - {labels: '{alertname="QuorateCursorExpires"}', value: 1}
           - {labels: '{alertname="QuorateLargeData"}', value: 1}
           - {labels: '{alertname="QuorateFutureTimestamps"}', value: 1}
+          - {labels: '{alertname="QuorateHorizonAhead"}', value: 1}
           - {labels: '{alertname="QuorateWorkSetAside"}', value: 1}
           - {labels: '{alertname="QuorateTransactionBlocked"}', value: 1}
           - {labels: '{alertname="QuorateDiskHanging"}', value: 1}

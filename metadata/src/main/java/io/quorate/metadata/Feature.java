@@ -84,6 +84,9 @@ public final class Feature {
   /** A schedule keeps weekly and monthly backups, and old backups keep no archived logs. */
   public static final String BACKUP_RETENTION = "backup-retention";
 
+  /** The purge horizon falls when the clocks return from the future. */
+  public static final String CLOCK_REWINDS = "clock-rewinds";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -105,6 +108,7 @@ public final class Feature {
                   TRANSACTIONS,
                   REGIONS,
                   RESTORES,
+                  CLOCK_REWINDS,
                   SUPERSEDED_LOGS,
                   CHANGE_FEED,
                   PAST_RINGS,

@@ -354,6 +354,14 @@ public sealed interface MetadataChange {
    */
   record EndComparison(long step, UUID hostId) implements RoundChange {}
 
+  /**
+   * The clocks have gone back, so the rounds prove nothing about the tombstones since then.
+   *
+   * @param round the newest round when this was proposed
+   * @param wallSeconds the time to which the clocks have returned
+   */
+  record RewindRounds(long round, long wallSeconds) implements RoundChange {}
+
   /** A change of the {@link TransactionState}. One that comes twice or late has no effect. */
   sealed interface TransactionChange extends MetadataChange {
 

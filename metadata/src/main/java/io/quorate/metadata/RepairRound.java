@@ -102,6 +102,13 @@ public record RepairRound(
         new TreeSet<>());
   }
 
+  /** Returns this round with a start that is not after a time. */
+  RepairRound begunBy(long wallSeconds) {
+    long start = Math.min(startSeconds, wallSeconds);
+    return new RepairRound(
+        number, step, stepEpoch, awaited, absent, start, marginSeconds, leastMicros, lacking);
+  }
+
   RepairRound endedBy(UUID hostId) {
     SortedSet<UUID> stillAwaited = PersistentSet.copyOf(awaited).without(List.of(hostId));
     return with(step, stepEpoch, stillAwaited, absent);

@@ -129,6 +129,10 @@ public record RepairRounds(
       return new Absence(horizonSeconds, Math.min(micros, sinceMicros), isBack, closedRound);
     }
 
+    Absence withHorizonUpTo(long seconds) {
+      return new Absence(Math.min(horizonSeconds, seconds), sinceMicros, isBack, closedRound);
+    }
+
     Absence back(boolean back) {
       return new Absence(horizonSeconds, sinceMicros, back, closedRound);
     }
@@ -139,6 +143,12 @@ public record RepairRounds(
     absences = PersistentMap.copyOf(absences);
     held = Collections.unmodifiableSortedMap(new TreeMap<>(held));
     newcomers = Collections.unmodifiableSortedSet(new TreeSet<>(newcomers));
+  }
+
+  /** Returns the horizon to which the rounds so far will lead. It should be in the past. */
+  public long comingHorizonSeconds() {
+    long start = Math.max(equalSeconds, newest.startSeconds());
+    return Math.max(horizonSeconds, start - newest.marginSeconds());
   }
 
   /** Returns the ranges of a keyspace that have a horizon of their own. */

@@ -7,6 +7,7 @@ import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.EndComparison;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
+import io.quorate.metadata.MetadataChange.RewindRounds;
 import io.quorate.metadata.MetadataChange.RoundChange;
 import io.quorate.metadata.RepairRound.Step;
 import io.quorate.metadata.RepairRounds.Absence;
@@ -102,6 +103,7 @@ final class RoundRules {
     switch (change) {
       case BeginRound begin -> rules.begin(begin);
       case CloseRound close -> rules.close(close);
+      case RewindRounds rewind -> rules.rewind(rewind.wallSeconds());
       case LeaveOutOfRound leave -> rules.leaveOut(leave.hosts());
       case EndComparison end -> rules.newest = rules.newest.endedBy(end.hostId());
     }
@@ -128,6 +130,7 @@ final class RoundRules {
           newest.stepEpoch() == end.step()
               && newest.step() == Step.COMPARING
               && newest.awaits(end.hostId());
+      case RewindRounds rewind -> newest.number() == rewind.round();
     };
   }
 
@@ -293,6 +296,20 @@ final class RoundRules {
     equalSeconds = newest.startSeconds();
     compared++;
     newest = newest.at(Step.DONE, epoch, List.of());
+  }
+
+  /** Lowers all times to that of a round which began when the clocks returned (rule A17). */
+  private void rewind(long wallSeconds) {
+    long horizon = Math.max(0, wallSeconds - newest.marginSeconds());
+    newest = newest.begunBy(wallSeconds);
+    equalSeconds = Math.min(equalSeconds, wallSeconds);
+    horizonSeconds = Math.min(horizonSeconds, horizon);
+    absences = absences.updated((_, absence) -> absence.withHorizonUpTo(horizon));
+    updateHolds(hold ->
+        new Hold(hold.stage(), Math.min(hold.horizonSeconds(), horizon), hold.sinceMicros()));
+    // Comparisons have left out the tombstones below the wrong horizon.
+    leastBeforeMicros = Math.min(leastBeforeMicros, TimeUnit.SECONDS.toMicros(horizon));
+    unreported = UNREPORTED_ROUNDS;
   }
 
   private void updateHolds(UnaryOperator<Hold> next) {

@@ -133,7 +133,13 @@ final class Assembly {
     OwnershipParts ownership = OwnershipParts.of(core, data, downtime, outdatedRows, events);
     RepairParts repair =
         RepairParts.of(
-            core, data, downtime, ownership.fetches(), opened.lastRound(), events::refused);
+            core,
+            data,
+            downtime,
+            ownership.fetches(),
+            opened.lastRound(),
+            opened.purgeHorizon().future(),
+            events::refused);
     Canaries canaries = new Canaries(core, data.coordinator());
     BackupParts backup = BackupParts.of(core, data, downtime, opened.encryption());
     return new NodeParts(

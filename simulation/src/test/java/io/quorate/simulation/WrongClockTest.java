@@ -104,6 +104,17 @@ class WrongClockTest {
                 "isForced, node.checkedClock()",
                 "isForced, (ON ? node.clock() : node.checkedClock())")),
         mistake(
+            "THE_HORIZON_NEVER_FALLS",
+            () -> new ClockLeapTest().aLaterDeletionReachesAnAbsentReplica(3, false),
+            new Edit(
+                "coordinator.replica.FutureHorizon",
+                "clock.earliestSeconds() + TOLERANCE_SECONDS",
+                "Long.MAX_VALUE")),
+        mistake(
+            "PURGES_UNTIL_THE_HORIZON_FALLS",
+            () -> new ClockLeapTest().withoutAMajorityNothingIsPurgedEvenWhenTheTimeHasCaughtUp(),
+            new Edit("coordinator.replica.PurgeHorizon", "future.isDoubted()", "false")),
+        mistake(
             "A_PAUSE_IS_A_LEAD",
             test::aPauseDoesNotAdvanceTheClusterClock,
             new Edit(

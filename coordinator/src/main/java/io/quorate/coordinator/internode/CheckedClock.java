@@ -1,6 +1,7 @@
 package io.quorate.coordinator.internode;
 
 import io.quorate.environment.Clock;
+import java.util.OptionalLong;
 
 /**
  * The wall clock of this node, checked against the clocks of the other nodes. Values get their
@@ -159,6 +160,21 @@ public final class CheckedClock implements Clock {
       case ALONE -> own.wallSeconds();
       case CUT_OFF, DISPUTED, AGREED -> Math.min(wallMicros(), micros(now)) / 1_000_000;
     };
+  }
+
+  /** Returns the time on which the clocks of the cluster agree now, if this node knows one. */
+  public OptionalLong agreedSeconds() {
+    Reference now = reference;
+    return switch (now.evidence) {
+      case NONE, CUT_OFF, DISPUTED -> OptionalLong.empty();
+      case ALONE -> OptionalLong.of(own.wallSeconds());
+      case AGREED -> OptionalLong.of(micros(now) / 1_000_000);
+    };
+  }
+
+  /** Returns the agreed time, or else the earliest time that may be right. */
+  public long earliestSeconds() {
+    return agreedSeconds().orElse(Math.min(own.wallSeconds(), wallSeconds()));
   }
 
   private long micros(Reference of) {

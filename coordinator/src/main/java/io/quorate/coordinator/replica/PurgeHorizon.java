@@ -49,6 +49,7 @@ public final class PurgeHorizon implements PurgeRule {
   private final UUID hostId;
   private final Shards shards;
   private final CheckedClock clock;
+  private final FutureHorizon future;
 
   private volatile State state = new State(ClusterMetadata.EMPTY, new ConcurrentHashMap<>());
 
@@ -64,6 +65,11 @@ public final class PurgeHorizon implements PurgeRule {
     this.clock = clock;
     this.hostId = hostId;
     this.shards = shards;
+    this.future = new FutureHorizon(clock, () -> state.metadata.repairRounds());
+  }
+
+  public FutureHorizon future() {
+    return future;
   }
 
   /**
@@ -200,6 +206,11 @@ public final class PurgeHorizon implements PurgeRule {
     }
     // A node that is starting does not know the tables yet.
     if (table == null) {
+      return Horizon.of(Purge.NONE);
+    }
+    // The doubt ends with newer metadata, which may have come just now.
+    if (future.isDoubted()
+        || state.metadata.repairRounds().horizonSeconds() < now.repairRounds().horizonSeconds()) {
       return Horizon.of(Purge.NONE);
     }
     RepairRounds rounds = now.repairRounds();

@@ -121,6 +121,7 @@ public final class MetadataCodec {
       case MetadataChange.CloseRound c -> 18;
       case MetadataChange.LeaveOutOfRound c -> 19;
       case MetadataChange.EndComparison c -> 20;
+      case MetadataChange.RewindRounds c -> 45;
       case MetadataChange.CreateAs c -> 22;
       case MetadataChange.ChangeRoles c -> 23;
       case MetadataChange.RaiseLifetimeLimit c -> 24;
@@ -246,6 +247,10 @@ public final class MetadataCodec {
         out.writeLong(c.round());
         out.writeUuids(c.hosts());
       }
+      case MetadataChange.RewindRounds c -> {
+        out.writeLong(c.round());
+        out.writeLong(c.wallSeconds());
+      }
       case MetadataChange.EndComparison c -> {
         out.writeLong(c.step());
         out.writeUuid(c.hostId());
@@ -336,6 +341,7 @@ public final class MetadataCodec {
       case 32 -> TransactionStateCodec.readChange(in);
       case 33 -> RestoreCodec.readChange(in);
       case 40 -> new MetadataChange.Annotate(in.readText(), SchemaCodec.readAnnotations(in));
+      case 45 -> new MetadataChange.RewindRounds(in.readLong(), in.readLong());
       default -> throw MetadataInput.unknown("kind " + code + " of change");
     };
   }

@@ -423,6 +423,10 @@ public final class ProblemWatch {
   }
 
   private void addLateRepair(List<Problem> problems) {
+    String ahead = parts.repair().rounds().horizonProblem();
+    if (ahead != null) {
+      problems.add(Alert.HORIZON_AHEAD.because(ahead));
+    }
     if (parts.repair().rounds().isLate()) {
       ClusterMetadata metadata = node.metadata();
       List<String> awaited =

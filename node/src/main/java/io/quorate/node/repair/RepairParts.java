@@ -1,6 +1,7 @@
 package io.quorate.node.repair;
 
 import io.quorate.coordinator.repair.RepairService;
+import io.quorate.coordinator.replica.FutureHorizon;
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
@@ -24,12 +25,13 @@ public record RepairParts(TableRepairs tables, RoundMember rounds, List<NodeServ
       Downtime downtime,
       RangeFetch.Services fetches,
       ClosedRound lastRound,
+      FutureHorizon future,
       Consumer<String> refuse) {
     RepairService service =
         new RepairService(node.environment(), data.replicas(), data.requests(), fetches.throttle());
     TableRepairs tables = new TableRepairs(node.shard(), service, node.tasks()::add);
     RoundServices services = new RoundServices(node, data);
-    RoundMember rounds = new RoundMember(services, downtime, tables, lastRound, refuse);
+    RoundMember rounds = new RoundMember(services, downtime, tables, lastRound, future, refuse);
     return new RepairParts(
         tables,
         rounds,

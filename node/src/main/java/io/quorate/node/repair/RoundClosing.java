@@ -201,7 +201,7 @@ final class RoundClosing {
       startSeconds = Math.min(startSeconds, seconds);
       least = Math.min(least, seconds);
     }
-    // Earlier rounds have not heard of such an intent, and the horizon never falls.
+    // Earlier rounds have not heard of such an intent, and no round lowers the horizon.
     return least < passedSeconds ? fail("it has an old intent") : NOTHING;
   }
 

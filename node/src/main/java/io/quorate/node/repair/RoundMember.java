@@ -3,13 +3,16 @@ package io.quorate.node.repair;
 import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.steps;
 
+import io.quorate.coordinator.replica.FutureHorizon;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.EndComparison;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
+import io.quorate.metadata.MetadataChange.RewindRounds;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
@@ -21,6 +24,7 @@ import io.quorate.node.data.LackingNodes;
 import io.quorate.node.state.NodeService;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -65,6 +69,7 @@ public final class RoundMember implements NodeService {
   private final RoundServices services;
   private final LackingNodes lacking;
   private final Downtime downtime;
+  private final FutureHorizon future;
   private final TableRepairs repairs;
   private final Path dataDirectory;
   private final Worker worker;
@@ -95,6 +100,9 @@ public final class RoundMember implements NodeService {
   /** The time when this node learned that the cluster has tables. */
   private volatile long tablesSinceNanos;
 
+  /** The purge horizon at the last look. */
+  private long horizonSeconds;
+
   private boolean isStarted;
   private boolean isStopped;
 
@@ -107,7 +115,9 @@ public final class RoundMember implements NodeService {
       Downtime downtime,
       TableRepairs repairs,
       ClosedRound last,
+      FutureHorizon future,
       Consumer<String> fail) {
+    this.future = future;
     this.node = services.node();
     this.services = services;
     this.lacking = services.data().lacking();
@@ -147,6 +157,16 @@ public final class RoundMember implements NodeService {
   public boolean isLate() {
     long expected = LATE_INTERVALS * services.intervalNanos() + RoundServices.MAX_GRACE_NANOS;
     return lagSeconds() > TimeUnit.NANOSECONDS.toSeconds(expected);
+  }
+
+  /** Describes a purge horizon in the future; null if there is none. Safe for any thread. */
+  public @Nullable String horizonProblem() {
+    long seconds = node.metadata().repairRounds().comingHorizonSeconds();
+    return future.isDoubted()
+        ? "the clock has gone back behind the purge horizon ("
+            + Instant.ofEpochSecond(seconds)
+            + "), so this node purges no tombstones"
+        : null;
   }
 
   /** Returns what this node waits for before it can close the present round; null if nothing. */
@@ -234,6 +254,13 @@ public final class RoundMember implements NodeService {
       stepEpoch = newest.stepEpoch();
       stepSinceNanos = now;
     }
+    if (rounds.horizonSeconds() < horizonSeconds) {
+      log.warn(
+          "the clocks have gone back, so the purge horizon falls from {} to {}; see docs/clocks.md",
+          Instant.ofEpochSecond(horizonSeconds),
+          Instant.ofEpochSecond(rounds.horizonSeconds()));
+    }
+    horizonSeconds = rounds.horizonSeconds();
     boolean isAwaited = newest.awaits(node.hostId());
     RoundClosing before = closing;
     if (newest.step() == RepairRound.Step.CLOSING && isAwaited) {
@@ -320,6 +347,7 @@ public final class RoundMember implements NodeService {
   // Beginning rounds, and leaving out nodes
 
   private void reconcile() {
+    boolean isDoubted = future.isDoubted();
     if (!node.life().isNormal() || isStopped) {
       return;
     }
@@ -328,6 +356,9 @@ public final class RoundMember implements NodeService {
     long now = node.clock().nanos();
     if (!metadata.hasTables()) {
       tablesSinceNanos = now;
+    }
+    if (isDoubted && proposals.isIdle() && metadata.features().contains(Feature.CLOCK_REWINDS)) {
+      future.rewindSeconds().ifPresent(this::rewind);
     }
     if (!metadata.hasTables() || !proposals.isIdle()) {
       return;
@@ -348,8 +379,15 @@ public final class RoundMember implements NodeService {
       proposals.start(
           node.offer(
               new BeginRound(
-                  newest.number(), node.clock().wallSeconds(), marginSeconds(), absent(metadata))));
+                  newest.number(),
+                  node.checkedClock().earliestSeconds(),
+                  marginSeconds(),
+                  absent(metadata))));
     }
+  }
+
+  private void rewind(long seconds) {
+    proposals.start(node.offer(new RewindRounds(newestRound().number(), seconds)));
   }
 
   /** Returns whether this node begins the regular rounds. It does no harm if several nodes try. */

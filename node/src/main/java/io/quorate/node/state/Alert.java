@@ -106,6 +106,11 @@ public enum Alert {
       "QuorateRepairLate",
       false,
       "Run 'nodetool repair status' to see which node is holding up the round, and why."),
+  HORIZON_AHEAD(
+      "QuorateHorizonAhead",
+      false,
+      "Correct the clocks, start the voters that are down, and finalize any upgrade. The horizon"
+          + " then falls by itself; see docs/clocks.md."),
   CANARY_LOST(
       "QuorateCanaryLost",
       true,

@@ -1,0 +1,116 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.RepairRounds;
+import io.quorate.node.repair.RoundMember;
+import io.quorate.protocol.ConsistencyLevel;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** If this breaks, clocks that were all ahead for a moment do harm long after their correction. */
+class ClockLeapTest {
+  private static final long YEAR_SECONDS = TimeUnit.DAYS.toSeconds(365);
+
+  private final LostMessages messages = new LostMessages();
+  private final StoryCluster nodes =
+      new StoryCluster(
+              3,
+              cluster -> {
+                cluster.setRepairInterval(6_000);
+                cluster.filterMessaging(messages::filter);
+              })
+          .withTable(3, "");
+
+  private void leap(long seconds) {
+    nodes.cluster.hosts().forEach(host -> host.jumpClock(TimeUnit.SECONDS.toMicros(seconds)));
+    nodes.runFor(2);
+  }
+
+  private RepairRounds rounds() {
+    return nodes.cluster.metadata(nodes.first).repairRounds();
+  }
+
+  private void runRounds(int count) {
+    long wanted = rounds().compared() + count;
+    nodes.await(() -> rounds().compared() >= wanted);
+  }
+
+  /** The further rows end the segment of the commit log that would keep the tombstone. */
+  private void compact(SimulatedHost host) {
+    for (int key = 100; key < 300; key++) {
+      nodes.run(host, ConsistencyLevel.ONE, "INSERT INTO k.t (k, v) VALUES (" + key + ", -1)");
+    }
+    nodes.compact(host);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "3, false", "3, true"})
+  void aLaterDeletionReachesAnAbsentReplica(int roundsAhead, boolean leavesEarly) {
+    nodes.run(nodes.first, ConsistencyLevel.ALL, "INSERT INTO k.t (k, v) VALUES (1, 1)");
+    runRounds(1);
+    leap(YEAR_SECONDS);
+    runRounds(roundsAhead);
+    if (leavesEarly) {
+      nodes.last.kill();
+      runRounds(1);
+    }
+    leap(-YEAR_SECONDS);
+    if (!leavesEarly) {
+      runRounds(1);
+      nodes.last.kill();
+    }
+    nodes.runFor(15);
+    nodes.run("DELETE FROM k.t WHERE k = 1");
+    runRounds(2);
+    nodes.cluster.serving().forEach(this::compact);
+    nodes.start(nodes.last);
+    runRounds(2);
+
+    assertThat(nodes.values()).isZero();
+    long now = nodes.cluster.wallSeconds(nodes.first);
+    assertThat(rounds().horizonSeconds()).isBetween(now - 60, now);
+  }
+
+  @Test
+  void withoutAMajorityNothingIsPurgedEvenWhenTheTimeHasCaughtUp() {
+    nodes.run(nodes.first, ConsistencyLevel.ALL, "INSERT INTO k.t (k, v) VALUES (1, 1)");
+    leap(150);
+    runRounds(3);
+    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.RAFT));
+    leap(-150);
+    nodes.last.kill();
+    nodes.runFor(15);
+    nodes.run("DELETE FROM k.t WHERE k = 1");
+    nodes.runFor(150);
+    nodes.cluster.serving().forEach(this::compact);
+    RoundMember member = nodes.cluster.node(nodes.first).parts().repair().rounds();
+    assertThat(member.horizonProblem()).contains("purges no tombstones");
+
+    messages.lose((_, _, _) -> false);
+    nodes.start(nodes.last);
+    runRounds(3);
+    nodes.cluster.serving().forEach(this::compact);
+
+    assertThat(nodes.values()).isZero();
+    assertThat(member.horizonProblem()).isNull();
+  }
+
+  @Test
+  void oneSlowClockLowersNoHorizon() {
+    runRounds(3);
+    long horizon = rounds().horizonSeconds();
+    nodes.last.kill();
+    nodes.last.jumpClock(-TimeUnit.SECONDS.toMicros(YEAR_SECONDS));
+    nodes.cluster.start(nodes.last);
+
+    assertThat(
+            nodes.world.runUntil(
+                () -> rounds().horizonSeconds() < horizon, TimeUnit.SECONDS.toNanos(30)))
+        .isFalse();
+  }
+}
