@@ -59,6 +59,7 @@ public final class ChangeFeed {
 
   private final Session session;
   private final String select;
+  private final @Nullable String keyspace;
   private byte @Nullable [] cursor;
   private boolean isFromNow;
   private int partIndex;
@@ -72,6 +73,7 @@ public final class ChangeFeed {
 
   ChangeFeed(Session session, String select) {
     this.session = session;
+    this.keyspace = session.keyspace();
     this.select = select.replaceFirst(";\\s*$", "");
   }
 
@@ -203,7 +205,7 @@ public final class ChangeFeed {
 
   private FeedColumns columns() {
     if (columns == null) {
-      columns = FeedColumns.read(session, session.prepare(select).result().columns());
+      columns = FeedColumns.read(session, session.prepare(select, keyspace).result().columns());
     }
     return columns;
   }
@@ -215,6 +217,7 @@ public final class ChangeFeed {
             statement()
                 .withConsistency(ConsistencyLevel.LOCAL_QUORUM)
                 .inLocalDatacenter()
+                .inKeyspace(keyspace)
                 .withTimeout(usual.compareTo(LEAST_TIMEOUT) > 0 ? usual : LEAST_TIMEOUT));
     List<ColumnSpec> selected = FeedColumns.selected(result.columns());
     if (columns == null || !columns.selected().equals(selected)) {

@@ -116,14 +116,33 @@ final class Codecs {
     if (value instanceof Optional<?> optional) {
       return standard(type, optional.orElse(null));
     }
-    if (!JavaValues.javaType(type).isInstance(value)) {
-      for (UserCodec<?, ?> codec : userCodecs) {
-        if (codec.type().isInstance(value)) {
-          return builtInStandard(type, codec.write(value));
-        }
+    ValueCopier.Copied copy = value instanceof ValueCopier.Copied copied ? copied : null;
+    Object original = copy == null ? value : copy.original;
+    UserCodec<?, ?> codec =
+        JavaValues.javaType(type).isInstance(original) ? null : userCodecOf(original);
+    Object contents;
+    if (codec == null) {
+      contents = copy == null ? value : copy.contents.get();
+    } else {
+      contents =
+          copy == null || copy.converted == null ? codec.write(original) : copy.converted.get();
+    }
+    Object standard = builtInStandard(type, contents);
+    // The error for a record that does not fit names the application's class.
+    return standard instanceof RecordMapper.Components unfit ? unfit.record() : standard;
+  }
+
+  boolean hasUserCodecs() {
+    return !userCodecs.isEmpty();
+  }
+
+  @Nullable UserCodec<?, ?> userCodecOf(Object value) {
+    for (UserCodec<?, ?> codec : userCodecs) {
+      if (codec.type().isInstance(value)) {
+        return codec;
       }
     }
-    return builtInStandard(type, value);
+    return null;
   }
 
   private Object builtInStandard(CqlType type, Object value) {
@@ -185,14 +204,14 @@ final class Codecs {
     return fields;
   }
 
-  private static Collection<@Nullable Object> convert(Collection<?> elements, Reader element) {
+  static Collection<@Nullable Object> convert(Collection<?> elements, Reader element) {
     Collection<@Nullable Object> converted =
         elements instanceof Set ? new LinkedHashSet<>() : new ArrayList<>(elements.size());
     elements.forEach(each -> converted.add(element.read(each)));
     return converted;
   }
 
-  private static Map<@Nullable Object, @Nullable Object> convert(
+  static Map<@Nullable Object, @Nullable Object> convert(
       Map<?, ?> entries, Reader key, Reader value) {
     Map<@Nullable Object, @Nullable Object> converted = new LinkedHashMap<>();
     entries.forEach((name, each) -> converted.put(key.read(name), value.read(each)));

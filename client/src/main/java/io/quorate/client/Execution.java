@@ -109,7 +109,7 @@ final class Execution implements Connection.Callback {
     this.statement = statement;
     this.nodes = session.cluster().route(statement);
     this.deadlineNanos = deadlineNanos;
-    this.keyspace = statement.keyspace() == null ? session.keyspace() : statement.keyspace();
+    this.keyspace = session.keyspaceOf(statement);
     this.requestId =
         statement.requestId() == null && statement.isTransaction()
             ? Statement.newRequestId()

@@ -49,10 +49,10 @@ public final class NamedValues {
     return values;
   }
 
-  NamedValues copy() {
+  NamedValues copy(ValueCopier copier) {
     NamedValues copy = new NamedValues();
-    copy.byName.putAll(byName);
-    copy.record = record;
+    byName.forEach((name, value) -> copy.byName.put(name, copier.copy(value)));
+    copy.record = record == null ? null : RecordMapper.Components.of(record).copy(copier);
     return copy;
   }
 

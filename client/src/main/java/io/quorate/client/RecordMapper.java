@@ -81,6 +81,24 @@ final class RecordMapper {
     }
   }
 
+  /** The values that the components of a record had at one time. It can stand for that record. */
+  record Components(Record record, List<@Nullable Object> values) {
+    static Components of(Record record) {
+      if (record instanceof Components taken) {
+        return taken;
+      }
+      List<@Nullable Object> values = new ArrayList<>();
+      SHAPES.get(record.getClass()).components().forEach(each -> values.add(each.valueIn(record)));
+      return new Components(record, values);
+    }
+
+    Components copy(ValueCopier copier) {
+      List<@Nullable Object> copies = new ArrayList<>(values.size());
+      values.forEach(each -> copies.add(copier.copy(each)));
+      return new Components(record, copies);
+    }
+  }
+
   private final List<ColumnSpec> columns;
   private final Codecs codecs;
   private final Constructor<?> constructor;
@@ -125,8 +143,10 @@ final class RecordMapper {
   /** Returns the components of a record in order, each under the name of its column. */
   static Map<String, @Nullable Object> byColumn(Record record, List<String> columns) {
     Map<String, @Nullable Object> values = new LinkedHashMap<>();
-    for (Component component : SHAPES.get(record.getClass()).components()) {
-      values.put(component.column(columns), component.valueIn(record));
+    Components given = Components.of(record);
+    List<Component> components = SHAPES.get(given.record().getClass()).components();
+    for (int i = 0; i < components.size(); i++) {
+      values.put(components.get(i).column(columns), given.values().get(i));
     }
     return values;
   }

@@ -126,7 +126,8 @@ public final class Session implements AutoCloseable {
    * The subscriber is called on the threads of the driver, so it must not block.
    */
   public Flow.Publisher<Row> publish(Statement statement) {
-    return subscriber -> RowSubscription.start(subscriber, () -> executeAsync(statement));
+    Statement taken = statement.convertedBy(config.codecs()).inKeyspace(keyspaceOf(statement));
+    return subscriber -> RowSubscription.start(subscriber, () -> executeAsync(taken));
   }
 
   /**
@@ -203,7 +204,7 @@ public final class Session implements AutoCloseable {
   private CompletableFuture<ResultPage> start(Statement statement, Call call) {
     try {
       return statement.isUnbound()
-          ? bindAndExecute(statement, call)
+          ? bindAndExecute(statement.convertedBy(config.codecs()), call)
           : Execution.start(this, statement, call);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e); // observers and subscribers see only the future
@@ -217,9 +218,9 @@ public final class Session implements AutoCloseable {
   private CompletableFuture<ResultPage> bindAndExecute(Statement statement, Call call) {
     BatchParts batch = statement.batch();
     if (batch != null) {
-      return bindAndExecuteBatch(statement, batch, keyspace, call, true);
+      return bindAndExecuteBatch(statement, batch, keyspaceOf(statement), call, true);
     }
-    StatementCache.Text text = new StatementCache.Text(statement.text(), keyspace);
+    StatementCache.Text text = new StatementCache.Text(statement.text(), keyspaceOf(statement));
     CompletableFuture<PreparedStatement> preparation = statements.get(text);
     return executeWhenPrepared(statement, preparation, call)
         .exceptionallyCompose(error -> {
@@ -307,7 +308,12 @@ public final class Session implements AutoCloseable {
    * keyspace of the session, also after {@code USE}.
    */
   public PreparedStatement prepare(String cql) {
-    return await(prepareAsync(cql), config.requestTimeout().toMillis());
+    return prepare(cql, keyspace);
+  }
+
+  PreparedStatement prepare(String cql, @Nullable String inKeyspace) {
+    return await(
+        prepareText(new StatementCache.Text(cql, inKeyspace)), config.requestTimeout().toMillis());
   }
 
   /** Like {@link #prepare}, without waiting. */
@@ -361,6 +367,10 @@ public final class Session implements AutoCloseable {
   /** The default keyspace: that of the last {@code USE}, or else of the builder, or null. */
   public @Nullable String keyspace() {
     return keyspace;
+  }
+
+  @Nullable String keyspaceOf(Statement statement) {
+    return statement.keyspace() == null ? keyspace : statement.keyspace();
   }
 
   void use(String name) {

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Statement.of("SELECT name FROM users WHERE id = ?", id).withConsistency(QUORUM)
  * }</pre>
  *
- * <p>Immutable: each method that begins with {@code with} returns a changed copy.
+ * <p>Immutable: each method that begins with {@code with} returns a changed copy. A statement
+ * copies its values, so the application can reuse its collections, arrays and buffers. An object
+ * with a {@linkplain SessionBuilder#codec codec} is read when the statement is passed to a session.
  */
 public final class Statement {
   /**
@@ -59,7 +61,9 @@ public final class Statement {
   private boolean isLocal;
   private RareOptions rare = RareOptions.NONE;
 
-  /** The keyspace in which the first page was read; null for the present one of the session. */
+  /**
+   * The keyspace of a feed, a publisher or a first page; null for the present one of the session.
+   */
   private @Nullable String keyspace;
 
   /** The options that few statements have. They are apart, so that other statements are small. */
@@ -115,12 +119,17 @@ public final class Statement {
    * @param values their Java types are those of {@link Row}
    */
   public static Statement of(String text, @Nullable Object... values) {
-    return new Statement(text, null, BoundValues.NONE, values.length == 0 ? null : values.clone());
+    return new Statement(
+        text,
+        null,
+        BoundValues.NONE,
+        values.length == 0 ? null : new ValueCopier(Codecs.BUILT_IN).copyAll(values));
   }
 
   /** Creates a statement from its CQL text, with a value for each {@code :name} in the text. */
   public static Statement of(String text, NamedValues values) {
-    return new Statement(text, null, BoundValues.NONE, values.copy());
+    return new Statement(
+        text, null, BoundValues.NONE, values.copy(new ValueCopier(Codecs.BUILT_IN)));
   }
 
   /**
@@ -186,6 +195,25 @@ public final class Statement {
   /** Returns whether the session must prepare the text, because its values are not encoded yet. */
   boolean isUnbound() {
     return arguments != null || (batch != null && batch.isUnbound());
+  }
+
+  /** Returns a statement that no longer reads the objects for which there are codecs. */
+  Statement convertedBy(Codecs codecs) {
+    if (!codecs.hasUserCodecs() || !isUnbound()) {
+      return this;
+    }
+    if (batch != null) {
+      return with(
+          new BatchParts(
+              batch.kind(),
+              batch.statements().stream().map(each -> each.convertedBy(codecs)).toList()));
+    }
+    ValueCopier copier = new ValueCopier(codecs);
+    Object copied =
+        arguments instanceof NamedValues named
+            ? named.copy(copier)
+            : copier.copyAll((@Nullable Object[]) Objects.requireNonNull(arguments));
+    return new Statement(this, null, values, copied);
   }
 
   /** Returns this statement with encoded values. */
@@ -258,13 +286,13 @@ public final class Statement {
 
   /** The position of the page; null for the first one. */
   public byte @Nullable [] pagingState() {
-    return pagingState;
+    return pagingState == null ? null : pagingState.clone();
   }
 
   /** Returns a copy that reads the page at a position, see {@link ResultPage#pagingState}. */
   public Statement withPagingState(byte @Nullable [] state) {
     Statement copy = copy();
-    copy.pagingState = state;
+    copy.pagingState = state == null ? null : state.clone();
     return copy;
   }
 

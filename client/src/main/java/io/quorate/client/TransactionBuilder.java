@@ -54,7 +54,9 @@ public final class TransactionBuilder {
                 ? value.text
                 : argument instanceof Text text
                     ? text
-                    : new Text("?", Collections.singletonList(argument));
+                    : new Text(
+                        "?",
+                        Collections.singletonList(new ValueCopier(Codecs.BUILT_IN).copy(argument)));
         cql.append(template, copied, at).append(inner.cql);
         values.addAll(inner.values);
         copied = at + 1;

@@ -14,9 +14,10 @@
  *       io.quorate.client.FeedPage}, {@link io.quorate.client.Change}, {@link
  *       io.quorate.client.PrimaryKey}: its results, from {@code FeedColumns}. {@link
  *       io.quorate.client.InvalidCursorException}: changes may be lost.
- *   <li>{@code BatchParts}: the statements of a batch. {@code Codecs}, {@code RecordMapper}:
- *       convert values to and from the types of the application. {@link io.quorate.client.Uuids}:
- *       time UUIDs. {@code RowSubscription}: rows as a reactive stream.
+ *   <li>{@code BatchParts}: the statements of a batch. {@code ValueCopier}: takes the values of a
+ *       call. {@code Codecs}, {@code RecordMapper}: convert values to and from the types of the
+ *       application. {@link io.quorate.client.Uuids}: time UUIDs. {@code RowSubscription}: rows as
+ *       a reactive stream.
  *   <li>{@link io.quorate.client.KeyspaceSchema}: tables and columns, from {@code SchemaReader}.
  *   <li>{@link io.quorate.client.StatementObserver}: the hook for metrics and tracing, which {@code
  *       ObservedExecution} calls.
