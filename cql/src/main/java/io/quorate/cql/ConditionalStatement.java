@@ -155,7 +155,7 @@ final class ConditionalStatement implements SerialStatement {
   /** Returns the cells of the conditions, and the cells whose timestamps the change must exceed. */
   private CellSelection cells() {
     WantedCells wanted = new WantedCells();
-    ElementIds ids = ElementIds.of(1);
+    ElementIds ids = ElementIds.of(1, context.timeUuids());
     ChangeSize size = new ChangeSize();
     Work work = new Work(context.clock());
     try {
@@ -180,7 +180,7 @@ final class ConditionalStatement implements SerialStatement {
 
   @Override
   public Evaluation evaluate(byte[] fragment, long timestampMicros, long nowSeconds) {
-    ElementIds ids = ElementIds.of(timestampMicros);
+    ElementIds ids = ElementIds.of(timestampMicros, context.timeUuids());
     ChangeSize size = new ChangeSize();
     Work work = new Work(context.clock());
     try {

@@ -87,6 +87,12 @@ public final class Feature {
   /** The purge horizon falls when the clocks return from the future. */
   public static final String CLOCK_REWINDS = "clock-rewinds";
 
+  /** The elements of a new list have identifiers that those of no other list have. */
+  public static final String DISTINCT_LISTS = "distinct-lists";
+
+  /** A backup schedule that is switched off keeps its other options. */
+  public static final String PAUSED_SCHEDULES = "paused-schedules";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -96,6 +102,8 @@ public final class Feature {
                   BACKUP_CUTS,
                   BACKUP_RETENTION,
                   COUNTER_TERMS,
+                  DISTINCT_LISTS,
+                  PAUSED_SCHEDULES,
                   GRACE_PERIODS,
                   REPLICATION_CHECKS,
                   CONSTRAINTS,

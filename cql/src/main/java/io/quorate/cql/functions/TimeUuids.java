@@ -59,6 +59,13 @@ public final class TimeUuids {
     return TimeUuid.of(micros * STEPS_PER_MICRO + EPOCH_STEPS, low);
   }
 
+  /** As {@link #at}, with 21 random bits of this node. So two nodes hardly ever get one UUID. */
+  public UUID ownAt(long micros, int number) {
+    UUID shared = at(micros, number);
+    long node = (clockSequenceAndNode & 0x7F7F7F) << 40;
+    return new UUID(shared.getMostSignificantBits(), shared.getLeastSignificantBits() | node);
+  }
+
   static UUID lowestAt(long millis) {
     return TimeUuid.of(millis * STEPS_PER_MILLI + EPOCH_STEPS, LOWEST);
   }

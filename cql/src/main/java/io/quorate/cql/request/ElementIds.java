@@ -1,7 +1,13 @@
 package io.quorate.cql.request;
 
 import io.quorate.cql.functions.TimeUuids;
+import io.quorate.environment.TimeUuid;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.protocol.Murmur3;
+import io.quorate.protocol.types.ByteSink;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * Creates the identifiers of the elements that one request writes to lists. Their order is that of
@@ -11,12 +17,24 @@ import java.util.UUID;
  * the elements that they add must have the same order, although nodes with different clocks may
  * decide them. So their identifiers are made of the timestamp of the update.
  *
- * <p>The elements of a new list have the same identifiers on each node. They are numbered for the
- * whole request. Example: a driver sends {@code l = [1, 2]} to node A, gets no answer, and sends it
- * to node B with the same timestamp. With the identifiers of two clocks, the list would be {@code
- * [1, 2, 1, 2]}.
+ * <p>The identifiers of a new list depend only on its request. Example: a driver sends {@code l =
+ * [1, 2]} to node A, gets no answer, and sends it to node B with the same timestamp. With the
+ * identifiers of two clocks, the list would be {@code [1, 2, 1, 2]}. But two different writes never
+ * share an identifier: the removal of an element of the old list would hit the new list too.
+ *
+ * <pre>
+ *   time       the timestamp, counted in steps of 100 ns: between 1970 and 1984
+ *   low half   number of the list in its request u16 | (hash of the write + index) u48
+ * </pre>
  */
 public abstract class ElementIds {
+  private static final long LAST_NEW_LIST_STEPS = 1L << 52;
+  private static final int HASH_BITS = 48;
+  private static final long LAST_LIST_NUMBER = 0xFFFF;
+
+  /** A timeuuid compares the bytes of its low half as signed numbers. */
+  private static final long SIGN_BITS = 0x8080808080808080L;
+
   private int newListCount;
   private boolean appendsNewLists;
 
@@ -27,24 +45,46 @@ public abstract class ElementIds {
   public abstract UUID nextDescending();
 
   /**
-   * Returns an identifier for the next element of a list that replaces the old one. It is between
-   * those of all elements that are added later at the beginning and at the end.
+   * Returns the identifiers for a list that replaces the old one. They are between those of all
+   * elements that are added at the beginning and at the end.
    */
-  public final UUID nextOfNewList() {
-    return appendsNewLists ? next() : TimeUuids.at(0, newListCount++);
+  public final Supplier<UUID> ofNewList(
+      ValueSlot list, long timestampMicros, ClusterMetadata cluster) {
+    if (appendsNewLists) {
+      return this::next;
+    }
+    if (!cluster.features().contains(Feature.DISTINCT_LISTS)) {
+      return () -> TimeUuids.at(0, newListCount++); // a retry may reach a node of 0.3.0
+    }
+    int number = newListCount++;
+    ByteSink write = new ByteSink(20);
+    write.writeLong(Murmur3.token(list.bytes, list.offset, list.length));
+    write.writeLong(timestampMicros);
+    write.writeInt(number);
+    // The hash leaves one bit free, so that no index overflows.
+    long hash = Murmur3.token(write.array(), 0, write.length()) >>> (Long.SIZE - HASH_BITS + 1);
+    long steps = TimeUuid.EPOCH_STEPS + Math.clamp(timestampMicros, 1, LAST_NEW_LIST_STEPS);
+    return new Supplier<>() {
+      private long low = (Math.min(number, LAST_LIST_NUMBER) << HASH_BITS) | hash;
+
+      @Override
+      public UUID get() {
+        return TimeUuid.of(steps, low++ ^ SIGN_BITS);
+      }
+    };
   }
 
   /**
    * Gives the elements of new lists the identifiers of appended ones, as Cassandra does. This is
    * for a batch that also changes single elements. Its deletion of the old list spares these, so
-   * they must not get the identifier of a new element. Such a batch cannot be repeated safely
+   * all elements must be in the order of the statements. Such a batch cannot be repeated safely
    * anyway.
    */
   public final void appendNewLists() {
     appendsNewLists = true;
   }
 
-  /** Numbers the elements of new lists from the start, because the request is computed again. */
+  /** Numbers the new lists from the start, because the request is computed again. */
   final void restart() {
     newListCount = 0;
   }
@@ -67,20 +107,21 @@ public abstract class ElementIds {
   /**
    * Returns the identifiers for one conditional update.
    *
-   * @param timestampMicros above those of all earlier updates of the lists that it writes
+   * @param timestampMicros above those of all earlier updates of the lists that it writes. At
+   *     {@code LOCAL_SERIAL}, another data centre may use the same one
    */
-  public static ElementIds of(long timestampMicros) {
+  public static ElementIds of(long timestampMicros, TimeUuids node) {
     return new ElementIds() {
       private int count;
 
       @Override
       public UUID next() {
-        return TimeUuids.at(timestampMicros, count++);
+        return node.ownAt(timestampMicros, count++);
       }
 
       @Override
       public UUID nextDescending() {
-        return TimeUuids.at(-timestampMicros, Integer.MAX_VALUE - count++);
+        return node.ownAt(-timestampMicros, Integer.MAX_VALUE - count++);
       }
     };
   }

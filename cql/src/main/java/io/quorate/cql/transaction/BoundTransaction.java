@@ -119,7 +119,7 @@ public final class BoundTransaction implements Transaction {
         context.at(
             timestampMicros,
             nowSeconds,
-            ElementIds.of(timestampMicros),
+            ElementIds.of(timestampMicros, context.timeUuids()),
             new ChangeSize(),
             new Work(context.clock()));
     try {

@@ -170,7 +170,7 @@ final class Footprint {
   /** Returns a context for changes that are not written. It needs no timestamp of the node. */
   private ExecutionContext trial(BoundValues values, ChangeSize size) {
     return context
-        .at(2, context.nowSeconds(), ElementIds.of(2), size, context.work())
+        .at(2, context.nowSeconds(), ElementIds.of(2, context.timeUuids()), size, context.work())
         .withValues(values);
   }
 

@@ -70,6 +70,10 @@ final class CellChanges {
     this.nowSeconds = nowSeconds;
   }
 
+  long timestampMicros() {
+    return timestampMicros;
+  }
+
   int ttlSeconds() {
     return ttlSeconds;
   }

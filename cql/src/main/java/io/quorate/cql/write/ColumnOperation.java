@@ -97,7 +97,11 @@ sealed interface ColumnOperation {
       changes.replaceAll();
       if (!slot.isNull()) {
         ElementIds ids = context.elementIds();
-        putAll(column.type(), slot.bytes, slot.offset, slot.length, ids::nextOfNewList, changes);
+        Supplier<UUID> next =
+            column.type() instanceof ListType
+                ? ids.ofNewList(slot, changes.timestampMicros(), context.coordinator().metadata())
+                : ids::next;
+        putAll(column.type(), slot.bytes, slot.offset, slot.length, next, changes);
       }
     }
   }
