@@ -20,7 +20,6 @@ import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ResultMetadata;
-import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,8 +145,7 @@ final class Planner {
 
   private static ExpressionBuilder expressions(
       TableMetadata table, Schema schema, Markers markers, PlanSize size) {
-    List<CqlType> keyTypes = table.partitionKey().stream().map(ColumnMetadata::type).toList();
-    return new ExpressionBuilder(markers, size, schema.userTypes(table.keyspace()), keyTypes);
+    return new ExpressionBuilder(markers, size, schema.userTypes(table.keyspace()), table);
   }
 
   private static Plan select(

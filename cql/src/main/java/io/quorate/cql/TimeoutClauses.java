@@ -40,7 +40,7 @@ final class TimeoutClauses {
       QualifiedName table = tableOf(statement);
       String keyspace = schema.keyspaceOf(table);
       durations.add(
-          new ExpressionBuilder(markers, size, schema.userTypes(keyspace), List.of())
+          new ExpressionBuilder(markers, size, schema.userTypes(keyspace), null)
               .build(term, new ColumnSpec(keyspace, table.name(), "[timeout]", Scalar.DURATION)));
     }
     if (statement instanceof ParsedStatement.Explain explain) {

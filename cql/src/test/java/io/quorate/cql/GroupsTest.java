@@ -64,4 +64,14 @@ class GroupsTest {
     keys.forEach(key -> counts.merge(key, 1, Integer::sum));
     return counts.entrySet().stream().map(each -> each.getKey() + " " + each.getValue()).toList();
   }
+
+  @Test
+  void equalClusteringValuesAreOneGroupInAnyForm() {
+    cql.run("CREATE TABLE forms (k decimal, price decimal, n int, PRIMARY KEY (k, price, n))");
+    for (String row : List.of("1, 2.50, 1", "1, 2.5, 2", "1, 2.50, 3", "1.0, 2.50, 1")) {
+      cql.run("INSERT INTO forms (k, price, n) VALUES (" + row + ")");
+    }
+    assertThat(cql.rows("SELECT k, price, count(*) FROM forms GROUP BY k, price"))
+        .containsExactlyInAnyOrder("1 2.50 3", "1.0 2.50 1");
+  }
 }

@@ -159,6 +159,32 @@ class ViewsTest {
   }
 
   @Test
+  void aRowHasTheFormOfItsKeyThatItHasInTheTable() {
+    run("CREATE TABLE prices (k int, c decimal, v int, PRIMARY KEY (k, c))");
+    String view =
+        "CREATE MATERIALIZED VIEW %s AS SELECT * FROM prices"
+            + " WHERE k IS NOT NULL AND c IS NOT NULL PRIMARY KEY (%s)";
+    run(view.formatted("m", "c, k"));
+    run(view.formatted("pairs", "(k, c)"));
+    run("INSERT INTO prices (k, c) VALUES (1, 19.90)");
+    run("INSERT INTO prices (k, c) VALUES (2, 19.9)");
+    run("UPDATE prices SET v = 1 WHERE k = 3 AND c = 19.900");
+
+    for (String where : List.of("", "WHERE c = 19.90", "WHERE c IN (1, 19.9000)")) {
+      assertThat(Transcript.text(run("SELECT c FROM m " + where)))
+          .endsWith("19.90", "19.9", "19.900");
+    }
+    assertThat(Transcript.text(run("SELECT DISTINCT c FROM m"))).endsWith("19.90");
+    assertThat(Transcript.text(run("SELECT c, count(*) FROM m GROUP BY c"))).endsWith("19.90 | 3");
+    assertThat(Transcript.text(run("SELECT k, c FROM pairs")))
+        .contains("1 | 19.90", "2 | 19.9", "3 | 19.900");
+    // A client continues a scan at the token of a value that it has read.
+    assertThat(keys("WHERE token(c) = token(19.90)", 1)).containsExactly(1, 2, 3);
+    assertThat(Transcript.text(run("SELECT token(c) FROM m WHERE c = 19.90")))
+        .isEqualTo(Transcript.text(run("SELECT token(c) FROM m")));
+  }
+
+  @Test
   void aValueThatNoKeyCanHoldIsRefused() {
     createView();
     String value = "'" + "x".repeat(65_536) + "'";

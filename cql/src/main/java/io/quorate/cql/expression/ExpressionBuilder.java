@@ -6,6 +6,7 @@ import io.quorate.cql.functions.Match;
 import io.quorate.cql.functions.ScalarFunction;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.ListType;
@@ -34,14 +35,17 @@ public final class ExpressionBuilder {
   private final TermTypes types;
 
   /**
-   * @param keyTypes the types of the partition key, which are the arguments of {@code token()}
+   * @param table its partition key gives the parameters of {@code token()}; null for none
    */
   public ExpressionBuilder(
-      Markers markers, PlanSize size, TypeParser.UserTypes userTypes, List<CqlType> keyTypes) {
+      Markers markers,
+      PlanSize size,
+      TypeParser.UserTypes userTypes,
+      @Nullable TableMetadata table) {
     this.markers = markers;
     this.size = size;
     this.references = References.NONE;
-    this.types = new TermTypes(userTypes, new Functions(keyTypes), size, references, null);
+    this.types = new TermTypes(userTypes, new Functions(table), size, references, null);
   }
 
   private ExpressionBuilder(ExpressionBuilder other, References references) {

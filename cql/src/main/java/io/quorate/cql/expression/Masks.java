@@ -99,7 +99,7 @@ public final class Masks {
   private static ColumnMask.Argument constant(
       Term argument, ColumnSpec receiver, TypeParser.UserTypes userTypes) {
     ExpressionBuilder expressions =
-        new ExpressionBuilder(new Markers(0), new PlanSize(), userTypes, List.of());
+        new ExpressionBuilder(new Markers(0), new PlanSize(), userTypes, null);
     if (!(expressions.build(argument, receiver) instanceof Expression.Constant constant)) {
       throw RequestException.invalid("The arguments of " + receiver.name() + " must be literals");
     }

@@ -10,6 +10,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
+import io.quorate.protocol.types.CompositeKey;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.MapType;
@@ -58,6 +59,7 @@ public final class RowSource {
   private int step;
   private boolean hasStatic;
   private boolean hasHiddenRows;
+  private boolean showsOriginalKey;
   private byte[] partitionKey = RowKeys.LOWEST;
 
   /** The partial rows by their number; null if the fragment has none. */
@@ -261,6 +263,9 @@ public final class RowSource {
         if (slots.needsClustering()) {
           fillClustering();
         }
+        if (slots.table().isView()) {
+          fillPartitionKeyOfView();
+        }
         return true;
       }
       if (partialRows != null && partialRows.get(current)) {
@@ -325,6 +330,24 @@ public final class RowSource {
           clusteringEnds);
     }
     setClustering();
+  }
+
+  /** The rows in one partition of a view can have different forms of its key: 2.5 and 2.50. */
+  private void fillPartitionKeyOfView() {
+    if (!body.hasOriginalKey() && !showsOriginalKey) {
+      return;
+    }
+    showsOriginalKey = body.hasOriginalKey();
+    List<byte[]> values =
+        showsOriginalKey
+            ? slots.table().keys().originalPartitionKey(body)
+            : CompositeKey.decode(partitionKey, slots.keyColumns());
+    for (int slot = 0; slot < columns.size(); slot++) {
+      if (columns.get(slot).kind() == ColumnMetadata.Kind.PARTITION_KEY) {
+        byte[] value = values.get(columns.get(slot).position());
+        row.set(slot, value, 0, value.length);
+      }
+    }
   }
 
   private void setClustering() {

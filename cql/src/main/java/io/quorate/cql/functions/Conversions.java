@@ -1,5 +1,7 @@
 package io.quorate.cql.functions;
 
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
@@ -10,6 +12,7 @@ import io.quorate.protocol.types.ValueFormat;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The functions that convert values to and from blobs and JSON, and keys to tokens. */
 final class Conversions {
@@ -104,7 +107,11 @@ final class Conversions {
         });
   }
 
-  static ScalarFunction token(List<CqlType> keyTypes) {
+  static ScalarFunction token(@Nullable TableMetadata table) {
+    List<CqlType> keyTypes =
+        table == null
+            ? List.of()
+            : table.partitionKey().stream().map(ColumnMetadata::type).toList();
     return new ScalarFunction(
         Functions.TOKEN,
         keyTypes,
@@ -117,7 +124,8 @@ final class Conversions {
             }
             key.add(column);
           }
-          return BigEndian.ofLong(context.token(key));
+          return BigEndian.ofLong(
+              context.token(table != null && table.isView() ? table.keys().usualForms(key) : key));
         });
   }
 }

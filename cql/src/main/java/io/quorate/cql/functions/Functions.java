@@ -1,5 +1,6 @@
 package io.quorate.cql.functions;
 
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.InvalidValueException;
 import java.util.ArrayList;
@@ -56,10 +57,10 @@ public final class Functions {
   /**
    * Creates the functions for the statements on one table.
    *
-   * @param keyTypes the types of the partition key, which are the parameters of {@code token}
+   * @param table its partition key gives the parameters of {@code token}; null for none
    */
-  public Functions(List<CqlType> keyTypes) {
-    this.token = Conversions.token(keyTypes);
+  public Functions(@Nullable TableMetadata table) {
+    this.token = Conversions.token(table);
   }
 
   /** Adds the names from before Cassandra 5.0, such as {@code todate} for {@code to_date}. */

@@ -23,6 +23,10 @@ record PartitionKey(long token, byte[] key) {
   static List<PartitionKey> all(SelectPlan plan, ExecutionContext context) {
     List<ColumnMetadata> columns = plan.table().partitionKey();
     List<byte[]> encoded = plan.restrictions().keys(columns.size(), context);
+    if (plan.table().isView()) {
+      // In a view, 2.5 and 2.50 can name the same partition.
+      encoded = encoded.stream().map(plan.table().keys()::partitionKey).toList();
+    }
     if (encoded.size() == 1) {
       return List.of(of(encoded.getFirst(), context));
     }
@@ -30,9 +34,7 @@ record PartitionKey(long token, byte[] key) {
         new TreeSet<>(
             Comparator.comparing(Sortable::order, Arrays::compareUnsigned)
                 .thenComparing(Sortable::key, Arrays::compareUnsigned));
-    for (byte[] given : encoded) {
-      // In a view, 2.5 and 2.50 can name the same partition.
-      byte[] key = plan.table().isView() ? plan.table().keys().partitionKey(given) : given;
+    for (byte[] key : encoded) {
       sorted.add(new Sortable(order(columns, key), key));
     }
     return sorted.stream().map(each -> of(each.key, context)).toList();

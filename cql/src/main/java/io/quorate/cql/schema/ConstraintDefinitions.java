@@ -155,7 +155,7 @@ final class ConstraintDefinitions {
     Term.Literal operand = operand(written);
     ColumnSpec receiver = new ColumnSpec("", "", column.name(), typeOf(measure));
     Expression bound =
-        new ExpressionBuilder(new Markers(0), new PlanSize(), TypeParser.UserTypes.NONE, List.of())
+        new ExpressionBuilder(new Markers(0), new PlanSize(), TypeParser.UserTypes.NONE, null)
             .build(operand, receiver);
     byte[] value = bound instanceof Expression.Constant constant ? constant.encoded() : null;
     if (value == null || value.length == 0) {

@@ -116,10 +116,9 @@ final class ViewChanges {
     List<ColumnMetadata> clustering = key.subList(create.partitionKey().size(), key.size());
     List<ColumnMetadata> descending = descending(create, clustering);
     checkKey(create, table, key);
-    List<CqlType> keyTypes = table.partitionKey().stream().map(ColumnMetadata::type).toList();
     ExpressionBuilder expressions =
         new ExpressionBuilder(
-            new Markers(0), new PlanSize(), schema.userTypes(table.keyspace()), keyTypes);
+            new Markers(0), new PlanSize(), schema.userTypes(table.keyspace()), table);
     List<ViewRestriction> where =
         ViewConditions.of(table, create.where(), key, expressions, context);
     TableOptions options = TableProperties.ofNewTable(create.properties(), warnings);

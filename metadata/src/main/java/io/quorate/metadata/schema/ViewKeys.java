@@ -13,6 +13,7 @@ import io.quorate.sstable.row.StoreKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A key depends on the key of the row and on at most one cell. So each version of a row has its
  * key without the other versions, and a write needs no read. The clustering values 2.5 and 2.50
  * belong to the same row, and its versions may differ in that form. So the partition key of a view
- * always has such a value in the form that {@link ByteComparable#decode} returns.
+ * always has such a value in the form that {@link ByteComparable#decode} returns. A client still
+ * gets the form of each row, from its {@link #originalKey}.
  *
  * <p>Immutable. SSTables store these keys: a change of the rules needs another {@link #signature}.
  */
@@ -200,7 +202,7 @@ public final class ViewKeys {
     for (int place : places) {
       values.add(ofRow[place]);
     }
-    byte[] partition = partitionKey(values.subList(0, partitionKey.size()));
+    byte[] partition = CompositeKey.encode(usualForms(values.subList(0, partitionKey.size())));
     if (partition.length > MAX_KEY_BYTES) {
       return null;
     }
@@ -226,23 +228,33 @@ public final class ViewKeys {
 
   /** Returns the partition key under which the view has the rows for the key of a client. */
   public byte[] partitionKey(byte[] given) {
-    return partitionKey(new ArrayList<>(CompositeKey.decode(given, partitionKey.size())));
+    return CompositeKey.encode(usualForms(CompositeKey.decode(given, partitionKey.size())));
   }
 
-  /** Gives the clustering values of the table their usual form, in place, and joins all values. */
-  private byte[] partitionKey(List<byte[]> values) {
+  /** Returns the values of a partition key in the forms that decide its token. */
+  public List<byte[]> usualForms(List<byte[]> given) {
+    List<byte[]> values = new ArrayList<>(given);
     for (int i = 0; i < values.size(); i++) {
       CqlType type = partitionKey.get(i).type();
       byte[] value = values.get(i);
-      if (places[i] >= partitionKeyColumns
-          && places[i] < regularPlace
-          && !KeyForms.isRebuilt(type, value, 0, value.length)) {
+      if (losesForm(i, value)) {
         ByteSink usual = new ByteSink(value.length);
         ByteComparable.decode(type, ByteComparable.encode(type, value), 0, usual);
         values.set(i, usual.toByteArray());
       }
     }
-    return CompositeKey.encode(values);
+    return values;
+  }
+
+  /** Returns whether the bytes of a key may lack the form of the value of a key column. */
+  private boolean losesForm(int column, byte[] value) {
+    if (column >= partitionKey.size()) {
+      CqlType type = clustering.get(column - partitionKey.size()).type();
+      return !KeyForms.isRebuilt(type, value, 0, value.length);
+    }
+    return places[column] >= partitionKeyColumns
+        && places[column] < regularPlace
+        && !KeyForms.isRebuilt(partitionKey.get(column).type(), value, 0, value.length);
   }
 
   /**
@@ -270,14 +282,30 @@ public final class ViewKeys {
         == partitionKeyColumns;
   }
 
-  /** Returns the {@linkplain RowKey#original original key} of a row; null if it needs none. */
+  /**
+   * Returns the {@linkplain RowKey#original original key} of a row; null if it needs none. The
+   * values of the partition key follow the clustering values. It never leaves the coordinator.
+   */
   public byte @Nullable [] originalKey(Key key) {
-    List<byte[]> values = key.values.subList(partitionKey.size(), places.length);
-    for (int i = 0; i < values.size(); i++) {
-      if (!KeyForms.isRebuilt(clustering.get(i).type(), values.get(i), 0, values.get(i).length)) {
+    for (int i = 0; i < places.length; i++) {
+      if (losesForm(i, key.values.get(i))) {
+        List<byte[]> values = new ArrayList<>(key.values);
+        Collections.rotate(values, clustering.size());
         return RowKey.original(values);
       }
     }
     return null;
+  }
+
+  /** Returns the values of the partition key in the {@link #originalKey} of a row. */
+  public List<byte[]> originalPartitionKey(RowReader row) {
+    ByteSink all = new ByteSink(row.originalKeyLength());
+    int[] ends = new int[places.length];
+    RowKey.decodeOriginal(row.bytes(), row.originalKeyOffset(), row.originalKeyLength(), all, ends);
+    List<byte[]> values = new ArrayList<>(partitionKey.size());
+    for (int i = clustering.size(); i < ends.length; i++) {
+      values.add(Arrays.copyOfRange(all.array(), i == 0 ? 0 : ends[i - 1], ends[i]));
+    }
+    return values;
   }
 }

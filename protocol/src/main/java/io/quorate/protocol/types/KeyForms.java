@@ -24,7 +24,7 @@ public final class KeyForms {
   private KeyForms() {}
 
   /** Returns whether a type has equal values with different bytes. */
-  static boolean hasSeveral(CqlType type) {
+  public static boolean hasSeveral(CqlType type) {
     return switch (type.kind()) {
       case SCALAR ->
           type == Scalar.DECIMAL
