@@ -24,16 +24,19 @@ public interface ResultPrinter {
    * characters, so that a row stays on one line and cannot change the terminal.
    */
   static String text(ColumnSpec column, Row row, int index) {
+    return escape(exactText(column, row, index));
+  }
+
+  /** As {@link #text}, without escapes. An empty value is not null, even if it is a number. */
+  static String exactText(ColumnSpec column, Row row, int index) {
     Object value = row.value(index);
     if (value == null) {
-      return "null";
+      return row.isNull(index) ? "null" : "";
     }
     CqlType type = column.type();
-    String text =
-        type instanceof Scalar scalar
-            ? ValueFormat.plain(scalar, value)
-            : ValueFormat.toCql(type, row.bytes(index));
-    return escape(text);
+    return type instanceof Scalar scalar
+        ? ValueFormat.plain(scalar, value)
+        : ValueFormat.toCql(type, row.bytes(index));
   }
 
   /** Escapes line breaks and other control characters, which could change the terminal. */

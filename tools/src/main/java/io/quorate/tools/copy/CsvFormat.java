@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record CsvFormat(Dialect dialect, char delimiter, char quote, char escape, String nullText) {
 
+  public static final CsvFormat RFC_4180 = new CsvFormat(Dialect.CSV, ',', '"', '"', "");
+
   /** The ways in which programs write backslashes, quotes and line breaks. */
   public enum Dialect {
     /** The default, which cqlsh reads: a backslash escapes a quote or a backslash. */
@@ -55,7 +57,7 @@ public record CsvFormat(Dialect dialect, char delimiter, char quote, char escape
   }
 
   /** Returns a line of a file, without its end. The dialects of cqlsh are only read. */
-  String line(List<? extends @Nullable String> values) {
+  public String line(List<? extends @Nullable String> values) {
     StringBuilder line = new StringBuilder();
     String separator = "";
     for (String value : values) {

@@ -3,35 +3,42 @@ package io.quorate.tools.shell;
 import io.quorate.client.Row;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.tools.cli.ResultPrinter;
+import io.quorate.tools.cli.Screen;
+import io.quorate.tools.cli.UserTerminal;
+import io.quorate.tools.copy.CsvFormat;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Prints a result as CSV, under a line with the names of the columns. */
 final class CsvPrinter implements ResultPrinter {
   private final List<ColumnSpec> columns;
   private final PrintWriter out;
 
-  CsvPrinter(List<ColumnSpec> columns, PrintWriter out) {
+  /** A terminal gets no control characters. A file or a pipe gets the exact text. */
+  private final boolean escapes;
+
+  CsvPrinter(List<ColumnSpec> columns, Screen target) {
     this.columns = columns;
-    this.out = out;
-    out.println(String.join(",", columns.stream().map(column -> quoted(column.name())).toList()));
+    this.out = target.out();
+    this.escapes = target.isInteractive() || (target.isTerminal() && UserTerminal.isPresent());
+    print(columns.stream().map(ColumnSpec::name).toList());
   }
 
   @Override
   public void page(List<Row> rows) {
     for (Row row : rows) {
-      List<String> cells = new ArrayList<>();
-      for (int column = 0; column < columns.size(); column++) {
-        cells.add(
-            row.isNull(column) ? "" : quoted(ResultPrinter.text(columns.get(column), row, column)));
+      List<@Nullable String> cells = new ArrayList<>();
+      for (int i = 0; i < columns.size(); i++) {
+        cells.add(row.isNull(i) ? null : ResultPrinter.exactText(columns.get(i), row, i));
       }
-      out.println(String.join(",", cells));
+      print(cells);
     }
   }
 
-  private static String quoted(String text) {
-    boolean isPlain = text.indexOf(',') < 0 && text.indexOf('"') < 0;
-    return isPlain ? text : '"' + text.replace("\"", "\"\"") + '"';
+  private void print(List<? extends @Nullable String> cells) {
+    String line = CsvFormat.RFC_4180.line(cells);
+    out.println(escapes ? ResultPrinter.escape(line) : line);
   }
 }

@@ -556,7 +556,7 @@ final class Interpreter implements AutoCloseable {
     return switch (settings.format()) {
       case TABLE -> new TablePrinter(columns, settings.expansion(), target);
       case JSON -> new JsonPrinter(target.out());
-      case CSV -> new CsvPrinter(columns, target.out());
+      case CSV -> new CsvPrinter(columns, target);
     };
   }
 

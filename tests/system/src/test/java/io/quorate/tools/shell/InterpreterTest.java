@@ -12,6 +12,7 @@ import io.quorate.system.Subnet;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.Screen;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -400,5 +401,18 @@ class InterpreterTest {
     assertThat(coloured.toString()).contains("\u001b[1mitem", "\u001b[2mnull");
     assertThat(coloured.toString().replaceAll("\u001b\\[\\d*m", "").replaceAll("· .*", "· 0 ms"))
         .isEqualTo(run(query));
+  }
+
+  @Test
+  void csvTellsAllValuesApart() throws IOException {
+    Path file = directory.resolve("captured.csv");
+    String select =
+        "SELECT (text) null AS a, (text) '' AS b, (text) 'x\ny' AS c, (text) 'x\\ny' AS d,"
+            + " blob_as_int(0x) AS e FROM system.local;";
+    run("FORMAT CSV;");
+    assertThat(run(select)).contains(",\"\",\"x\\ny\",x\\ny,\"\"\n");
+
+    run("CAPTURE '" + file + "';\n" + select + "\nCAPTURE OFF;");
+    assertThat(Files.readString(file)).isEqualTo("a,b,c,d,e\n,\"\",\"x\ny\",x\\ny,\"\"\n");
   }
 }
