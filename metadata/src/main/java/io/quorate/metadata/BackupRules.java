@@ -469,7 +469,7 @@ final class BackupRules {
   /** Retention waits for the next complete backup, so that a wrong number can be corrected. */
   private void schedule(BackupChange.Schedule change) {
     BackupSchedule next = change.schedule();
-    String invalid = next.refusal();
+    String invalid = next.refusal(metadata);
     if (invalid != null) {
       refuse(invalid);
     } else if (!next.equals(schedule)) {

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * When the cluster makes backups by itself, and which of these it keeps. Retention counts backups,
  * not their age. So neither a wrong clock nor a long series of failures deletes the last ones.
  *
- * @param everySeconds 0 if there is no schedule
+ * @param everySeconds 0 if the schedule is off
  * @param offsetSeconds backups begin at this time after the Unix epoch, plus multiples of {@code
  *     everySeconds}
  * @param keep the number of newest backups that are kept
@@ -52,12 +53,43 @@ public record BackupSchedule(
     return everySeconds > 0;
   }
 
+  /** Returns this schedule with another interval; 0 switches it off. */
+  public BackupSchedule every(long seconds) {
+    return new BackupSchedule(seconds, offsetSeconds, keep, keepDays, keepWeeks, keepMonths);
+  }
+
+  /**
+   * Returns the backups that this schedule does not keep.
+   *
+   * @param all oldest first
+   */
+  public List<KeptBackup> expired(List<KeptBackup> all) {
+    Set<KeptBackup> staying = new HashSet<>(retained(all, _ -> false));
+    return all.stream().filter(each -> !staying.contains(each)).toList();
+  }
+
+  /**
+   * Returns the backups that the next scheduled backup deletes only because this schedule replaces
+   * another one.
+   *
+   * @param all oldest first
+   */
+  public List<KeptBackup> givenUp(BackupSchedule before, List<KeptBackup> all, long wallMillis) {
+    List<KeptBackup> later = new ArrayList<>(all);
+    BackupRequest next = new BackupRequest("next", "", "", true, false);
+    later.add(new KeptBackup(Long.MAX_VALUE, next, wallMillis, 1, 0, 0, 0, new TreeSet<>(), false));
+    Set<KeptBackup> anyway =
+        new HashSet<>(before.equals(NONE) ? List.of() : before.every(everySeconds).expired(later));
+    return expired(later).stream().filter(each -> !anyway.contains(each)).toList();
+  }
+
   /** Returns the reason why this schedule is invalid; null if it is valid. */
-  @Nullable String refusal() {
+  public @Nullable String refusal(ClusterMetadata cluster) {
     if (equals(NONE)) {
       return null;
     }
-    if (everySeconds < 1 || everySeconds > LONGEST_SECONDS) {
+    boolean isPaused = everySeconds == 0 && cluster.features().contains(Feature.PAUSED_SCHEDULES);
+    if ((everySeconds < 1 && !isPaused) || everySeconds > LONGEST_SECONDS) {
       return "the time between two backups must be at least a second, and at most 366 days";
     }
     if (offsetSeconds < 0 || offsetSeconds >= TimeUnit.DAYS.toSeconds(1)) {

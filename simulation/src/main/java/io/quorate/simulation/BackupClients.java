@@ -107,7 +107,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
       BackupControl control = cluster.node(host).parts().backup().control();
       cluster
           .shard(host, 0)
-          .execute(() -> control.schedule(BackupSchedule.NONE, Callback.ended(() -> {})));
+          .execute(() -> control.schedule(BackupSchedule.NONE, true, Callback.ended(() -> {})));
     });
   }
 
@@ -132,7 +132,8 @@ final class BackupClients extends SimulatedBackups implements Actor {
 
   private void schedule(BackupSchedule schedule) {
     String refusal =
-        command(serving().getFirst(), (control, answer) -> control.schedule(schedule, answer));
+        command(
+            serving().getFirst(), (control, answer) -> control.schedule(schedule, true, answer));
     if (!refusal.isEmpty()) {
       throw new Simulation.Stuck("a schedule is refused without faults: " + refusal);
     }

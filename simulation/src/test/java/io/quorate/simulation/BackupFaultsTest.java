@@ -269,7 +269,8 @@ class BackupFaultsTest {
 
     StorageTask task = verify(backups, "two");
     backups.await(() -> task.result() != null || task.failure() != null);
-    String refusal = backups.command(first(backups), BackupControl::takeOver);
+    String refusal =
+        backups.command(first(backups), (control, answer) -> control.takeOver(false, answer));
 
     assertThat(refusal).isEmpty();
     // A sweep that began before the take-over may still delete the backup.
@@ -288,7 +289,8 @@ class BackupFaultsTest {
       next.store().put(key, key.endsWith(".json") ? forged(bytes, forgery) : bytes);
     }
 
-    assertThat(next.command(first(next), BackupControl::takeOver)).contains("one@", ".json");
+    assertThat(next.command(first(next), (control, answer) -> control.takeOver(false, answer)))
+        .contains("one@", ".json");
     assertThat(next.state().kept()).isEmpty();
   }
 
@@ -397,7 +399,7 @@ class BackupFaultsTest {
     BackupCluster backups = start(1, 1, any -> {});
     backups.command(
         first(backups),
-        (control, answer) -> control.schedule(new BackupSchedule(60, 0, 1, 0), answer));
+        (control, answer) -> control.schedule(new BackupSchedule(60, 0, 1, 0), true, answer));
     backups.await(() -> !backups.state().kept().isEmpty());
     List<String> sealed = backups.sealed();
     backups.bucket.limitTo(0);
@@ -418,7 +420,8 @@ class BackupFaultsTest {
     next.awaitIdle();
     assertThat(next.bucket.keys()).isEqualTo(old.bucket.keys());
 
-    assertThat(next.command(first(next), BackupControl::takeOver)).isEmpty();
+    assertThat(next.command(first(next), (control, answer) -> control.takeOver(false, answer)))
+        .isEmpty();
     assertThat(next.backUp(first(next), "two")).isEmpty();
     next.awaitIdle();
     assertThat(next.bucket.keys()).containsAll(old.objectsOf("one"));
@@ -449,7 +452,8 @@ class BackupFaultsTest {
     assertThat(backups.sealed()).containsExactly("one", "two");
     assertThat(failure).contains("a copy", "take-over");
 
-    assertThat(backups.command(host, BackupControl::takeOver)).isEmpty();
+    assertThat(backups.command(host, (control, answer) -> control.takeOver(false, answer)))
+        .isEmpty();
     assertThat(backups.backUp(host, "three")).isEmpty();
     backups.awaitIdle();
     assertThat(backups.bucket.keys()).containsAll(backups.objectsOf("two"));
@@ -486,7 +490,7 @@ class BackupFaultsTest {
   private static void schedule(BackupCluster backups, BackupSchedule schedule) {
     assertThat(
             backups.command(
-                first(backups), (control, answer) -> control.schedule(schedule, answer)))
+                first(backups), (control, answer) -> control.schedule(schedule, true, answer)))
         .isEmpty();
   }
 
@@ -536,7 +540,7 @@ class BackupFaultsTest {
       next.store().put(key, old.store().get(key));
     }
     if (takesOverFirst) {
-      next.command(first(next), BackupControl::takeOver);
+      next.command(first(next), (control, answer) -> control.takeOver(false, answer));
       restore(next, "one", "");
       assertThat(next.state().schedule()).isEqualTo(BackupSchedule.NONE);
       assertThat(SimulatedRestore.last(next.cluster).notes())
@@ -551,7 +555,8 @@ class BackupFaultsTest {
     assertThat(next.bucket.keys()).isEqualTo(old.bucket.keys());
     assertThat(alerts(next)).contains("QuorateBackupFailed");
 
-    assertThat(next.command(first(next), BackupControl::takeOver)).isEmpty();
+    assertThat(next.command(first(next), (control, answer) -> control.takeOver(false, answer)))
+        .isEmpty();
     next.await(() -> !old.sealed().containsAll(next.sealed()));
   }
 

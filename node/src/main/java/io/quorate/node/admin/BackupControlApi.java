@@ -6,6 +6,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupSchedule;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
@@ -31,12 +32,12 @@ import java.util.function.Function;
  *   POST /v1/backup?name=&amp;keyspace=&amp;table=&amp;partial=    begins a backup
  *   POST /v1/backup/cancel
  *   POST /v1/backup/schedule?every_seconds=&amp;offset_seconds=&amp;keep=&amp;keep_days=
- *        &amp;keep_weeks=&amp;keep_months=                     all 0 for none
+ *        &amp;keep_weeks=&amp;keep_months=&amp;yes=                changes only the given values
  *   POST /v1/backup/verify?name=&amp;directory=            answers with the ID of a task
  *   POST /v1/backup/delete?name=&amp;force=
  *   POST /v1/backup/lease?name=&amp;directory=&amp;reader=     keeps a backup for ten minutes
  *   POST /v1/backup/end-lease?reader=
- *   POST /v1/backup/take-over
+ *   POST /v1/backup/take-over?yes=
  *   POST /v1/backup/drilled                            records that a backup could be restored
  *   GET  /v1/backup/backdated?keyspace=&amp;table=&amp;since_millis=     for a restore drill
  * </pre>
@@ -74,7 +75,9 @@ final class BackupControlApi {
     server.post(
         "/v1/backup/end-lease",
         (request, reply) -> backups.endLease(reader(request), withStatus(reply)));
-    server.post("/v1/backup/take-over", (request, reply) -> backups.takeOver(withStatus(reply)));
+    server.post(
+        "/v1/backup/take-over",
+        (request, reply) -> backups.takeOver(request.isTrue("yes"), withStatus(reply)));
     server.post("/v1/backup/drilled", (request, reply) -> backups.drilled(withStatus(reply)));
     server.get("/v1/backup/backdated", this::backdated);
   }
@@ -127,16 +130,33 @@ final class BackupControlApi {
   }
 
   private void schedule(Request request, Consumer<Reply> reply) {
-    request.required("every_seconds");
-    backups.schedule(
+    LaterSteps.caughtUp(
+        node,
+        reply,
+        () -> backups.schedule(changedSchedule(request), request.isTrue("yes"), withStatus(reply)));
+  }
+
+  private BackupSchedule changedSchedule(Request request) {
+    BackupSchedule old = node.metadata().backups().schedule();
+    if (request.number("every_seconds", -1) == 0) {
+      return node.metadata().features().contains(Feature.PAUSED_SCHEDULES)
+          ? old.every(0)
+          : BackupSchedule.NONE;
+    }
+    BackupSchedule next =
         new BackupSchedule(
-            request.number("every_seconds", 0),
-            request.number("offset_seconds", 0),
-            request.count("keep", 0),
-            request.count("keep_days", 0),
-            request.count("keep_weeks", 0),
-            request.count("keep_months", 0)),
-        withStatus(reply));
+            request.number("every_seconds", old.everySeconds()),
+            request.number("offset_seconds", old.offsetSeconds()),
+            request.count("keep", old.keep()),
+            request.count("keep_days", old.keepDays()),
+            request.count("keep_weeks", old.keepWeeks()),
+            request.count("keep_months", old.keepMonths()));
+    if (old.keep() == 0 && (!next.isOn() || request.parameter("keep") == null)) {
+      throw new IllegalArgumentException("there is no schedule yet: give --every and --keep");
+    } else if (!next.isOn()) {
+      throw new IllegalArgumentException("the schedule is off: give --every to switch it on");
+    }
+    return next;
   }
 
   private static UUID reader(Request request) {

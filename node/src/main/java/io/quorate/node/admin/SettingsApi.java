@@ -3,6 +3,7 @@ package io.quorate.node.admin;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.cql.system.SettingsTable.Setting;
 import io.quorate.environment.Callback;
+import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange.ChangeSetting;
 import io.quorate.metadata.NodeInfo;
@@ -12,6 +13,7 @@ import io.quorate.node.api.NodeAnswers.ChangedSetting;
 import io.quorate.node.config.LogLevels;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.core.NodeCore;
+import io.quorate.sstable.snapshot.AutoSnapshots;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   POST /v1/settings/reset?name=&amp;local=
  *   GET  /v1/loglevels                          all loggers with a level, whatever its origin
  * </pre>
+ *
+ * <p>A change that deletes auto snapshots needs {@code yes=true}.
  */
 final class SettingsApi {
   /** Not {@code metadata_request_timeout_ms}: a value that is too short could not be reset. */
@@ -50,6 +54,42 @@ final class SettingsApi {
 
   private void change(Request request, @Nullable String text, Consumer<Reply> reply) {
     String key = request.required("name");
+    if (!key.equals("auto_snapshot_ttl") || request.isTrue("yes")) {
+      apply(request, key, text, reply);
+      return;
+    }
+    long ttlMillis = node.settings().after(key, text, request.isTrue("local")).autoSnapshotMillis();
+    Shard shard = node.environment().shards().currentOrFirst();
+    node.engine()
+        .autoSnapshots()
+        .list(all -> {
+          String loss = lossOf(all, ttlMillis);
+          if (loss == null) {
+            shard.execute(() -> LaterSteps.attempt(reply, () -> apply(request, key, text, reply)));
+          } else {
+            reply.accept(Reply.error(409, loss));
+          }
+        });
+  }
+
+  /** Returns the request to confirm that a shorter TTL deletes auto snapshots; null if not. */
+  private @Nullable String lossOf(List<AutoSnapshots.Summary> all, long ttlMillis) {
+    long limitMillis = node.checkedClock().wallMillis() - ttlMillis;
+    List<String> lost =
+        all.stream()
+            .filter(each -> ttlMillis == 0 || each.createdMillis() <= limitMillis)
+            .map(AutoSnapshots.Summary::name)
+            .toList();
+    if (lost.isEmpty() || ttlMillis >= node.config().autoSnapshotMillis()) {
+      return null;
+    }
+    return "nothing was changed: this would delete the auto snapshot "
+        + lost.getFirst()
+        + (lost.size() == 1 ? "" : " and " + (lost.size() - 1) + " more")
+        + ". To proceed, repeat the command with --yes";
+  }
+
+  private void apply(Request request, String key, @Nullable String text, Consumer<Reply> reply) {
     if (request.isTrue("local")) {
       node.settings().setLocally(key, text);
       reply.accept(changed(key, null));

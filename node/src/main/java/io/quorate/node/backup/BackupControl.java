@@ -200,17 +200,41 @@ public final class BackupControl {
     propose(new BackupChange.EndLease(reader), answer);
   }
 
-  public void schedule(BackupSchedule schedule, Callback<Done, String> answer) {
+  /** Sets the schedule. Unless that is confirmed, refuses one that gives up existing backups. */
+  public void schedule(
+      BackupSchedule schedule, boolean isConfirmed, Callback<Done, String> answer) {
     withState(
         answer,
-        _ -> {
-          if (schedule.isSupportedBy(node.metadata())) {
-            long seconds = node.checkedClock().wallMillis() / 1_000;
-            propose(new BackupChange.Schedule(schedule, seconds), answer);
+        state -> {
+          long millis = node.checkedClock().wallMillis();
+          String refusal =
+              schedule.isSupportedBy(node.metadata())
+                  ? schedule.refusal(node.metadata())
+                  : "weekly and monthly retention needs 'nodetool upgrade finalize'";
+          if (refusal == null && !isConfirmed) {
+            refusal = lossOf(schedule.givenUp(state.schedule(), state.kept(), millis));
+          }
+          if (refusal == null) {
+            propose(new BackupChange.Schedule(schedule, millis / 1_000), answer);
           } else {
-            answer.failed("weekly and monthly retention needs 'nodetool upgrade finalize'");
+            answer.failed(refusal);
           }
         });
+  }
+
+  /** Returns the request to confirm that backups are deleted; null if there are none. */
+  private static @Nullable String lossOf(List<KeptBackup> lost) {
+    if (lost.isEmpty()) {
+      return null;
+    }
+    String names =
+        lost.size() == 1
+            ? "1 backup, " + lost.getFirst().name()
+            : "%d backups, from %s to %s"
+                .formatted(lost.size(), lost.getFirst().name(), lost.getLast().name());
+    return "nothing was changed: the schedule would delete "
+        + names
+        + ". Let it keep more, or repeat the command with --yes";
   }
 
   /** Records that a drill has restored a backup. */
@@ -218,26 +242,47 @@ public final class BackupControl {
     propose(new BackupChange.Drilled(node.checkedClock().wallMillis()), answer);
   }
 
-  /** Makes this cluster the owner of its folder, and of the backups in it. */
-  public void takeOver(Callback<Done, String> answer) {
+  /**
+   * Makes this cluster the owner of its folder, and of the backups in it. Unless that is confirmed,
+   * refuses if the schedule would delete some of them.
+   */
+  public void takeOver(boolean isConfirmed, Callback<Done, String> answer) {
     withState(
         answer,
         state -> {
           if (state.running() != null) {
             answer.failed("a backup is running: wait for it, or run 'nodetool backup cancel'");
           } else {
-            inBackground(answer::failed, () -> propose(takeOver(state), answer));
+            inBackground(answer::failed, () -> takeOver(state, isConfirmed, answer));
           }
         });
   }
 
-  private BackupChange takeOver(BackupState state) throws IOException {
+  private void takeOver(BackupState state, boolean isConfirmed, Callback<Done, String> answer)
+      throws IOException {
     boolean isOwn = ownFolder.isOwnAndReadable(state) && !ownFolder.isUsedByOriginal(state);
+    if (!isConfirmed && state.schedule().isOn()) {
+      List<KeptBackup> expired = state.schedule().expired(found(state, isOwn));
+      String loss = lossOf(expired.stream().filter(each -> !state.kept().contains(each)).toList());
+      if (loss != null) {
+        answer.failed(loss);
+        return;
+      }
+    }
     UUID folderId =
         isOwn ? Objects.requireNonNull(state.folderId()) : node.environment().random().nextUuid();
     if (!isOwn) {
       ownFolder.seize(folderId, node.config().clusterName());
     }
+    // The previous owner may have added a backup until now, so the folder is read again.
+    long seconds = node.checkedClock().wallMillis() / 1_000;
+    propose(
+        new BackupChange.TakeOver(state.lastNumber(), folderId, seconds, found(state, isOwn)),
+        answer);
+  }
+
+  /** Returns the backups in the folder, oldest first. */
+  private List<KeptBackup> found(BackupState state, boolean isOwn) throws IOException {
     Map<String, KeptBackup> found = new HashMap<>();
     for (BackupId id : ownFolder.backups()) {
       KeptBackup known = state.named(id.name());
@@ -251,11 +296,7 @@ public final class BackupControl {
         }
       }
     }
-    return new BackupChange.TakeOver(
-        state.lastNumber(),
-        folderId,
-        node.checkedClock().wallMillis() / 1_000,
-        found.values().stream().sorted(Comparator.comparingLong(KeptBackup::number)).toList());
+    return found.values().stream().sorted(Comparator.comparingLong(KeptBackup::number)).toList();
   }
 
   private static KeptBackup kept(BackupManifest manifest) {

@@ -221,6 +221,24 @@ public final class NodeSettings {
     return stored;
   }
 
+  /**
+   * Returns the configuration that this node would have after a change.
+   *
+   * @param text null to reset the setting
+   */
+  public synchronized NodeConfig after(String key, @Nullable String text, boolean isLocal) {
+    Map<String, String> next = new TreeMap<>(changes);
+    ClusterSettings.Value shared = cluster.values().get(key);
+    if (text != null) {
+      next.put(key, checked(key, text));
+    } else if (isLocal && shared != null) {
+      next.put(key, shared.text());
+    } else {
+      next.remove(key);
+    }
+    return configured.source().with(usable(next));
+  }
+
   /** Returns the reason why a value is invalid together with others; null if it is valid. */
   private @Nullable String problem(Map<String, String> others, String key, String text) {
     if (!CHANGEABLE.contains(key)) {

@@ -1,5 +1,6 @@
 package io.quorate.tools.cluster;
 
+import io.quorate.environment.FileFailure;
 import io.quorate.environment.TlsMode;
 import io.quorate.environment.real.Impairment;
 import io.quorate.environment.real.PrivateFiles;
@@ -286,7 +287,7 @@ public final class NodeDirectory {
     command.addAll(commandPrefix);
     command.addAll(List.of(launcher.toString(), "node", "--config", config));
     ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().put("QUORATE_HEAP", heap);
+    builder.environment().put("QUORATE_HEAP", heapOr(heap));
     if (Files.exists(path.resolve(IMPAIRMENT_FILE))) {
       builder.environment().merge("QUORATE_JAVA_OPTS", IMPAIRMENT_OPTION, (a, b) -> a + " " + b);
     }
@@ -348,5 +349,23 @@ public final class NodeDirectory {
         .filter(line -> !line.matches("(\\d{4}-\\d\\d-\\d\\d |\\d\\d:\\d\\d:\\d\\d).*|Caused by.*"))
         .findFirst()
         .orElse(lines.isEmpty() ? "no output" : lines.getLast());
+  }
+
+  /** Sets the heap for all later starts, as in {@code -Xmx}. */
+  void setHeap(String heap) {
+    try {
+      Files.writeString(path.resolve("heap"), heap + "\n");
+    } catch (IOException e) {
+      throw new CommandFailed(FileFailure.describe(e), e);
+    }
+  }
+
+  private String heapOr(String usual) {
+    Path file = path.resolve("heap");
+    try {
+      return Files.exists(file) ? Files.readString(file).strip() : usual;
+    } catch (IOException e) {
+      throw new CommandFailed(FileFailure.describe(e), e);
+    }
   }
 }

@@ -109,7 +109,8 @@ public final class UpCommand implements Callable<Integer> {
 
   @Option(
       names = "--heap",
-      description = "maximum heap for the nodes being started (default: " + DEFAULT_HEAP + ")")
+      description =
+          "maximum heap for the nodes being started (default: as before, or " + DEFAULT_HEAP + ")")
   private @Nullable String heap;
 
   @Option(
@@ -129,7 +130,7 @@ public final class UpCommand implements Callable<Integer> {
     }
     long begin = System.nanoTime();
     PrintWriter out = spec.commandLine().getOut();
-    LocalCluster cluster = new LocalCluster(dir, heap == null ? DEFAULT_HEAP : heap, out);
+    LocalCluster cluster = new LocalCluster(dir, DEFAULT_HEAP, out);
     try (FileChannel _ = cluster.lock()) {
       return start(cluster, out, begin);
     }
@@ -148,7 +149,12 @@ public final class UpCommand implements Callable<Integer> {
     boolean isSecure = secure || secrets.exist();
     List<NodeDirectory> wanted = wanted(cluster, isSecure ? ClusterSecrets.SETTINGS : Map.of());
     List<NodeDirectory> down = wanted.stream().filter(n -> n.process().isEmpty()).toList();
-    down.forEach(n -> n.reconfigure(overrides));
+    for (NodeDirectory each : down) {
+      each.reconfigure(overrides);
+      if (heap != null) {
+        each.setHeap(heap);
+      }
+    }
     // Also without the option: new nodes need the latency, and the others need their addresses.
     (latency == null ? Latency.of(cluster.nodes()) : latency).applyTo(cluster.nodes());
     if (isSecure) {

@@ -6,6 +6,7 @@ import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.api.SnapshotAnswers.BackupStatus;
 import io.quorate.node.api.SnapshotAnswers.Backups;
 import io.quorate.node.api.SnapshotAnswers.FailedBackup;
+import io.quorate.node.api.SnapshotAnswers.ScheduleStatus;
 import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.tools.cli.AdminClient;
@@ -16,11 +17,13 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,6 +40,7 @@ import picocli.CommandLine.Parameters;
     })
 final class BackupCommand extends CommandGroup {
   private static final long PAUSE_MILLIS = 200;
+  private static final String CONFIRMS = "proceed even if the schedule then deletes backups";
 
   /** Progress is shown at most this often. */
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -143,7 +147,7 @@ final class BackupCommand extends CommandGroup {
       sortOptions = false,
       description = {
         "Schedules backups and their retention.",
-        "Named backups are kept until you delete them."
+        "An omitted option keeps its value. Named backups are kept until you delete them."
       })
   int schedule(
       @Option(
@@ -155,9 +159,8 @@ final class BackupCommand extends CommandGroup {
       @Option(
               names = "--at",
               paramLabel = "HH:MM",
-              defaultValue = "00:00",
-              description = "time of one of the backups, in UTC (default: ${DEFAULT-VALUE})")
-          LocalTime at,
+              description = "time of one of the backups, in UTC (at first 00:00)")
+          @Nullable LocalTime at,
       @Option(
               names = "--keep",
               paramLabel = "COUNT",
@@ -166,52 +169,68 @@ final class BackupCommand extends CommandGroup {
       @Option(
               names = "--keep-days",
               paramLabel = "DAYS",
-              defaultValue = "0",
               description = "also keep each day's first backup for this many days")
-          int keepDays,
+          @Nullable Integer keepDays,
       @Option(
               names = "--keep-weeks",
               paramLabel = "WEEKS",
-              defaultValue = "0",
               description = "also keep each week's first backup for this many weeks")
-          int keepWeeks,
+          @Nullable Integer keepWeeks,
       @Option(
               names = "--keep-months",
               paramLabel = "MONTHS",
-              defaultValue = "0",
               description = "also keep each month's first backup for this many months")
-          int keepMonths,
-      @Option(names = "--off", description = "disable the schedule") boolean off) {
-    if (off ? everySeconds != null || keep != null : everySeconds == null || keep == null) {
+          @Nullable Integer keepMonths,
+      @Option(names = "--off", description = "disable the schedule") boolean off,
+      @Option(names = "--yes", description = CONFIRMS) boolean isConfirmed) {
+    Map<String, String> parameters = new HashMap<>();
+    addIfAbsent(parameters, "every_seconds", everySeconds);
+    addIfAbsent(parameters, "offset_seconds", at == null ? null : at.toSecondOfDay());
+    addIfAbsent(parameters, "keep", keep);
+    addIfAbsent(parameters, "keep_days", keepDays);
+    addIfAbsent(parameters, "keep_weeks", keepWeeks);
+    addIfAbsent(parameters, "keep_months", keepMonths);
+    if (off != parameters.isEmpty() || "0".equals(parameters.get("every_seconds"))) {
       throw new CommandLine.ParameterException(
-          commandLine(), "give --every and --keep, or only --off");
+          commandLine(), "give the options to change, such as --every 1h --keep 24, or only --off");
     }
-    // A node of 0.2.0 would ignore these options, and delete the backups that they should keep.
-    if ((keepWeeks != 0 || keepMonths != 0)
-        && !nodetool()
-            .node()
-            .get("/v1/upgrade", Upgrade.class)
-            .features()
-            .contains(Feature.BACKUP_RETENTION)) {
+    if (off) {
+      parameters.put("every_seconds", "0");
+    } else {
+      completeForOldNode(parameters);
+    }
+    parameters.put("yes", Boolean.toString(isConfirmed));
+    return nodetool().print(command("schedule", parameters), BackupReports::status);
+  }
+
+  private static void addIfAbsent(
+      Map<String, String> parameters, String name, @Nullable Number value) {
+    if (value != null) {
+      parameters.putIfAbsent(name, value.toString());
+    }
+  }
+
+  /** A node of 0.3.0 resets the omitted values, and a node of 0.2.0 ignores weeks and months. */
+  private void completeForOldNode(Map<String, String> parameters) {
+    AdminClient node = nodetool().node();
+    Collection<String> features = node.get("/v1/upgrade", Upgrade.class).features();
+    if (features.contains(Feature.PAUSED_SCHEDULES)) {
+      return;
+    }
+    if (!features.contains(Feature.BACKUP_RETENTION)
+        && Stream.of("keep_weeks", "keep_months")
+            .anyMatch(each -> !parameters.getOrDefault(each, "0").equals("0"))) {
       throw new CommandFailed("--keep-weeks and --keep-months need 'nodetool upgrade finalize'");
     }
-    Map<String, String> parameters =
-        off
-            ? Map.of("every_seconds", "0")
-            : Map.of(
-                "every_seconds",
-                String.valueOf(everySeconds),
-                "offset_seconds",
-                Integer.toString(at.toSecondOfDay()),
-                "keep",
-                String.valueOf(keep),
-                "keep_days",
-                Integer.toString(keepDays),
-                "keep_weeks",
-                Integer.toString(keepWeeks),
-                "keep_months",
-                Integer.toString(keepMonths));
-    return nodetool().print(command("schedule", parameters), BackupReports::status);
+    ScheduleStatus old = node.get("/v1/backup/status", BackupStatus.class).schedule();
+    if (old != null) {
+      addIfAbsent(parameters, "every_seconds", old.everySeconds());
+      addIfAbsent(parameters, "offset_seconds", old.offsetSeconds());
+      addIfAbsent(parameters, "keep", old.keep());
+      addIfAbsent(parameters, "keep_days", old.keepDays());
+      addIfAbsent(parameters, "keep_weeks", old.keepWeeks());
+      addIfAbsent(parameters, "keep_months", old.keepMonths());
+    }
   }
 
   @Command(description = "Verifies a backup's checksums.")
@@ -260,7 +279,10 @@ final class BackupCommand extends CommandGroup {
         "The previous owner can no longer write there, and this cluster's schedule"
             + " expires the old scheduled backups."
       })
-  int takeOver() {
-    return nodetool().print(command("take-over", Map.of()), BackupReports::status);
+  int takeOver(@Option(names = "--yes", description = CONFIRMS) boolean isConfirmed) {
+    return nodetool()
+        .print(
+            command("take-over", Map.of("yes", Boolean.toString(isConfirmed))),
+            BackupReports::status);
   }
 }

@@ -41,6 +41,9 @@ final class SettingsCommands extends CommandGroup {
 
     @Option(names = "--all-nodes", description = "with --local: contact each node that answers")
     private boolean isForAllNodes;
+
+    @Option(names = "--yes", description = "proceed even if the change deletes auto snapshots")
+    private boolean isConfirmed;
   }
 
   /** The result of a local change at one of all nodes. */
@@ -77,9 +80,11 @@ final class SettingsCommands extends CommandGroup {
           commandLine(), "--all-nodes needs --local; without both, all nodes follow the change");
     }
     return scope.isForAllNodes
-        ? changeAtEachNode(key, value)
+        ? changeAtEachNode(key, value, scope.isConfirmed)
         : nodetool()
-            .print(post(nodetool().node(), key, value, scope.isLocal), SettingsCommands::changed);
+            .print(
+                post(nodetool().node(), key, value, scope.isLocal, scope.isConfirmed),
+                SettingsCommands::changed);
   }
 
   /**
@@ -87,12 +92,20 @@ final class SettingsCommands extends CommandGroup {
    */
   static ChangedSetting post(
       AdminClient node, String key, @Nullable String value, boolean isLocal) {
+    return post(node, key, value, isLocal, false);
+  }
+
+  private static ChangedSetting post(
+      AdminClient node, String key, @Nullable String value, boolean isLocal, boolean isConfirmed) {
     Map<String, String> parameters = new LinkedHashMap<>();
     parameters.put("name", key);
     if (value != null) {
       parameters.put("value", value);
     }
     parameters.put("local", Boolean.toString(isLocal));
+    if (isConfirmed) {
+      parameters.put("yes", "true");
+    }
     return node.post(PATH + (value == null ? "/reset" : "/set"), parameters, ChangedSetting.class);
   }
 
@@ -105,16 +118,21 @@ final class SettingsCommands extends CommandGroup {
         .orElseThrow(() -> new CommandFailed("the node has no setting " + key));
   }
 
-  private int changeAtEachNode(String key, @Nullable String value) {
+  private int changeAtEachNode(String key, @Nullable String value, boolean isConfirmed) {
     AdminClient contacted = nodetool().node();
     // An invalid value ends the command here, with one message.
-    Setting own = post(contacted, key, value, true).setting();
+    Setting own = post(contacted, key, value, true, isConfirmed).setting();
     Status status = contacted.get("/v1/status", Status.class);
     Function<NodeStatus, AtNode> change =
         node ->
             node.hostId().equals(status.hostId())
                 ? new AtNode(node.address().brief(), own, null)
-                : changeAt(contacted.at(node.address(), status, OTHERS_MILLIS), node, key, value);
+                : changeAt(
+                    contacted.at(node.address(), status, OTHERS_MILLIS),
+                    node,
+                    key,
+                    value,
+                    isConfirmed);
     List<AtNode> results =
         AtOnce.map(status.nodes(), change).stream()
             .sorted(Comparator.comparing(AtNode::address))
@@ -126,11 +144,17 @@ final class SettingsCommands extends CommandGroup {
   }
 
   private static AtNode changeAt(
-      AdminClient client, NodeStatus node, String key, @Nullable String value) {
+      AdminClient client,
+      NodeStatus node,
+      String key,
+      @Nullable String value,
+      boolean isConfirmed) {
     String host = node.address().brief();
     try {
       return new AtNode(
-          host, post(client.requireNode(node.hostId()), key, value, true).setting(), null);
+          host,
+          post(client.requireNode(node.hostId()), key, value, true, isConfirmed).setting(),
+          null);
     } catch (CommandFailed failure) {
       return new AtNode(host, null, failure.getMessage());
     }

@@ -238,6 +238,19 @@ class LocalClusterTest {
   }
 
   @Test
+  void upKeepsTheHeap() throws Exception {
+    cluster().create(layout());
+    Path launcher =
+        Files.writeString(directory.resolve("quorate"), "#!/bin/sh\necho heap $QUORATE_HEAP\n");
+    assertThat(launcher.toFile().setExecutable(true)).isTrue();
+    NodeDirectory node = cluster().node(2);
+
+    up(directory.resolve("c"), "--heap", "3g");
+    node.start(launcher, "512m", List.of()).onExit().join();
+    assertThat(Files.readString(node.log())).contains("heap 3g").doesNotContain("512m");
+  }
+
+  @Test
   void upKeepsTheLatencyAndGivesItToNewNodes() throws Exception {
     cluster().create(layout(1, 1));
     Path dir = directory.resolve("c");
