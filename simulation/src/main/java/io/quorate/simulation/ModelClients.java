@@ -9,7 +9,6 @@ import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.Story;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -33,17 +32,6 @@ abstract class ModelClients implements Actor {
   private static final int WRITERS = 3;
   private static final int ATTEMPTS_UNDER_FAULTS = 3;
   private static final int ATTEMPTS_AT_THE_END = 60;
-
-  /** The errors that faults can cause. */
-  private static final Set<ErrorCode> EXPECTED =
-      EnumSet.of(
-          ErrorCode.UNAVAILABLE,
-          ErrorCode.OVERLOADED,
-          ErrorCode.IS_BOOTSTRAPPING,
-          ErrorCode.READ_TIMEOUT,
-          ErrorCode.READ_FAILURE,
-          ErrorCode.WRITE_TIMEOUT,
-          ErrorCode.WRITE_FAILURE);
 
   final Simulation run;
   final Randomness random;
@@ -95,20 +83,11 @@ abstract class ModelClients implements Actor {
 
   /** Returns whether a statement has failed. An error that no fault explains is a violation. */
   private boolean hasFailed(String cql, Response response) {
-    if (response instanceof Response.Failure failure
-        && !EXPECTED.contains(failure.code())
-        && !isOfMetadataRing(failure.message())) {
+    if (response instanceof Response.Failure failure && !CqlClient.isExplainedByFaults(failure)) {
       story.violate(
           "unexpected error: " + cql + " fails with " + failure.code() + ": " + failure.message());
     }
     return response instanceof Response.Failure;
-  }
-
-  /** An old schema excuses only the error that a table does not exist. */
-  private static boolean isOfMetadataRing(String message) {
-    return message.endsWith(Response.Failure.OLD_METADATA)
-        ? message.contains("does not exist")
-        : message.contains("the metadata ring");
   }
 
   private void write() {

@@ -19,6 +19,9 @@ public enum Scenario {
   QUERIES,
   VIEWS,
   SEARCHES,
+  /** Several writers meet in the rows of random tables, with equal and crossing timestamps. */
+  WRITERS,
+
   /** The last digit of the seed chooses the events that transactions meet. */
   TRANSACTIONS,
   BACKUPS,
@@ -68,6 +71,7 @@ public enum Scenario {
       case QUERIES -> queries(draw.add(Workload.QUERIES));
       case VIEWS -> queries(draw.add(Workload.VIEWS));
       case SEARCHES -> queries(draw.add(Workload.SEARCHES));
+      case WRITERS -> queries(draw.add(Workload.WRITERS));
       case TRANSACTIONS -> transactions(draw);
       case BACKUPS ->
           draw.add(COMMON_FAULTS)
@@ -266,6 +270,10 @@ public enum Scenario {
             .add(sizes.chosen.toArray(Ingredient[]::new))
             .recipe(
                 8 + draw.below(draw.below(8) == 0 ? 60 : 15), draw.below(3), 1 << draw.below(3));
+    if (SimulatedWorld.stream(draw.seed, "writers").nextInt(100) < 15
+        && Combinations.objection(draw.plus(Workload.WRITERS)) == null) {
+      recipe = recipe.with(Workload.WRITERS);
+    }
     boolean fitsBulk =
         recipe.has(Setting.NARROW_DISKS)
             && Combinations.objection(draw.plus(Workload.BULK)) == null;

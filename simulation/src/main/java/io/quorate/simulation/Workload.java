@@ -7,7 +7,10 @@ import io.quorate.simulation.cluster.FollowedRows;
 import io.quorate.simulation.cluster.LivingValues;
 import io.quorate.simulation.cluster.LongJobs;
 import io.quorate.simulation.cluster.LongJobs.Job;
+import io.quorate.simulation.cluster.RivalWriters;
 import io.quorate.simulation.cluster.Story;
+import io.quorate.simulation.model.RandomSchema;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,9 @@ public enum Workload implements Ingredient {
   VIEWS(Map.of("checked_views", 50)),
   /** Vector searches. */
   SEARCHES(Map.of("checked_searches", 50)),
+  /** Several writers meet in the rows of random tables. */
+  WRITERS(Map.of("rival_rounds", 50)),
+
   /** Transactions that append to lists. */
   LISTS(Map.of("list_requests", 30, "applied_appends", 5)),
   /** Transactions that move money. */
@@ -97,6 +103,7 @@ public enum Workload implements Ingredient {
           new QueryClients<>(
               run, ViewQuery.KEYSPACE, List.of(ViewQuery.View.values()), ViewQuery::new);
       case SEARCHES -> new SearchClients(run);
+      case WRITERS -> new Rivals(new ArrayList<>());
       case LISTS -> new ListAppends(run.clients, run.world.random(), run.has(Setting.ERASURES));
       case BANK -> new BankClients(run.clients, run.world.random());
       case PAIRS, DELETED_PAIRS -> new PairedRows(run.clients, run.world, this == DELETED_PAIRS);
@@ -131,6 +138,37 @@ public enum Workload implements Ingredient {
           FeedClients.CATCH_UP_SECONDS,
           () -> rows.behind().isEmpty(),
           () -> "G5: no complete page in " + rows.behind());
+    }
+  }
+
+  private record Rivals(List<RivalWriters> all) implements Actor {
+    @Override
+    public void create(Simulation run) {
+      ConsistencyLevel level =
+          run.has(NegativeControl.LEVEL_ONE) ? ConsistencyLevel.ONE : ConsistencyLevel.QUORUM;
+      for (String name : List.of("a", "b", "c")) {
+        RandomSchema table = new RandomSchema(name, run.stream("table " + name));
+        List<String> definition = table.definition(!run.has(Setting.NO_READ_REPAIR));
+        definition.forEach(run.story::tell);
+        run.schema.create(RandomSchema.KEYSPACE, definition);
+        all.add(new RivalWriters(run.cluster, table, level));
+      }
+    }
+
+    @Override
+    public void begin(Simulation run) {
+      all.forEach(writers -> writers.begin(200 * run.crowd(), run::isWorking));
+    }
+
+    @Override
+    public boolean isIdle() {
+      return all.stream().allMatch(RivalWriters::isIdle);
+    }
+
+    @Override
+    public void check(Simulation run) {
+      all.forEach(RivalWriters::checkAll);
+      run.await(Simulation.SETTLE_SECONDS, this::isIdle, () -> "a read fails without faults");
     }
   }
 

@@ -6,10 +6,41 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.LongFunction;
 
-/** Planted mistakes of indexes, groups, views and vector search, in a server with tiny limits. */
+/**
+ * Planted mistakes of writes, indexes, groups, views and vector search, in a server with tiny
+ * limits.
+ */
 final class QueryMistakes {
   static final List<PlantedMistake> ALL =
       List.of(
+          mistake(
+              Scenario.WRITERS,
+              "LISTS_SHARE_IDENTIFIERS",
+              1,
+              "cql.request.ElementIds",
+              "!cluster.features().contains(Feature.DISTINCT_LISTS)",
+              "true"),
+          mistake(
+              Scenario.WRITERS,
+              "A_RETRY_DOUBLES_A_LIST",
+              1,
+              "cql.request.ElementIds",
+              "if (appendsNewLists)",
+              "if (ON || appendsNewLists)"),
+          mistake(
+              Scenario.WRITERS,
+              "A_DELETION_SPARES_ITS_TIMESTAMP",
+              1,
+              "cql.write.CellChanges",
+              "deletedUpToMicros = timestampMicros;",
+              "deletedUpToMicros = timestampMicros - 1;"),
+          mistake(
+              Scenario.WRITERS,
+              "A_VIEW_REBUILDS_ITS_KEY",
+              1,
+              "cql.expression.RowSource",
+              "fillPartitionKeyOfView();",
+              "{}"),
           mistake(
               Scenario.QUERIES,
               "SEARCHES_ONE_REPLICA",

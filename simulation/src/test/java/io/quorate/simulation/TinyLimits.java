@@ -79,10 +79,26 @@ final class TinyLimits {
           new Edit("sstable.index.SegmentBuilder", "MAX_SAMPLE = 16_384", "MAX_SAMPLE = 8"),
           new Edit("sstable.index.CodeSearch", "STEP_CODES = 1 << 18", "STEP_CODES = 200"));
 
+  /** Each answer ends after two rows or range tombstones, and each row is stored in pieces. */
+  private static final List<Edit> WRITERS =
+      List.of(
+          new Edit("sstable.ReadEffort", "(4 << 20, 100_000)", "(200, 2)"),
+          new Edit("sstable.row.RowSizes", "(16 << 10, 64 << 10, 1 << 20,", "(32, 8, 32,"),
+          new Edit("cql.read.PageBudget", "PAGE_BYTES = 4 << 20", "PAGE_BYTES = 200"),
+          LATE_PAGES);
+
   private TinyLimits() {}
 
   static List<Edit> of(Scenario scenario) {
-    return Map.of(Scenario.QUERIES, QUERIES, Scenario.VIEWS, VIEWS, Scenario.SEARCHES, SEARCHES)
+    return Map.of(
+            Scenario.QUERIES,
+            QUERIES,
+            Scenario.VIEWS,
+            VIEWS,
+            Scenario.SEARCHES,
+            SEARCHES,
+            Scenario.WRITERS,
+            WRITERS)
         .get(scenario);
   }
 

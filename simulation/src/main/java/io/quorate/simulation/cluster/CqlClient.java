@@ -16,8 +16,10 @@ import io.quorate.protocol.types.JavaValues;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -30,6 +32,17 @@ public final class CqlClient {
 
   private static final Response NO_ANSWER = new Response.Failure(ErrorCode.OVERLOADED, "no answer");
   private static final int MEMORY_BYTES = 1 << 20;
+
+  /** The errors that faults can cause. */
+  private static final Set<ErrorCode> EXPECTED =
+      EnumSet.of(
+          ErrorCode.UNAVAILABLE,
+          ErrorCode.OVERLOADED,
+          ErrorCode.IS_BOOTSTRAPPING,
+          ErrorCode.READ_TIMEOUT,
+          ErrorCode.READ_FAILURE,
+          ErrorCode.WRITE_TIMEOUT,
+          ErrorCode.WRITE_FAILURE);
 
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
@@ -87,6 +100,17 @@ public final class CqlClient {
         new RoleUsage(world.nowNanos()));
   }
 
+  public static boolean isExplainedByFaults(Response.Failure failure) {
+    return EXPECTED.contains(failure.code()) || isOfMetadataRing(failure.message());
+  }
+
+  /** An old schema excuses only the error that a table does not exist. */
+  private static boolean isOfMetadataRing(String message) {
+    return message.endsWith(Response.Failure.OLD_METADATA)
+        ? message.contains("does not exist")
+        : message.contains("the metadata ring");
+  }
+
   /** Returns the rows of a page as texts, with {@code " | "} between the values. */
   public static List<String> lines(Response.Rows page) {
     return values(page).stream()
@@ -96,17 +120,29 @@ public final class CqlClient {
 
   /** Returns the values of each row of a page. */
   public static List<List<@Nullable Object>> values(Response.Rows page) {
-    ByteBuffer bytes = ByteBuffer.wrap(page.rows(), 0, page.rowsLength());
     List<List<@Nullable Object>> rows = new ArrayList<>();
-    while (rows.size() < page.rowCount()) {
+    for (List<byte @Nullable []> encoded : encodedValues(page)) {
       List<@Nullable Object> row = new ArrayList<>();
       for (ColumnSpec column : page.metadata().columns()) {
+        row.add(JavaValues.decode(column.type(), encoded.get(row.size())));
+      }
+      rows.add(row);
+    }
+    return rows;
+  }
+
+  static List<List<byte @Nullable []>> encodedValues(Response.Rows page) {
+    ByteBuffer bytes = ByteBuffer.wrap(page.rows(), 0, page.rowsLength());
+    List<List<byte @Nullable []>> rows = new ArrayList<>();
+    while (rows.size() < page.rowCount()) {
+      List<byte @Nullable []> row = new ArrayList<>();
+      while (row.size() < page.metadata().columns().size()) {
         int length = bytes.getInt();
         byte[] value = length < 0 ? null : new byte[length];
         if (value != null) {
           bytes.get(value);
         }
-        row.add(JavaValues.decode(column.type(), value));
+        row.add(value);
       }
       rows.add(row);
     }

@@ -9,6 +9,8 @@
  *       elle-cli}.
  *   <li>{@link TableModel}: the rows that a table must have. A {@link ModelQuery} computes its
  *       answer from them.
+ *   <li>{@link PartitionModel}: the cells of a {@link RandomSchema} after each {@link RandomWrite}.
+ *       A {@link ModelRead} checks them.
  *   <li>{@link OwnershipSteps}: the steps that a change of ownership may take.
  * </ul>
  */
