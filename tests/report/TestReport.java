@@ -6,7 +6,8 @@ import org.w3c.dom.NodeList;
 static final Map<String, Integer> BUDGET_SECONDS = Map.of("basic", 15, "ci", 40);
 
 /** These classes cannot be divided, and have four times the budget. */
-static final Set<String> LARGE = Set.of("CassandraAnswersTest", "QuickStartIT", "ScenariosTest");
+static final Set<String> LARGE =
+    Set.of("CassandraAnswersTest", "InterleavingsTest", "QuickStartIT", "ScenariosTest");
 
 /** A failure shows this many lines of its stack trace, and of the output of its class. */
 static final int FAILURE_LINES = 25;

@@ -89,7 +89,7 @@ public interface Background {
   /**
    * Runs the parts of some work in parallel, the first one on the calling thread, and returns when
    * all have ended. This is for the start of the node, and must not be called on a shard. A
-   * simulation has one thread and runs the parts one after another.
+   * simulation without pauses runs the parts one after another.
    *
    * @throws IOException the first failure of a part; the other parts have run too
    */

@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.environment.threads.IntendedRace;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.sstable.row.TokenRange;
@@ -26,6 +27,8 @@ final class Ownership {
 
   private static final class Nodes {
     final List<NodeInfo> all;
+
+    @IntendedRace("a thread that misses the immutable ring computes it again")
     private @Nullable TokenRing ring;
 
     Nodes(Collection<NodeInfo> all) {
@@ -45,7 +48,11 @@ final class Ownership {
   /** The replicas of each range for one replication. */
   private static final class Placement {
     private final Replication replication;
+
+    @IntendedRace("a thread that misses an immutable list computes it again")
     private @Nullable List<NodeInfo> @Nullable [] byRange;
+
+    @IntendedRace("a thread that misses the immutable value computes it again")
     private @Nullable MissingReplicas missing;
 
     Placement(Replication replication) {

@@ -80,9 +80,14 @@ public final class Simulation {
     return run(recipe, cluster -> {});
   }
 
-  /** Runs a recipe after a test has changed the cluster, whose nodes are not started yet. */
-  static Verdict run(Recipe recipe, Consumer<SimulatedCluster> prepare) {
+  /**
+   * Runs a recipe after a test has changed the cluster, whose nodes are not started yet.
+   *
+   * @param further clients beside those of the recipe
+   */
+  static Verdict run(Recipe recipe, Consumer<SimulatedCluster> prepare, Actor... further) {
     Simulation run = new Simulation(recipe);
+    run.actors.addAll(List.of(further));
     try {
       run.start(prepare);
       run.disturb();

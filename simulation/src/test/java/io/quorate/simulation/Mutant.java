@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.simulation.threads.WeavingLoader;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
@@ -23,9 +25,6 @@ final class Mutant implements AutoCloseable {
   private static final String CLASS_PATH = System.getProperty("java.class.path");
 
   private final URLClassLoader loader;
-
-  /** {@link RunWithMistake#run} in that class loader. */
-  private final Method runner;
 
   /**
    * A change of the source code.
@@ -53,26 +52,38 @@ final class Mutant implements AutoCloseable {
    * @param directory an empty directory for the changed classes
    * @param edits those of one class are applied in their order
    */
-  Mutant(Path directory, List<Edit> edits) throws IOException, ReflectiveOperationException {
+  Mutant(Path directory, List<Edit> edits) throws IOException {
+    this(new URLClassLoader(compile(directory, edits), new Libraries()));
+  }
+
+  private Mutant(URLClassLoader loader) {
+    this.loader = loader;
+  }
+
+  /** Returns a server for {@link InterleavedRun}s. It need not have any edit. */
+  static Mutant woven(Path directory, List<Edit> edits) throws IOException {
+    return new Mutant(new WeavingLoader(compile(directory, edits), new Libraries()));
+  }
+
+  /** Returns the class path of the changed server. */
+  private static URL[] compile(Path directory, List<Edit> edits) throws IOException {
     List<String> arguments =
         new ArrayList<>(List.of("-proc:none", "-cp", CLASS_PATH, "-d", directory.toString()));
     for (Map.Entry<String, String> source : sources(edits).entrySet()) {
       Path file = directory.resolve(source.getKey() + ".java");
       arguments.add(Files.writeString(file, source.getValue()).toString());
     }
-    int status =
-        ToolProvider.getSystemJavaCompiler()
-            .run(null, null, null, arguments.toArray(String[]::new));
-    assertThat(status).as("the exit code of the compiler").isZero();
+    if (!edits.isEmpty()) {
+      int status =
+          ToolProvider.getSystemJavaCompiler()
+              .run(null, null, null, arguments.toArray(String[]::new));
+      assertThat(status).as("the exit code of the compiler").isZero();
+    }
     List<URL> urls = new ArrayList<>(List.of(directory.toUri().toURL()));
     for (String entry : CLASS_PATH.split(File.pathSeparator)) {
       urls.add(Path.of(entry).toUri().toURL());
     }
-    loader = new URLClassLoader(urls.toArray(URL[]::new), new Libraries());
-    runner =
-        loader
-            .loadClass(RunWithMistake.class.getName())
-            .getMethod("run", String.class, long.class, String.class);
+    return urls.toArray(URL[]::new);
   }
 
   /** Returns the changed sources by the names of their classes. Fails if an edit does not fit. */
@@ -91,12 +102,22 @@ final class Mutant implements AutoCloseable {
    * @param trial the name of a scenario, or of the mistake whose trial runs
    * @param mistake the name of the mistake that is switched on; empty for none
    */
-  @SuppressWarnings("unchecked")
   List<String> run(String trial, long seed, String mistake) {
+    return call(RunWithMistake.class, trial, seed, mistake);
+  }
+
+  /** Calls the static method {@code run} in this server's copy of a class. */
+  @SuppressWarnings("unchecked")
+  <T> List<T> call(Class<?> type, Object... arguments) {
     try {
-      return (List<String>) runner.invoke(null, trial, seed, mistake);
+      Method run =
+          Stream.of(loader.loadClass(type.getName()).getMethods())
+              .filter(method -> method.getName().equals("run"))
+              .findFirst()
+              .orElseThrow();
+      return (List<T>) run.invoke(null, arguments);
     } catch (ReflectiveOperationException e) {
-      throw new AssertionError(trial + " was aborted", e);
+      throw new AssertionError(List.of(arguments) + " was aborted", e);
     }
   }
 

@@ -8,7 +8,8 @@ import java.util.concurrent.Executor;
  * After a restart of the host, the tasks of its old threads are dropped.
  *
  * <p>A task runs in one event even if it waits for a slow disk. The wait delays its effects: the
- * tasks that it submits afterwards, and the next task of its thread.
+ * tasks that it submits afterwards, and the next task of its thread. Only a {@link Preemption}
+ * divides a task into several events.
  *
  * <p>A real thread can pause between any two statements. So the task that a pause of the host has
  * delayed gets its first reading of a clock from before that delay, and all others from after it.
@@ -22,6 +23,7 @@ class SimulatedExecutor implements Executor {
   private final int label;
   private final boolean touchesDisk;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+  private final Preemption.Runner runner;
   private boolean scheduled;
   private long pausedUntilNanos;
 
@@ -31,20 +33,25 @@ class SimulatedExecutor implements Executor {
   /** The time for which a pause of the host has delayed the next task, until it reads a clock. */
   private long pausedNanos;
 
+  /** True if the first task in the queue has begun, and has paused. A crash drops its rest. */
+  private boolean isInTask;
+
   long finishedTasks;
 
   /** A step of the thread that takes no time, and does not count as a task. */
   interface Immediate extends Runnable {}
 
-  SimulatedExecutor(SimulatedHost host, int label, boolean touchesDisk) {
+  SimulatedExecutor(SimulatedHost host, String name, int label, boolean touchesDisk) {
     this.host = host;
     this.incarnation = host.incarnation();
+    this.runner = host.preemption().newThread(name);
     this.label = label;
     this.touchesDisk = touchesDisk;
   }
 
   @Override
-  public void execute(Runnable task) {
+  public void execute(Runnable submitted) {
+    Runnable task = host.preemption().handed(submitted);
     SimulatedExecutor caller = host.world().current;
     if (caller != null && !caller.equals(this) && caller.blockedNanos > 0) {
       host.world().after(caller.blockedNanos, label, () -> add(task));
@@ -94,13 +101,17 @@ class SimulatedExecutor implements Executor {
     return Math.max(host.pausedForNanos(), pausedUntilNanos - host.world().nowNanos());
   }
 
+  boolean isInTask() {
+    return isInTask;
+  }
+
   boolean alive() {
     return host.isUp() && host.incarnation() == incarnation;
   }
 
   private void schedule() {
     scheduled = true;
-    if (tasks.peek() instanceof Immediate) {
+    if (isInTask || tasks.peek() instanceof Immediate) {
       finishedTasks--;
       host.world().after(0, label, this::runNext);
       return;
@@ -129,8 +140,15 @@ class SimulatedExecutor implements Executor {
     SimulatedWorld world = host.world();
     world.current = this;
     world.acted = host;
+    pausedNanos = isInTask ? 0 : pausedNanos;
+    isInTask = false;
     try {
-      task.run();
+      long pauseNanos = runner.run(task);
+      if (pauseNanos > 0) {
+        isInTask = true;
+        blockedNanos += pauseNanos;
+        tasks.addFirst(task);
+      }
     } catch (PowerLoss e) {
       throw e;
     } catch (Throwable e) {

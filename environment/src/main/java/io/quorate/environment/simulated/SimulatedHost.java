@@ -42,6 +42,7 @@ public final class SimulatedHost {
   private int labels;
   private int longestQueue;
   private long sentMessages;
+  private Preemption preemption = Preemption.NONE;
   private @Nullable SimulatedMessaging messaging;
   private @Nullable Consumer<Throwable> onTaskFailure;
 
@@ -82,6 +83,20 @@ public final class SimulatedHost {
     shardCount = count;
   }
 
+  /** Sets how the next process runs its tasks. The host must be down. */
+  public void setPreemption(Preemption next) {
+    preemption = next;
+  }
+
+  Preemption preemption() {
+    return preemption;
+  }
+
+  /** Returns whether the first shard has paused in a task, such as a step of Raft. */
+  boolean isInStep() {
+    return up && shards.getFirst().isInTask();
+  }
+
   int incarnation() {
     return incarnation;
   }
@@ -113,7 +128,7 @@ public final class SimulatedHost {
     return new Environment(
         new HostClock(),
         all,
-        new HostBackground(),
+        preemption.withParallelParts(new HostBackground()),
         newMessaging,
         new SimulatedNetwork(this, all),
         disk,
@@ -284,13 +299,13 @@ public final class SimulatedHost {
   private final class HostBackground implements Background {
     @Override
     public Executor serial(String threadName) {
-      return new SimulatedExecutor(SimulatedHost.this, labels++, true);
+      return new SimulatedExecutor(SimulatedHost.this, threadName, labels++, true);
     }
 
     @Override
     public Executor pool() {
       // One thread per task, so that tasks of a pool can overtake each other.
-      return task -> serial("pool").execute(task);
+      return task -> serial(Preemption.POOL).execute(task);
     }
 
     @Override

@@ -11,7 +11,7 @@ final class SimulatedShard extends SimulatedExecutor implements Shard, TaskBatch
   private final TaskBatches batches = new TaskBatches(this);
 
   SimulatedShard(SimulatedHost host, int label, int index) {
-    super(host, label, false);
+    super(host, "shard-" + index, label, false);
     this.index = index;
   }
 
@@ -52,7 +52,7 @@ final class SimulatedShard extends SimulatedExecutor implements Shard, TaskBatch
 
   @Override
   public Timer schedule(long delayNanos, Runnable task) {
-    Waiting waiting = new Waiting(task);
+    Waiting waiting = new Waiting(host.preemption().handed(task));
     host.world()
         .after(
             delayNanos,

@@ -128,7 +128,10 @@ public final class SimulatedWorld {
     queue.add(nowNanos + Math.max(0, delayNanos), label, task);
   }
 
-  /** Sets a callback for checkers, which is called after each step of a host. */
+  /**
+   * Sets a callback for checkers, which is called after each step of a host, unless its first shard
+   * has paused in the middle of a task.
+   */
   public void afterEachStep(Consumer<SimulatedHost> looks) {
     watcher = looks;
   }
@@ -148,7 +151,7 @@ public final class SimulatedWorld {
     } catch (PowerLoss e) {
       mix(e.hashCodeOfHost());
     }
-    if (acted != null) {
+    if (acted != null && !acted.isInStep()) {
       watcher.accept(acted);
     }
     if (!failures.isEmpty()) {

@@ -17,6 +17,7 @@
  *   <li>{@link io.quorate.environment.simulated.RecordingCallback}: keeps the answer that a test
  *       waits for.
  *   <li>{@link io.quorate.environment.simulated.Seeds}: the seeds that a randomized test runs.
+ *   <li>{@link io.quorate.environment.simulated.Preemption}: lets tests pause a task in the middle.
  * </ul>
  *
  * <p>Everything here is single-threaded. The thread that calls {@code SimulatedWorld.step} runs the

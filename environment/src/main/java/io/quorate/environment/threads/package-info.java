@@ -4,6 +4,7 @@
  * <ul>
  *   <li>{@link io.quorate.environment.threads.TaskBatches}: the order in which a shard delivers its
  *       tasks.
+ *   <li>{@link io.quorate.environment.threads.IntendedRace}: marks a data race that does no harm.
  * </ul>
  */
 @NullMarked

@@ -2,6 +2,7 @@ package io.quorate.sstable.block;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
+import io.quorate.environment.threads.IntendedRace;
 import io.quorate.sstable.row.ByteWriter;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
@@ -104,7 +105,7 @@ public final class BlockCache {
   /** The regions that fit the capacity. Less when there was no memory for another region. */
   private volatile int mostRegions;
 
-  /** Counts blocks. Threads may overwrite each other's counts, which does no harm. */
+  @IntendedRace("a lost count only changes the block that is admitted")
   private int refused;
 
   /** A part of the memory, and the blocks in it from its start to its end. */

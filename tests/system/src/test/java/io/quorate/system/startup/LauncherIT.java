@@ -9,11 +9,18 @@ import io.quorate.system.Subnet;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +39,34 @@ class LauncherIT {
   @BeforeEach
   void distribution() throws IOException {
     quorate = new Distribution(home);
+  }
+
+  @Test
+  void noShippedJarRewritesClassesOrSuspendsTasks() throws IOException {
+    try (Stream<Path> files = Files.walk(home)) {
+      assertThat(files.filter(file -> file.getFileName().toString().matches("quorate.*\\.jar")))
+          .hasSizeGreaterThan(10)
+          .allSatisfy(jar -> assertThat(weavingClassesIn(jar)).isEmpty());
+    }
+    // Negative control: the jar with the helpers of the tests.
+    try (var jars = Files.newDirectoryStream(Path.of("../../simulation/target"), "*-tests.jar")) {
+      assertThat(weavingClassesIn(jars.iterator().next()))
+          .contains("Weaver.class", "Coroutine.class", "RaceDetector.class");
+    }
+  }
+
+  private static List<String> weavingClassesIn(Path jar) throws IOException {
+    Pattern signs =
+        Pattern.compile("simulation/threads/|java/lang/(classfile|instrument)/|jdk.internal.vm");
+    List<String> found = new ArrayList<>();
+    try (ZipInputStream in = new ZipInputStream(Files.newInputStream(jar))) {
+      for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+        if (signs.matcher(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1)).find()) {
+          found.add(entry.getName().replaceFirst(".*/", ""));
+        }
+      }
+    }
+    return found;
   }
 
   /** In a source tree, each build is copied to a directory that is named after a process. */
