@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -322,7 +323,8 @@ final class MaintenanceApi {
     List<String> failures = new ArrayList<>();
     for (StorageTask task : ended) {
       if (task.state() != StorageTask.State.DONE) {
-        failures.add(node.tableName(task.tableId()) + ": " + task.state() + ", " + task.outcome());
+        String why = Objects.requireNonNullElse(task.outcome(), "it was cancelled");
+        failures.add(node.tableName(task.tableId()) + ": " + why);
       }
     }
     return failures.isEmpty()

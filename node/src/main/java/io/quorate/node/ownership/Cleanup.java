@@ -152,7 +152,10 @@ public final class Cleanup implements NodeService {
             engine.maintenance().cleanup(table.id(), orOwned(node, table, tokens), answer))
         .run(() -> reconcileAfter(DELAY_NANOS))
         .ifFailed(why -> {
-          log.warn("cannot yet remove the rows of {} that this node does not own: {}", table, why);
+          if (node.metadata().table(table.id()) != null) {
+            log.warn(
+                "cannot yet remove the rows of {} that this node does not own: {}", table, why);
+          }
           reconcileAfter(REST_NANOS);
         });
   }

@@ -318,6 +318,11 @@ public final class DamagedRows implements NodeService {
     }
 
     private void failed(String why) {
+      if (node.metadata().table(table.id()) == null) {
+        pauses.remove(table.id());
+        task.end(StorageTask.State.CANCELLED, "the table was dropped");
+        return;
+      }
       log.warn("cannot restore the damaged rows of {} yet: {}", table, why);
       task.end(StorageTask.State.FAILED, why);
       state.explainDamage(table.id(), why);

@@ -1,5 +1,7 @@
 package io.quorate.sstable.commitlog;
 
+import io.quorate.environment.FileFailure;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +66,10 @@ public interface CommitLogEvents {
 
   /** Work in the background has failed. It will be repeated. */
   default void backgroundWorkFailed(String what, Exception failure) {
-    LOG.error("{} failed", what, failure);
+    if (failure instanceof IOException expected) {
+      LOG.error("{} failed: {}", what, FileFailure.describe(expected));
+    } else {
+      LOG.error("{} failed", what, failure);
+    }
   }
 }

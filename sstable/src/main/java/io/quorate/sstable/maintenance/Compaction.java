@@ -5,6 +5,7 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
+import io.quorate.environment.FileFailure;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.Pacer;
 import io.quorate.environment.Throttle;
@@ -552,6 +553,7 @@ public final class Compaction {
         stopped = true;
       } else {
         queue(table).close();
+        giveUpRequest(table);
         countWaiting(table);
         beginWaiting(table);
       }
@@ -563,7 +565,25 @@ public final class Compaction {
       stops.add(new Stop(each -> table == null || each.job.table == table, then));
       endCancelled();
       endStops();
+      schedule();
     });
+  }
+
+  /** Gives up the request of a dropped table. It ends when its running jobs have. */
+  private void giveUpRequest(Table table) {
+    CompactionQueue queue = queue(table);
+    MaintenanceRequest request = queue.current;
+    if (request != null) {
+      request.noteDrop();
+      ready.stream()
+          .filter(each -> each.request == request)
+          .forEach(each -> request.ended(each.job, true));
+      ready.removeIf(each -> each.request == request);
+      if (request.isOver()) {
+        queue.current = null;
+        request.end();
+      }
+    }
   }
 
   /**
@@ -1208,7 +1228,7 @@ public final class Compaction {
     Table table = work.job.table;
     IOException failure = work.job.failure();
     if (failure != null) {
-      work.task.end(StorageTask.State.FAILED, failure.getMessage());
+      work.task.end(StorageTask.State.FAILED, FileFailure.describe(failure));
       if (!(failure instanceof CorruptFileException)) {
         events.backgroundWorkFailed("compacting " + table.directory(), failure);
       }

@@ -2,6 +2,7 @@ package io.quorate.sstable.maintenance;
 
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
+import io.quorate.environment.FileFailure;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.Table;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * time. Owned by the compaction thread.
  */
 final class MaintenanceRequest {
+  private static final String DROPPED = "the table was dropped";
+
   final Table table;
   final StorageTask task;
   private final Supplier<List<CompactionJob>> jobs;
@@ -27,6 +30,7 @@ final class MaintenanceRequest {
   final Set<CompactionJob> open = new LinkedHashSet<>();
 
   private boolean cancelled;
+  private boolean isDropped;
   private @Nullable IOException failure;
 
   /**
@@ -74,7 +78,7 @@ final class MaintenanceRequest {
     }
     IOException failed = job.failure();
     if (failed != null) {
-      findings.add(String.valueOf(failed.getMessage()));
+      findings.add(FileFailure.describe(failed));
       failure = failure == null ? failed : failure;
     }
   }
@@ -85,14 +89,21 @@ final class MaintenanceRequest {
 
   /** Ends the request before it has begun, because its table was dropped. */
   void refuse() {
-    failure = new IOException("the table was dropped");
+    noteDrop();
     end();
+  }
+
+  void noteDrop() {
+    isDropped = true;
   }
 
   void end() {
     IOException failed = failure;
     String outcome = findings.isEmpty() ? null : String.join("; ", findings);
-    if (failed != null) {
+    if (isDropped) {
+      task.end(StorageTask.State.CANCELLED, DROPPED);
+      answer.failed(new IOException(DROPPED));
+    } else if (failed != null) {
       task.end(StorageTask.State.FAILED, outcome);
       answer.failed(failed);
     } else if (cancelled) {

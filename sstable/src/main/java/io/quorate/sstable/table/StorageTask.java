@@ -1,5 +1,6 @@
 package io.quorate.sstable.table;
 
+import io.quorate.environment.FileFailure;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -166,7 +167,7 @@ public final class StorageTask {
 
   public void fail(IOException why) {
     failure = why;
-    outcome = why.getMessage();
+    outcome = FileFailure.describe(why);
     state = cancelled ? State.CANCELLED : State.FAILED;
   }
 

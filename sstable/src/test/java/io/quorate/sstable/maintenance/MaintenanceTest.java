@@ -426,6 +426,27 @@ class MaintenanceTest {
     assertThat(fixture.events.failed).isEmpty();
   }
 
+  @Test
+  void jobsThatWaitForAThreadEndWithTheirTable() throws IOException {
+    EngineFixture fixture = quiet();
+    Maintenance maintenance = fixture.engine.maintenance();
+    maintenance.configure(new CompactionOptions(1, 0, 0.8, 5));
+    flushTables(fixture, 12, 100);
+    StorageTask begun = maintenance.verify(TABLE, Callback.ended(() -> {}));
+    StorageTask waiting = maintenance.scrub(TABLE, Callback.ended(() -> {}));
+    fixture.world.runUntil(() -> begun.doneBytes() > 0, 10 * SECOND);
+
+    fixture.succeed(done -> fixture.engine.dropTable(TABLE, done));
+
+    assertThat(List.of(begun, waiting))
+        .allSatisfy(task -> {
+          assertThat(task.state()).isEqualTo(StorageTask.State.CANCELLED);
+          assertThat(task.outcome()).isEqualTo("the table was dropped");
+        });
+    assertThat(maintenance.stats().pending()).isZero();
+    assertThat(fixture.events.failed).isEmpty();
+  }
+
   /** An administrator would wait for ever. */
   @Test
   void aRequestThatWaitsEndsWhenItsTableIsDropped() throws IOException {
