@@ -239,7 +239,7 @@ public final class EngineStatus {
         open.stream().mapToLong(SSTable::fileBytes).sum(),
         open.stream().mapToLong(sstable -> sstable.statistics().dataBytes()).sum(),
         open.stream().mapToLong(SSTable::falsePositives).sum(),
-        Compaction.countDue(table, open, files.lastSpace()),
+        Compaction.countDue(table, open, files),
         open.stream().mapToLong(sstable -> sstable.statistics().partitionCount()).sum(),
         open.stream().mapToLong(sstable -> sstable.statistics().tombstoneCount()).sum());
   }

@@ -14,6 +14,11 @@ public sealed interface CompactionStrategy permits SizeTiered, Leveled, TimeWind
    */
   List<CompactionPlan> due(List<CompactionCandidate> tables);
 
+  /** Like {@link #due(List)}, at a wall time. Only time windows depend on it. */
+  default List<CompactionPlan> due(List<CompactionCandidate> tables, long nowSeconds) {
+    return due(tables);
+  }
+
   /**
    * Returns the <i>backlog</i>: the number of sorted runs over one token, beyond those that this
    * strategy leaves alone.

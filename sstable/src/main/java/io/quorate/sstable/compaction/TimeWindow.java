@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
  *
  * @param window the length of a window, in the unit of the table's timestamps
  */
-record TimeWindow(long window, SizeTiered tiers) implements CompactionStrategy {
+record TimeWindow(long window, TimeUnit resolution, SizeTiered tiers)
+    implements CompactionStrategy {
 
   static TimeWindow read(OptionReader in) {
     long unitSeconds =
@@ -24,7 +25,7 @@ record TimeWindow(long window, SizeTiered tiers) implements CompactionStrategy {
     CompactionSettings.readExpiredCheckSeconds(in);
     in.notYet("unsafe_aggressive_sstable_expiration");
     return new TimeWindow(
-        resolution.convert(unitSeconds * size, TimeUnit.SECONDS), SizeTiered.read(in));
+        resolution.convert(unitSeconds * size, TimeUnit.SECONDS), resolution, SizeTiered.read(in));
   }
 
   static TimeUnit readResolution(OptionReader in) {
@@ -40,10 +41,17 @@ record TimeWindow(long window, SizeTiered tiers) implements CompactionStrategy {
 
   @Override
   public List<CompactionPlan> due(List<CompactionCandidate> tables) {
+    return due(tables, Long.MAX_VALUE);
+  }
+
+  /** A window is old if a later one has begun. A timestamp in the future begins none. */
+  @Override
+  public List<CompactionPlan> due(List<CompactionCandidate> tables, long nowSeconds) {
     List<CompactionPlan> plans = new ArrayList<>();
     TreeMap<Long, List<CompactionCandidate>> windows = windows(tables);
+    Long current = windows.floorKey(windowOf(resolution.convert(nowSeconds, TimeUnit.SECONDS)));
     windows.forEach((number, inWindow) -> {
-      if (number.equals(windows.lastKey())) {
+      if (number.equals(current) || number.equals(windows.lastKey())) {
         plans.addAll(tiers.due(inWindow));
       } else {
         List<Run> runs = Run.of(inWindow);

@@ -204,12 +204,12 @@ public final class Compaction {
   /**
    * Counts the compactions that are due for some SSTables of a table. May be called on any thread.
    */
-  public static int countDue(Table table, List<SSTable> sstables, DiskSpace disk) {
+  public static int countDue(Table table, List<SSTable> sstables, TableFiles files) {
     return table
         .settings()
         .compaction()
         .strategy()
-        .due(CompactionQueue.candidates(sstables, Set.of(), disk))
+        .due(CompactionQueue.candidates(sstables, Set.of(), files.lastSpace()), files.nowSeconds())
         .size();
   }
 
@@ -458,7 +458,8 @@ public final class Compaction {
     }
     List<CompactionCandidate> candidates = queue.candidates(compactable(table), files.lastSpace());
     return isMerging
-        || (queue.isOpen() && !table.settings().compaction().strategy().due(candidates).isEmpty());
+        || (queue.isOpen()
+            && !table.settings().compaction().strategy().due(candidates, nowSeconds()).isEmpty());
   }
 
   /**
@@ -497,7 +498,8 @@ public final class Compaction {
     }
     Merges merges = merges(table, compactable(table));
     StorageTask task = new StorageTask(StorageTask.Kind.COMPACTION, table.id());
-    for (CompactionPlan plan : table.settings().compaction().strategy().due(merges.candidates())) {
+    for (CompactionPlan plan :
+        table.settings().compaction().strategy().due(merges.candidates(), nowSeconds())) {
       boolean isSmall = plan.inputBytes() <= mostBytes && !plan.isMove();
       CompactionJob job = isSmall ? merges.jobThatFits(plan, false, task) : null;
       if (job != null) {
@@ -528,7 +530,9 @@ public final class Compaction {
     }
     List<CompactionCandidate> candidates =
         queue(table).candidates(compactable(table), files.lastSpace());
-    return settings.strategy().due(candidates.stream().filter(c -> !c.busy()).toList());
+    return settings
+        .strategy()
+        .due(candidates.stream().filter(c -> !c.busy()).toList(), nowSeconds());
   }
 
   /** Accepts a request. May be called on any thread. */
@@ -792,7 +796,7 @@ public final class Compaction {
     List<CompactionPlan> reclaiming =
         queue(table).reclaiming.isEmpty() && !isBesideRequest ? merges.reclaiming() : List.of();
     String why = DUE;
-    List<CompactionPlan> plans = settings.strategy().due(merges.candidates());
+    List<CompactionPlan> plans = settings.strategy().due(merges.candidates(), nowSeconds());
     if (plans.isEmpty() && !isBesideRequest) {
       why = "tombstones";
       plans = alone(table, tables, settings.tombstones());

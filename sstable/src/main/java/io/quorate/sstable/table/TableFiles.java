@@ -114,6 +114,10 @@ public final class TableFiles {
     shareSortMemory(1);
   }
 
+  public long nowSeconds() {
+    return environment.clock().wallSeconds();
+  }
+
   public Pacer pacer() {
     return pacer;
   }
@@ -250,7 +254,7 @@ public final class TableFiles {
 
   /** Opens a writer for a sorted run on level 0, which is cut into SSTables of a size. */
   public SSTableSeries newRun(Table table, long fragmentBytes) {
-    return newTables(table, 0, List.of(), fragmentBytes, environment.clock().wallSeconds());
+    return newTables(table, 0, List.of(), fragmentBytes, nowSeconds());
   }
 
   /**

@@ -171,6 +171,21 @@ class CompactionStrategyTest {
   }
 
   @Test
+  void aTimestampInNanosecondsDoesNotEndThePresentWindow() {
+    CompactionStrategy daily = strategy("class", "TimeWindowCompactionStrategy");
+    SimulatedCompaction table = new SimulatedCompaction(daily, 1L << 50);
+    long now = 1_800_000_000;
+    table.flushAt(now * 1_000_000_000, MIB);
+    table.flushAt(now * 1_000_000, 1_000 * MIB);
+    table.flushAt(now * 1_000_000, MIB);
+
+    assertThat(daily.due(table.tables)).as("without a clock").hasSize(1);
+    assertThat(daily.due(table.tables, now)).isEmpty();
+    table.flushAt((now + 86_400) * 1_000_000, MIB);
+    assertThat(daily.due(table.tables, now + 86_400)).hasSize(1);
+  }
+
+  @Test
   void windowsHaveTheUnitOfTheTimestamps() {
     CompactionStrategy daily =
         strategy("class", "TimeWindowCompactionStrategy", "timestamp_resolution", "MILLISECONDS");
