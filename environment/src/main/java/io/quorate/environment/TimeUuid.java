@@ -9,7 +9,14 @@ public final class TimeUuid {
 
   public static final long STEPS_PER_MICRO = 10;
 
+  private static final long LEAP_STEPS = 60_000_000 * STEPS_PER_MICRO;
+
   private TimeUuid() {}
+
+  /** Returns the time of the next UUID. It rises, unless the clock has gone back by a minute. */
+  public static long nextSteps(long lastSteps, long clockSteps) {
+    return lastSteps - clockSteps > LEAP_STEPS ? clockSteps : Math.max(lastSteps + 1, clockSteps);
+  }
 
   /**
    * Returns the UUID of a time.

@@ -7,7 +7,10 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.node.repair.RoundMember;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Response;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -112,5 +115,64 @@ class ClockLeapTest {
             nodes.world.runUntil(
                 () -> rounds().horizonSeconds() < horizon, TimeUnit.SECONDS.toNanos(30)))
         .isFalse();
+  }
+
+  @Test
+  void theFunctionNowReturnsWithTheClocks() {
+    nodes.run("CREATE TABLE k.events (k int, at timeuuid, PRIMARY KEY (k, at))");
+    for (int direction : List.of(1, -1)) {
+      leap(direction * YEAR_SECONDS);
+      nodes.run("INSERT INTO k.events (k, at) VALUES (1, now())");
+    }
+
+    long soon = 1_000 * (nodes.cluster.wallSeconds(nodes.first) + 5);
+    Response past =
+        nodes.run("SELECT k FROM k.events WHERE k = 1 AND at < maxTimeuuid(" + soon + ")");
+    assertThat(((Response.Rows) past).rowCount()).isOne();
+  }
+
+  @Test
+  void aColumnThatWouldHideItsWritesIsNotAddedAgain() {
+    leap(YEAR_SECONDS);
+    nodes.run("ALTER TABLE k.t DROP v");
+    leap(-YEAR_SECONDS);
+
+    assertThat(nodes.failure(ConsistencyLevel.ONE, "ALTER TABLE k.t ADD v int").message())
+        .contains("in the future");
+  }
+
+  @Test
+  void theReplacementOfANodeThatStartedInTheFutureCanForwardIncrements() {
+    nodes.run("CREATE KEYSPACE two" + StoryCluster.replication(2));
+    nodes.run("CREATE TABLE two.c (k int PRIMARY KEY, n counter)");
+    for (int direction : List.of(1, -1)) {
+      leap(direction * YEAR_SECONDS);
+      nodes.last.kill();
+      nodes.runFor(15);
+      if (direction < 0) {
+        nodes.cluster.replaceDisk(nodes.last);
+      }
+      nodes.start(nodes.last);
+      nodes.runFor(2);
+      for (int key = 0; key < 20; key++) {
+        nodes.run(nodes.last, ConsistencyLevel.ALL, "UPDATE two.c SET n = n + 1 WHERE k = " + key);
+      }
+    }
+  }
+
+  /** The sweep raises the floor of the ballots while the clocks are ahead. */
+  @Test
+  @Tag("soak")
+  void conditionalUpdatesWorkAboveAFloorInTheFuture() {
+    nodes.run("INSERT INTO k.t (k, v) VALUES (1, 1) IF NOT EXISTS");
+    leap(YEAR_SECONDS);
+    nodes.runFor(320);
+    leap(-YEAR_SECONDS);
+
+    nodes.run("INSERT INTO k.t (k, v) VALUES (2, 1) IF NOT EXISTS");
+    nodes.run("DELETE FROM k.t WHERE k = 1 IF v = 1");
+    assertThat(nodes.values()).isOne();
+    nodes.run("DELETE FROM k.t WHERE k = 2");
+    assertThat(nodes.values()).isZero();
   }
 }

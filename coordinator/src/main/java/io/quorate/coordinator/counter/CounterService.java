@@ -14,6 +14,8 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Randomness;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.Mutation;
@@ -33,6 +35,7 @@ public final class CounterService {
   private final CounterTerms terms;
   private final AtomicLong increments = new AtomicLong();
   private final Map<Endpoint, SeenNumbers> senders = new ConcurrentHashMap<>();
+  private volatile ClusterMetadata known = ClusterMetadata.EMPTY;
 
   /**
    * Registers a message handler, so it must be created before the messaging starts.
@@ -48,8 +51,9 @@ public final class CounterService {
     this.random = environment.random();
     this.replicas = replicas;
     this.generation = generation;
-    this.terms = new CounterTerms(replicas.localHostId(), generation);
+    this.terms = new CounterTerms(replicas.localHostId(), newTerm());
     replicas.ring().onMetadata(terms::metadataChanged);
+    replicas.ring().onMetadata(this::forgetRemoved);
     this.leader =
         new CounterLeader(
             environment.shards(), new CounterLeader.Writer(terms, timestamps, replicas));
@@ -67,6 +71,28 @@ public final class CounterService {
                 ifOwned.handle(from, epoch, deadline, request, reply);
               }
             });
+  }
+
+  /** Random, because a copy of the disk may repeat a generation. Those of 0.3.0 are positive. */
+  private long newTerm() {
+    return random.nextLong() | Long.MIN_VALUE;
+  }
+
+  /** The next node at the address of a removed one may have a lower generation. */
+  private void forgetRemoved(ClusterMetadata metadata) {
+    if (metadata.ownershipEpoch() == known.ownershipEpoch()) {
+      known = metadata;
+      return;
+    }
+    for (NodeInfo node : known.nodes()) {
+      SeenNumbers seen = senders.get(node.internode());
+      if (seen != null
+          && metadata.isRemoved(node.hostId())
+          && replicas.clock().isFarAhead(seen.generation())) {
+        senders.remove(node.internode());
+      }
+    }
+    known = metadata;
   }
 
   private boolean isFirst(Endpoint from, ForwardedIncrement request) {
@@ -121,6 +147,6 @@ public final class CounterService {
 
   /** Begins a new term. Called when this node may have lost totals that others have. */
   public void beginTerm() {
-    terms.begin(random.nextLong() | Long.MIN_VALUE); // no start has a negative generation
+    terms.begin(newTerm());
   }
 }

@@ -45,6 +45,10 @@ final class SeenNumbers {
     return isFirst;
   }
 
+  synchronized long generation() {
+    return generation;
+  }
+
   private static int word(long number) {
     return (int) (number % WINDOW) / Long.SIZE;
   }

@@ -38,7 +38,7 @@ public final class TraceIds {
 
   UUID next() {
     long now = clock.wallMicros() * TimeUuid.STEPS_PER_MICRO + TimeUuid.EPOCH_STEPS;
-    long steps = lastSteps.accumulateAndGet(now, (last, wall) -> Math.max(last + 1, wall));
+    long steps = lastSteps.accumulateAndGet(now, TimeUuid::nextSteps);
     return TimeUuid.of(steps, clockSequenceAndNode);
   }
 

@@ -3,12 +3,14 @@ package io.quorate.cql.functions;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.TimeUuid;
+import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Generates version 1 UUIDs (RFC 9562, section 5.1), each greater than the one before on this node.
- * The node part is chosen at random once. Safe for concurrent use.
+ * Generates version 1 UUIDs (RFC 9562, section 5.1), each greater than the one before on this node,
+ * unless the clock has gone back by more than a minute. The node part is chosen at random once.
+ * Safe for concurrent use.
  */
 public final class TimeUuids {
   private static final long EPOCH_STEPS = TimeUuid.EPOCH_STEPS;
@@ -21,26 +23,33 @@ public final class TimeUuids {
   private static final long HIGHEST = 0x7F7F7F7F7F7F7F7FL;
 
   private final Clock clock;
-  private final long clockSequenceAndNode;
-  private final AtomicLong lastSteps = new AtomicLong();
+  private final AtomicReference<UUID> last;
 
   public TimeUuids(Clock clock, Randomness random) {
     this.clock = clock;
+    this.last = new AtomicReference<>(TimeUuid.of(0, lowHalf(random.nextLong())));
+  }
+
+  private static long lowHalf(long bits) {
     // Variant 2. The multicast bit says that the node part is not a hardware address.
-    this.clockSequenceAndNode =
-        (random.nextLong() & 0x3FFF_FFFF_FFFF_FFFFL) | 0x8000_0100_0000_0000L;
+    return (bits & 0x3FFF_FFFF_FFFF_FFFFL) | 0x8000_0100_0000_0000L;
   }
 
   public UUID next() {
-    long now = clock.wallMicros() * STEPS_PER_MICRO + EPOCH_STEPS;
-    long steps = lastSteps.accumulateAndGet(now, (last, wall) -> Math.max(last + 1, wall));
-    return TimeUuid.of(steps, clockSequenceAndNode);
+    return last.updateAndGet(before -> {
+      long now = clock.wallMicros() * STEPS_PER_MICRO + EPOCH_STEPS;
+      long steps = TimeUuid.nextSteps(before.timestamp(), now);
+      // Times may repeat after the clock has gone back, so the other half changes.
+      long low = before.getLeastSignificantBits();
+      return TimeUuid.of(steps, steps > before.timestamp() ? low : lowHalf(low + (1L << 48)));
+    });
   }
 
   /** Returns a UUID whose time is mirrored at 1970, so that later UUIDs sort first. */
   public UUID nextDescending() {
-    long steps = next().timestamp();
-    return TimeUuid.of(EPOCH_STEPS - (steps - EPOCH_STEPS), clockSequenceAndNode);
+    UUID next = next();
+    long steps = next.timestamp();
+    return TimeUuid.of(EPOCH_STEPS - (steps - EPOCH_STEPS), next.getLeastSignificantBits());
   }
 
   /**
@@ -62,7 +71,7 @@ public final class TimeUuids {
   /** As {@link #at}, with 21 random bits of this node. So two nodes hardly ever get one UUID. */
   public UUID ownAt(long micros, int number) {
     UUID shared = at(micros, number);
-    long node = (clockSequenceAndNode & 0x7F7F7F) << 40;
+    long node = (Objects.requireNonNull(last.get()).getLeastSignificantBits() & 0x7F7F7F) << 40;
     return new UUID(shared.getMostSignificantBits(), shared.getLeastSignificantBits() | node);
   }
 

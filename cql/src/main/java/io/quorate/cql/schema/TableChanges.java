@@ -128,7 +128,8 @@ final class TableChanges {
     TableMetadata after =
         switch (alter.change()) {
           case ParsedStatement.AddColumns add ->
-              TableColumns.added(before, add, schema.userTypes(keyspace));
+              withVisibleColumns(
+                  before, TableColumns.added(before, add, schema.userTypes(keyspace)));
           case ParsedStatement.DropColumns drop ->
               TableColumns.dropped(before, drop, droppedAtMicros(drop));
           case ParsedStatement.RenameColumns rename -> TableColumns.renamed(before, rename);
@@ -198,6 +199,24 @@ final class TableChanges {
               + " with the same name. A timestamp counts microseconds since 1970");
     }
     return micros;
+  }
+
+  /** Refuses a new column whose name was dropped while the clocks were ahead. */
+  private TableMetadata withVisibleColumns(TableMetadata before, TableMetadata after) {
+    for (ColumnMetadata column : after.columns()) {
+      if (before.column(column.name()) == null && before.dropped(column.name()) != null) {
+        long nowMicros = cluster.nextTimestampMicros();
+        if (nowMicros > 0
+            && after.hiddenUpToMicros(column.id()) > nowMicros + TimeUnit.DAYS.toMicros(1)) {
+          throw RequestException.invalid(
+              "Column "
+                  + column.name()
+                  + " was dropped with a timestamp in the future, which would hide all its writes."
+                  + " Use another name");
+        }
+      }
+    }
+    return after;
   }
 
   PlannedChange dropTable(ParsedStatement.DropTable drop, Schema schema) {

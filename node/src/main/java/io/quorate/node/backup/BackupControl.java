@@ -43,6 +43,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -565,10 +566,14 @@ public final class BackupControl {
 
   private boolean isOverdue(BackupState state) {
     KeptBackup newest = state.newestWhole();
+    long nowSeconds = node.checkedClock().wallSeconds();
+    // A time from wrong clocks must not silence the alert until it is reached.
     long sinceSeconds =
-        Math.max(state.scheduledSeconds(), newest == null ? 0 : newest.createdMillis() / 1_000);
+        LongStream.of(state.scheduledSeconds(), newest == null ? 0 : newest.createdMillis() / 1_000)
+            .filter(seconds -> seconds <= nowSeconds + GRACE_SECONDS)
+            .max()
+            .orElse(0);
     return state.schedule().isOn()
-        && node.checkedClock().wallMillis() / 1_000 - sinceSeconds
-            > 2 * state.schedule().everySeconds() + GRACE_SECONDS;
+        && nowSeconds - sinceSeconds > 2 * state.schedule().everySeconds() + GRACE_SECONDS;
   }
 }
