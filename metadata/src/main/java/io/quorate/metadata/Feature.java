@@ -42,6 +42,9 @@ public final class Feature {
   /** The change feeds in the metadata, their entries, and the messages that read these. */
   public static final String CHANGE_FEED = "change-feed";
 
+  /** A cursor of a change feed names the start of each node that has given its position. */
+  public static final String FEED_SERIES = "feed-series";
+
   /** The metadata have the {@link PastRings} of the change feeds. */
   public static final String PAST_RINGS = "past-rings";
 
@@ -119,6 +122,7 @@ public final class Feature {
                   CLOCK_REWINDS,
                   SUPERSEDED_LOGS,
                   CHANGE_FEED,
+                  FEED_SERIES,
                   PAST_RINGS,
                   NAMED_STREAMS,
                   STRONG_COMPRESSION)));

@@ -74,6 +74,10 @@ final class FeedMistakes {
               "ANY_SERIES_OF_STAMPS",
               GAPS::aNodeThatHasLostItsStateKnowsNoEarlierPosition,
               new Edit(TAIL, "request.series() != 0", "false")),
+          byStory(
+              "ONE_SERIES_FOR_ALL_STARTS",
+              () -> new OldCopyTest().aCursorFromAfterTheCopiesNeverBecomesValidAgain(true),
+              new Edit(LOG, "state().series().current()", "state().first()")),
           // F3
           byStory(
               "HEAD_TAKEN_LAST",

@@ -6,11 +6,17 @@ import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.state.NodeState;
+import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, deleted rows come back when an operator restores the disk image of a node. */
 class OldCopyTest {
@@ -40,5 +46,36 @@ class OldCopyTest {
     cluster.start(node);
     run(world, 60);
     assertThat(cluster.state(node)).isEqualTo(NodeState.STOPPED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCursorFromAfterTheCopiesNeverBecomesValidAgain(boolean restarts) {
+    FeedCluster nodes = new FeedCluster();
+    List<SimulatedHost> hosts = nodes.cluster.hosts();
+    nodes.catchUp(nodes.c);
+    byte[] earlier = nodes.cursor;
+    Map<SimulatedHost, SimulatedFileSystem> copies = new HashMap<>();
+    for (SimulatedHost host : hosts) {
+      copies.put(host, new SimulatedFileSystem(nodes.world.random(), "copy"));
+      copies.get(host).copy(host.disk());
+    }
+    if (restarts) {
+      hosts.forEach(SimulatedHost::kill);
+      nodes.start(nodes.a, nodes.b, nodes.c);
+    }
+    nodes.run(30_000);
+    nodes.catchUp(nodes.c);
+
+    hosts.forEach(SimulatedHost::kill);
+    hosts.forEach(host -> host.disk().copy(copies.get(host)));
+    nodes.start(nodes.a, nodes.b, nodes.c);
+    nodes.execute(nodes.a, "UPDATE ks.t SET v = 1 WHERE k = 1");
+    nodes.run(60_000);
+
+    assertThat(nodes.page(nodes.c)).startsWith(Response.Failure.INVALID_CURSOR);
+    nodes.cursor = earlier;
+    nodes.catchUp(nodes.c);
+    assertThat(nodes.copy).containsEntry(1, 1);
   }
 }

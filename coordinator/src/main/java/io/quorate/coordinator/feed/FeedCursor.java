@@ -78,8 +78,7 @@ record FeedCursor(
   /**
    * The entries of a node were delivered up to a stamp.
    *
-   * @param series the first stamp of the node. It changes if the node loses its {@link FeedState},
-   *     and its stamps begin anew. 0 if the node has not answered yet
+   * @param series see {@link FeedSeries}; 0 if the node has not answered yet
    * @param place the rows below this bound were also delivered of an entry with the next stamp
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared

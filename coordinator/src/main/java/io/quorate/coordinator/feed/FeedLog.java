@@ -8,6 +8,7 @@ import io.quorate.environment.Invariant;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ChangeFeeds;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.RowKey;
@@ -109,6 +110,18 @@ public final class FeedLog implements ChangeRecorder {
 
   public FeedState state() {
     return lease.state;
+  }
+
+  /** Returns the series of new positions. Release 0.3.0 knows only one: the first stamp. */
+  long series() {
+    return ring.metadata().features().contains(Feature.FEED_SERIES)
+        ? state().series().current()
+        : state().first();
+  }
+
+  /** Returns whether a position is from the past of this disk. */
+  boolean knows(long series, long stamp) {
+    return series == state().first() || state().series().reaches(series, stamp);
   }
 
   /** Uses a state that is on disk. Called by one thread. */

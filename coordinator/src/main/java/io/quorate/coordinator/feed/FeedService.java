@@ -248,7 +248,8 @@ public final class FeedService {
         cursor.positions().keySet().stream()
             .anyMatch(node -> metadata.member(node) != null || metadata.isRemoved(node));
     if (cursor.epoch() > metadata.epoch() || !namesOwnNode) {
-      return invalidCursor("it belongs to another cluster");
+      return invalidCursor(
+          "it belongs to another cluster, or this one runs on old copies of its disks");
     } else if (interruption != null) {
       return invalidCursor(interruption);
     } else if (!origin.table().equals(read.table().id())) {

@@ -32,9 +32,15 @@ import org.slf4j.LoggerFactory;
  * @param busyUntil the last ceiling that was stored while some table had a feed
  * @param ceiling no stamp is greater. After a restart, the stamps begin here
  * @param lanes the partitions with entries: one for each shard, also of earlier starts
+ * @param series stored in a file of its own, once at each start
  */
 public record FeedState(
-    long first, long floor, long busyUntil, long ceiling, SortedSet<Integer> lanes) {
+    long first,
+    long floor,
+    long busyUntil,
+    long ceiling,
+    SortedSet<Integer> lanes,
+    FeedSeries series) {
 
   /** The least time by which a first page reaches back. It exceeds the duration of a write. */
   public static final long MARGIN_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -67,14 +73,16 @@ public record FeedState(
     FeedState stored = load(environment.files(), directory.resolve(FILE_NAME));
     boolean wasImporting = environment.files().exists(directory.resolve(IMPORT_MARKER));
     boolean hasLostEntries = (stored == null && hasTable) || wasImporting;
+    boolean continues = stored != null;
     if (stored == null) {
       long now = TimeUnit.MICROSECONDS.toNanos(environment.clock().wallMicros());
-      stored = new FeedState(now, 0, 0, now, new TreeSet<>());
+      stored = new FeedState(now, 0, 0, now, new TreeSet<>(), FeedSeries.NONE);
     }
     SortedSet<Integer> lanes = new TreeSet<>(stored.lanes);
     lanes.addAll(FeedLog.lanesOf(environment.shards()));
+    FeedSeries series = FeedSeries.begin(environment, directory, stored.ceiling, continues);
     FeedState next =
-        new FeedState(stored.first, stored.floor, stored.busyUntil, stored.ceiling, lanes)
+        new FeedState(stored.first, stored.floor, stored.busyUntil, stored.ceiling, lanes, series)
             .withFloor(hasLostEntries ? stored.ceiling + marginNanos : 0)
             .extended(stored.ceiling, false);
     next.store(environment.files(), directory);
@@ -127,7 +135,7 @@ public record FeedState(
       while (in.hasRemaining()) {
         lanes.add(in.getInt());
       }
-      return new FeedState(stamps[0], stamps[1], stamps[2], stamps[3], lanes);
+      return new FeedState(stamps[0], stamps[1], stamps[2], stamps[3], lanes, FeedSeries.NONE);
     } catch (CorruptFileException e) {
       log.error("{}; consumers of change feeds will rely on other replicas", e.getMessage());
       return null;
@@ -144,7 +152,7 @@ public record FeedState(
 
   /** Returns this state with a floor that is at least a stamp. */
   public FeedState withFloor(long stamp) {
-    return new FeedState(first, Math.max(floor, stamp), busyUntil, ceiling, lanes);
+    return new FeedState(first, Math.max(floor, stamp), busyUntil, ceiling, lanes, series);
   }
 
   /** Returns this state with a new ceiling, if half of the time to the present one has passed. */
@@ -152,7 +160,7 @@ public record FeedState(
     long next = now + LEASE_NANOS + RESERVE;
     return next - ceiling < LEASE_NANOS / 2
         ? this
-        : new FeedState(first, floor, hasFeeds ? next : busyUntil, next, lanes);
+        : new FeedState(first, floor, hasFeeds ? next : busyUntil, next, lanes, series);
   }
 
   /** Returns the stamp at which the lease of this ceiling has begun. */

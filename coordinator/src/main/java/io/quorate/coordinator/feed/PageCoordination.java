@@ -242,7 +242,8 @@ final class PageCoordination implements NamedRows.Listener {
       losses.add(
           "the changes that it needs have expired (change_feed_retention) or were damaged on "
               + addresses(lost)
-              + " (or these nodes did not answer its first page)");
+              + " (or these nodes did not answer its first page, or run on old copies of their"
+              + " disks)");
     }
     if (removed > 0) {
       losses.add((removed == 1 ? "a node was" : removed + " nodes were") + " removed meanwhile");

@@ -13,7 +13,7 @@ import java.util.List;
  *       | list of (stamp i64 | bytes32)
  * </pre>
  *
- * @param series the first stamp of the node
+ * @param series see {@link FeedSeries}
  * @param upTo there is no other wanted entry up to this stamp
  * @param hasMore true if the answer ends before the head
  * @param lacksUpdates true if the node may have acknowledged conditional updates or transactions

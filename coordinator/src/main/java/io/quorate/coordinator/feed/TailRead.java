@@ -176,7 +176,7 @@ final class TailRead {
       start = request.position() == TailRequest.HEAD ? head : head - feed.marginNanos();
       FeedState state = feed.log.state();
       answer.succeeded(
-          new Tail(List.of(), state.first(), start, false, false, state.floor() > start));
+          new Tail(List.of(), feed.log.series(), start, false, false, state.floor() > start));
       return;
     }
     historyEpoch = ChangeFeeds.historyEpoch(metadata, table);
@@ -195,7 +195,7 @@ final class TailRead {
   /** Returns whether the position is from a time that the disk of this node has forgotten. */
   private boolean isForgotten() {
     return request.position() > head
-        || (request.series() != 0 && request.series() != feed.log.state().first());
+        || (request.series() != 0 && !feed.log.knows(request.series(), request.position()));
   }
 
   /** Reads more of the lanes that are furthest behind, or answers. */
@@ -295,7 +295,7 @@ final class TailRead {
       bytes += entries.getLast().sizeBytes();
     }
     // The floor is read last: it rises before entries are removed.
-    long series = feed.log.state().first();
+    long series = feed.log.series();
     answer.succeeded(new Tail(entries, series, upTo, upTo < head, lacksUpdates, isLost()));
   }
 }

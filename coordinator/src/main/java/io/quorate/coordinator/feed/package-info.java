@@ -8,6 +8,7 @@
  *   <li>{@link io.quorate.coordinator.feed.FeedLog}: writes a {@code FeedEntry} for each mutation,
  *       and gives it a stamp.
  *   <li>{@link io.quorate.coordinator.feed.FeedState}: the floor and the ceiling of these stamps.
+ *   <li>{@code FeedSeries}: tells these stamps from those of another copy of the disk.
  *   <li>{@code TailRead}: answers a {@code TailRequest} with a {@code Tail}, the entries after a
  *       position.
  *   <li>{@link io.quorate.coordinator.feed.FeedConsumers}: the positions that were asked for.

@@ -22,7 +22,7 @@ class FeedConsumersTest {
       new FeedLog(
           environment,
           new SettableRing(environment, METADATA),
-          new FeedState(1, 0, 0, 1, new TreeSet<>()).extended(1, true),
+          new FeedState(1, 0, 0, 1, new TreeSet<>(), FeedSeries.NONE).extended(1, true),
           () -> 0);
   private final FeedConsumers consumers = new FeedConsumers(log);
 
