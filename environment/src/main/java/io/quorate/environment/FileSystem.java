@@ -104,6 +104,13 @@ public interface FileSystem {
 
   boolean isDirectory(Path path);
 
+  /**
+   * Returns a value that equals an earlier one unless another file has taken the name.
+   *
+   * @throws java.nio.file.NoSuchFileException when no file has the name
+   */
+  Object identity(Path path) throws IOException;
+
   /** The size of a file in bytes. */
   long size(Path path) throws IOException;
 

@@ -444,6 +444,25 @@ public final class HintStore {
         });
   }
 
+  /** Gives up a file that was deleted or replaced from outside. Safe for any thread. */
+  public void giveUp(Path file) {
+    thread.execute(() -> {
+      targets.forEach((target, hints) -> {
+        HintFile gone = isClosed ? null : hints.find(file);
+        if (gone != null) {
+          lost.accept(target);
+          log.warn("{} was deleted or replaced; a repair restores its writes", file);
+          try {
+            hints.remove(gone);
+          } catch (IOException e) {
+            log.error("{} cannot be removed: {}", file, e.toString());
+          }
+        }
+      });
+      publish();
+    });
+  }
+
   private <T> void onThread(UUID target, FileTask<@Nullable T> task, Consumer<@Nullable T> then) {
     thread.execute(() -> {
       T result = null;

@@ -3,6 +3,7 @@ package io.quorate.hintedhandoff;
 import io.quorate.environment.FileSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -104,6 +105,7 @@ final class TargetHints {
       throws IOException {
     HintFile file = writing;
     if (file == null) {
+      files.createDirectories(directory);
       file = HintFile.create(files, directory, target, ++lastNumber);
       queue.add(file);
       writing = file;
@@ -185,14 +187,26 @@ final class TargetHints {
     }
   }
 
-  private void remove(HintFile oldest) throws IOException {
-    queue.removeFirst();
-    quotas.add(target, -oldest.endOffset);
+  @Nullable HintFile find(Path absolute) {
+    return queue.stream()
+        .filter(file -> file.path.toAbsolutePath().equals(absolute))
+        .findAny()
+        .orElse(null);
+  }
+
+  void remove(HintFile file) throws IOException {
+    queue.remove(file);
+    writing = file.equals(writing) ? null : writing;
+    quotas.add(target, -file.endOffset);
     // The saved position is deleted first, because file numbers restart when no file is left.
     if (files.exists(deliveredPath())) {
       files.delete(deliveredPath());
     }
-    oldest.delete();
+    try {
+      file.delete();
+    } catch (NoSuchFileException _) {
+      files.createDirectories(directory); // it may be gone too
+    }
     files.syncDirectory(directory);
   }
 

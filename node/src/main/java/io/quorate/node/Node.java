@@ -24,6 +24,7 @@ import io.quorate.node.data.FeedUpkeep;
 import io.quorate.node.history.NodeHistory;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.KeyReloader;
+import io.quorate.node.monitor.Inventory;
 import io.quorate.node.monitor.StorageReports;
 import io.quorate.node.monitor.StorageWatch;
 import io.quorate.node.monitor.WatchedFiles;
@@ -41,6 +42,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,10 +60,12 @@ public final class Node {
   private final NodeConfig config;
   private final SortedSet<String> features;
   private final Shard shard;
+  private final Executor thread;
   private final Lifecycle life;
   private final Tasks tasks;
   private @Nullable Inspection machine;
   private final StorageWatch watch;
+  private final Inventory inventory;
   private final KeyReloader tlsKeys;
 
   private volatile @Nullable Closeable directoryLock;
@@ -81,9 +85,11 @@ public final class Node {
       NodeConfig config,
       SortedSet<String> features,
       Lifecycle.Listener listener) {
-    WatchedFiles files = new WatchedFiles(environment.files());
+    WatchedFiles files = new WatchedFiles(environment.files(), config.dataDirectory());
+    this.inventory = files.inventory();
     this.environment = environment.withFiles(files);
     this.config = config;
+    this.thread = environment.background().serial("start");
     this.features = features;
     this.shard = environment.shards().get(0);
     this.life = new Lifecycle(listener);
@@ -103,7 +109,7 @@ public final class Node {
 
   /** Starts the node. The listener receives the result. */
   public void start() {
-    environment.background().serial("start").execute(this::readDisk);
+    thread.execute(this::readDisk);
   }
 
   private void readDisk() {
@@ -115,7 +121,7 @@ public final class Node {
       Path data = config.dataDirectory();
       environment.files().createDirectories(data);
       directoryLock = environment.files().lock(data.resolve("lock"));
-      NodeIdentity.check(environment.files(), data);
+      long lastGeneration = NodeIdentity.check(environment.files(), data);
       boolean isNew = !environment.files().exists(data.resolve("storage"));
       StartReserve.release(environment.files(), data);
       NodeIdentity identity =
@@ -124,6 +130,9 @@ public final class Node {
               data,
               List.of(data.resolve("storage"), data.resolve("metadata")),
               config.clusterName());
+      LostFiles.atStart(
+          environment.files(), data, inventory.findLosses(lastGeneration, identity.generation()));
+      inventory.open();
       Encryption encryption =
           Encryption.open(environment, config.security().encryptionKeys(), data);
       ClosedRound lastRound =
@@ -253,6 +262,7 @@ public final class Node {
     }
     running = made;
     made.start();
+    new LostFiles(inventory, made.parts()).watch();
   }
 
   public NodeState state() {
@@ -275,10 +285,16 @@ public final class Node {
       done.run();
       return;
     }
-    now.stop(() -> {
-      releaseDirectory();
-      done.run();
-    });
+    now.stop(() ->
+        thread.execute(() -> {
+          try {
+            inventory.seal();
+          } catch (IOException e) {
+            log.warn("cannot record the state of the files: {}", FileFailure.describe(e));
+          }
+          releaseDirectory();
+          done.run();
+        }));
   }
 
   private void releaseDirectory() {

@@ -50,13 +50,12 @@ public record NodeIdentity(UUID hostId, String clusterName, long generation, Sta
   /**
    * Checks the identity file, if there is one, and changes nothing.
    *
+   * @return the generation of the last start; 0 without the file
    * @throws StartupException when it is damaged, or another version has written the directory
    */
-  public static void check(FileSystem files, Path directory) throws IOException {
+  public static long check(FileSystem files, Path directory) throws IOException {
     Path file = directory.resolve(FILE);
-    if (files.exists(file)) {
-      parse(file, files.readAll(file));
-    }
+    return files.exists(file) ? parse(file, files.readAll(file)).generation : 0;
   }
 
   /**

@@ -78,6 +78,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             RegionMistakes.ALL,
             FeedMistakes.ALL,
             RareCasesTest.mistakes(),
+            LostFilesTest.mistakes(),
             WrongClockTest.mistakes(),
             EncryptedClusterTest.mistakes(),
             OldProposalsTest.mistakes(),

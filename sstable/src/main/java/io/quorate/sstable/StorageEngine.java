@@ -598,6 +598,11 @@ public final class StorageEngine {
             failure -> shards.drainLog(() -> answer.failed(failure))));
   }
 
+  /** Refuses further writes because the commit log is lost, and flushes the earlier ones. */
+  public void giveUpLog(String reason, Callback<Done, IOException> answer) {
+    commitLog.giveUp(reason, () -> flushAll(answer));
+  }
+
   /** Stops all work and closes all files. Writes that were not flushed are in the commit log. */
   public void close(Runnable done) {
     autoSnapshots.close();

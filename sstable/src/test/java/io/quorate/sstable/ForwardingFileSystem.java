@@ -49,6 +49,11 @@ public class ForwardingFileSystem implements FileSystem {
   }
 
   @Override
+  public Object identity(Path path) throws IOException {
+    return files.identity(path);
+  }
+
+  @Override
   public boolean isDirectory(Path path) {
     return files.isDirectory(path);
   }

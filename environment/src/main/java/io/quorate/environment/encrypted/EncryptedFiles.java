@@ -297,6 +297,11 @@ public final class EncryptedFiles implements FileSystem {
   }
 
   @Override
+  public Object identity(Path path) throws IOException {
+    return disk.identity(path);
+  }
+
+  @Override
   public boolean isDirectory(Path path) {
     return disk.isDirectory(path);
   }

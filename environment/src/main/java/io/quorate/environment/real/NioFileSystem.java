@@ -18,7 +18,9 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
@@ -124,6 +126,12 @@ final class NioFileSystem implements FileSystem {
   @Override
   public boolean exists(Path path) {
     return Files.exists(path);
+  }
+
+  @Override
+  public Object identity(Path path) throws IOException {
+    return Objects.requireNonNullElse(
+        Files.readAttributes(path, BasicFileAttributes.class).fileKey(), path);
   }
 
   @Override

@@ -346,6 +346,11 @@ public final class SimulatedFileSystem implements FileSystem {
   }
 
   @Override
+  public Object identity(Path path) throws IOException {
+    return inode(path);
+  }
+
+  @Override
   public boolean isDirectory(Path path) {
     return directories.contains(normal(path));
   }

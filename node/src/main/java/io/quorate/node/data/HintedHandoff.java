@@ -178,6 +178,11 @@ public final class HintedHandoff implements Hints {
         });
   }
 
+  /** See {@link HintStore#giveUp}. */
+  public void giveUp(Path file) {
+    store.giveUp(file);
+  }
+
   /** Finds the number of the last hint file of each target. {@code then} runs on the shard. */
   public void mark(Shard on, Consumer<Map<UUID, Long>> then) {
     store.mark(on, then);

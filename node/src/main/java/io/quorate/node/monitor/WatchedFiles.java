@@ -18,19 +18,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file system of a node, which counts failures by operation. Missing or existing files do not
- * count as failures. Safe for concurrent use.
+ * count as failures. It keeps the {@link Inventory} up to date. Safe for concurrent use.
  */
 public final class WatchedFiles implements FileSystem {
   private final FileSystem files;
+  private final Inventory inventory;
   private final Map<Operation, LongAdder> errors = new EnumMap<>(Operation.class);
   private final LongAdder full = new LongAdder();
   private final AtomicReference<@Nullable String> last = new AtomicReference<>();
 
-  public WatchedFiles(FileSystem files) {
+  public WatchedFiles(FileSystem files, Path dataDirectory) {
+    this.inventory = new Inventory(files, dataDirectory);
     this.files = files;
     for (Operation operation : Operation.values()) {
       errors.put(operation, new LongAdder());
     }
+  }
+
+  public Inventory inventory() {
+    return inventory;
   }
 
   /** Returns the number of failures since the start, except for lack of space. */
@@ -58,7 +64,7 @@ public final class WatchedFiles implements FileSystem {
     return last.get();
   }
 
-  private interface Work {
+  interface Work {
     void run() throws IOException;
   }
 
@@ -99,7 +105,16 @@ public final class WatchedFiles implements FileSystem {
   @Override
   public StoredFile open(Path path, Mode mode) throws IOException {
     Operation operation = mode == Mode.CREATE ? Operation.WRITE : Operation.OPEN;
-    return new WatchedFile(ask(operation, () -> files.open(path, mode)));
+    StoredFile file = ask(operation, () -> files.open(path, mode));
+    if (mode == Mode.CREATE) {
+      try {
+        inventory.created(path);
+      } catch (IOException e) {
+        file.close();
+        throw noted(operation, e);
+      }
+    }
+    return new WatchedFile(file);
   }
 
   @Override
@@ -115,6 +130,11 @@ public final class WatchedFiles implements FileSystem {
   @Override
   public boolean exists(Path path) {
     return files.exists(path);
+  }
+
+  @Override
+  public Object identity(Path path) throws IOException {
+    return files.identity(path);
   }
 
   @Override
@@ -134,28 +154,30 @@ public final class WatchedFiles implements FileSystem {
 
   @Override
   public void delete(Path path) throws IOException {
-    run(Operation.DELETE, () -> files.delete(path));
+    run(Operation.DELETE, () -> inventory.removing(path, () -> files.delete(path)));
   }
 
   @Override
   public void deleteGradually(Path path) throws IOException {
-    run(Operation.DELETE, () -> files.deleteGradually(path));
+    run(Operation.DELETE, () -> inventory.removing(path, () -> files.deleteGradually(path)));
   }
 
   @Override
   public void rename(Path from, Path to) throws IOException {
-    run(Operation.RENAME, () -> files.rename(from, to));
+    run(
+        Operation.RENAME,
+        () -> inventory.removing(from, () -> inventory.naming(to, () -> files.rename(from, to))));
   }
 
   /** Not counted: links to another disk fail, and the file is copied instead. */
   @Override
   public void link(Path existing, Path name) throws IOException {
-    files.link(existing, name);
+    inventory.naming(name, () -> files.link(existing, name));
   }
 
   @Override
   public void syncDirectory(Path directory) throws IOException {
-    run(Operation.SYNC, () -> files.syncDirectory(directory));
+    run(Operation.SYNC, () -> inventory.syncDirectory(directory));
   }
 
   @Override

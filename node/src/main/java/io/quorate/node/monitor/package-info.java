@@ -34,6 +34,7 @@
  *   <li>{@link io.quorate.node.monitor.StorageWatch}: the state of the disk. {@code StorageReports}
  *       counts the events of the storage engine.
  *   <li>{@code WatchedFiles}: counts the failures of file operations.
+ *   <li>{@code Inventory}: the files that the node must have.
  * </ul>
  *
  * <p>Threads: {@code ProblemWatch} and {@code OwnMetrics} read the counters on one background

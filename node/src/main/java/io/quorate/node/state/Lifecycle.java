@@ -13,7 +13,7 @@ public final class Lifecycle {
   private final AtomicBoolean isReported = new AtomicBoolean();
   private final AtomicReference<NodeState> state = new AtomicReference<>(NodeState.STARTING);
 
-  /** Receives the result of the start. Called on any thread, once. */
+  /** Receives the result of the start, and a later {@link #abort}. Called on any thread. */
   public interface Listener {
     /** The node is serving clients. */
     void ready();
@@ -81,6 +81,15 @@ public final class Lifecycle {
       listener.failed(why);
     } else {
       log.error("this node has to stop: {}", why);
+    }
+  }
+
+  /** Ends the process of a node that must not take another request, even after its start. */
+  public void abort(String why) {
+    if (state.getAndSet(NodeState.STOPPED) != NodeState.STOPPED) {
+      isReported.set(true);
+      log.error("this node has to stop: {}", why);
+      listener.failed(why);
     }
   }
 

@@ -21,7 +21,7 @@ class WatchedFilesTest {
 
   private final SimulatedFileSystem disk =
       new SimulatedFileSystem(new SimulatedWorld(1).random(), "host");
-  private final WatchedFiles files = new WatchedFiles(disk);
+  private final WatchedFiles files = new WatchedFiles(disk, Path.of("/data"));
 
   @Test
   void failuresAreCountedByOperation() throws IOException {

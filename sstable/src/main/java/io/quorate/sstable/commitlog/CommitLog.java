@@ -762,6 +762,14 @@ public final class CommitLog {
     }
   }
 
+  /** Refuses all writes until the next start. Safe for concurrent use. */
+  public void giveUp(String reason, Runnable then) {
+    thread.execute(() -> {
+      refusal = new Refusal(reason, true);
+      then.run();
+    });
+  }
+
   /** Closes the files. Later writes are refused. */
   public void close(Runnable closedAll) {
     thread.execute(() -> {

@@ -161,6 +161,15 @@ public final class Maintenance {
     return rewriteEach(StorageTask.Kind.UPGRADE, tableId, answer, (table, sstable) -> true);
   }
 
+  /** Writes SSTables again from their open files, which have lost their absolute paths. */
+  public void rewrite(UUID tableId, Set<Path> paths, Callback<Done, IOException> answer) {
+    rewriteEach(
+        StorageTask.Kind.UPGRADE,
+        tableId,
+        answer,
+        (_, sstable) -> paths.contains(sstable.path().toAbsolutePath()));
+  }
+
   /** Rewrites SSTables that lack a secondary index. */
   void buildIndexes(UUID tableId, Callback<Done, IOException> answer) {
     rewriteEach(StorageTask.Kind.INDEX_BUILD, tableId, answer, compaction::needsIndexBuild);

@@ -68,6 +68,7 @@ public final class Quarantine {
   public void link(Path damaged) throws IOException {
     Path aside = pathOf(damaged);
     if (!files.exists(aside)) {
+      files.createDirectories(directory); // an operator may have removed it with the old files
       files.link(damaged, aside);
       files.syncDirectory(directory);
     }
