@@ -293,7 +293,7 @@ public final class HintStore {
     } catch (IOException e) {
       cause.addSuppressed(e);
     }
-    log.error("hints for node {} could not be written: {}", target, cause.toString(), cause);
+    log.error("hints for node {} could not be written: {}", target, cause.toString());
   }
 
   private void syncSoon() {
@@ -469,7 +469,7 @@ public final class HintStore {
       try {
         result = isClosed ? null : task.run();
       } catch (IOException e) {
-        log.error("hints for node {} cannot be read: {}", target, e.toString(), e);
+        log.error("hints for node {} cannot be read: {}", target, e.toString());
       }
       then.accept(result);
     });

@@ -34,6 +34,7 @@
  *   <li>{@code NodeIdentity}: the host ID and the cluster, as stored on disk. {@code IdentityFile}
  *       records that the node has become a member or has left.
  *   <li>{@code StartReserve}: keeps disk space for the next start.
+ *   <li>{@code LostFiles}: acts on files that were deleted or replaced.
  * </ul>
  *
  * <p>Other nodes:
