@@ -47,6 +47,7 @@ class AutoSnapshotTest {
   }
 
   private RestoreRequest request(PresentRows rows, boolean isPartial) {
+    story.world.runFor(1_000_000); // a DROP queues its snapshot one task after its answer
     String name = snapshots(story.first).getFirst().name();
     RestoreRequest.Wish no = RestoreRequest.Wish.NO;
     return new RestoreRequest(
