@@ -620,15 +620,19 @@ final class EngineShard {
     List.copyOf(table.frozen).forEach(memtable -> release(table, memtable));
   }
 
-  /**
-   * Drops the memtables of a truncated table. Mutations that were planned before {@code epoch} are
-   * refused from then on.
-   */
-  void discard(TableShard table, long epoch) {
+  /** Refuses the mutations of a table that were planned before an epoch. */
+  void seal(UUID tableId, long epoch) {
+    TableShard table = table(tableId);
+    if (table != null) {
+      table.truncatedAt = Math.max(table.truncatedAt, epoch);
+    }
+  }
+
+  /** Drops the memtables of a truncated table. */
+  void discard(TableShard table) {
     releaseAll(table);
     table.forgetLogged();
     table.generation++;
-    table.truncatedAt = epoch;
   }
 
   /**

@@ -70,7 +70,7 @@ final class IndexReader extends MultishardReader<CandidateSearch, Candidates> {
   @Override
   void merge(TableShard ofHome, List<CandidateSearch> parts) {
     Table table = ofHome.table;
-    Version version = table.version();
+    Version version = table.visibleVersion();
     TableManifest.Listed damaged =
         version.damagedBetween(command.from().token(), command.lastToken());
     if (damaged != null) {

@@ -97,7 +97,7 @@ final class OrderedReader extends MultishardReader<OrderedReader.Part, OrderedSe
       answer.failed(new ReadFailure(ReadFailure.Reason.UNKNOWN_INDEX, "the view has no postings"));
       return;
     }
-    Version version = table.version();
+    Version version = table.visibleVersion();
     for (TokenRange range : command.tokens()) {
       TableManifest.Listed damaged = version.damagedBetween(range.first(), range.last());
       if (damaged != null) {

@@ -82,7 +82,7 @@ final class PartitionReader {
   }
 
   void start() {
-    Version version = memtables.table.version();
+    Version version = memtables.table.visibleVersion();
     long token = command.token();
     TableManifest.Listed damaged = version.damagedBetween(token, token);
     if (damaged != null) {

@@ -182,7 +182,7 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
 
   @Override
   void merge(TableShard ofHome, List<MemtableRows> parts) {
-    Version version = ofHome.table.version();
+    Version version = ofHome.table.visibleVersion();
     TableManifest.Listed damaged =
         version.damagedBetween(command.from().token(), command.endToken());
     if (damaged != null && !command.evenDamaged()) {

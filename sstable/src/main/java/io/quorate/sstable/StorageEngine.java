@@ -46,7 +46,10 @@ import io.quorate.sstable.transfer.FileTransfers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -133,6 +136,7 @@ public final class StorageEngine {
             environment,
             files,
             flush::flushWhere,
+            (removed, then) -> seal(removed.tables(), removed.epoch(), then),
             compaction::confirmedSeconds,
             directory.resolve("auto-snapshots"),
             events);
@@ -160,11 +164,13 @@ public final class StorageEngine {
             events);
     status = new EngineStatus(files, shards, commitLog, flush, recovered.replayed());
     List<TableFlush> queues = flush.add(files.tables().values());
+    Map<UUID, Long> seals = new HashMap<>();
+    queues.forEach(queue -> seals.put(queue.table.id(), storedSeal(queue.table.id())));
     ReadPool readPool = new ReadPool(environment);
     for (Shard shard : environment.shards().all()) {
       EngineShard owned =
           new EngineShard(environment, shard, files, flush, commitLog, readPool, options);
-      queues.forEach(queue -> owned.addTable(queue, files.truncations().epochOf(queue.table.id())));
+      queues.forEach(queue -> owned.addTable(queue, seals.getOrDefault(queue.table.id(), 0L)));
       recovered.writes().handOver(owned);
       shards.add(owned);
     }
@@ -390,7 +396,7 @@ public final class StorageEngine {
       }
       Table table = new Table(disk, path, manifest, Version.EMPTY);
       TableFlush queue = flush.add(List.of(table)).getFirst();
-      long epoch = files.truncations().epochOf(tableId);
+      long epoch = storedSeal(tableId);
       files.add(table);
       shards.onEach(shard -> shard.addTable(queue, epoch), () -> answer.succeeded(Done.DONE));
     });
@@ -499,15 +505,39 @@ public final class StorageEngine {
             answer.succeeded(Done.DONE);
             return;
           }
-          shards.onEach(
-              shard -> {
-                TableShard memtables = shard.table(tableId);
-                if (memtables != null) {
-                  shard.discard(memtables, epoch);
-                }
-              },
-              () -> afterArchivedWrites(() -> flush.endTruncation(table, epoch, answer)));
+          seal(Set.of(tableId), epoch, () -> empty(table, epoch, answer));
         });
+  }
+
+  private void empty(Table table, long epoch, Callback<Done, IOException> answer) {
+    table.beginTruncation();
+    shards.onEach(
+        shard -> {
+          TableShard memtables = shard.table(table.id());
+          if (memtables != null) {
+            shard.discard(memtables);
+          }
+        },
+        () -> afterArchivedWrites(() -> flush.endTruncation(table, epoch, answer)));
+  }
+
+  /** Lets some tables refuse the mutations that were planned before an epoch. */
+  private void seal(Set<UUID> tableIds, long epoch, Runnable then) {
+    shards.onEach(shard -> tableIds.forEach(id -> shard.seal(id, epoch)), then);
+  }
+
+  private long storedSeal(UUID tableId) {
+    return Math.max(files.truncations().epochOf(tableId), autoSnapshots.sealedAt(tableId));
+  }
+
+  /**
+   * Returns the epoch before which the calling shard refuses the mutations of a table: 0 if it was
+   * never truncated, and {@link Long#MAX_VALUE} if it does not exist. The epoch rises before any
+   * rows vanish, and so before the node publishes that epoch.
+   */
+  public long sealedAt(UUID tableId) {
+    TableShard table = shards.current().table(tableId);
+    return table == null ? Long.MAX_VALUE : table.truncatedAt;
   }
 
   /** A truncated write that still waits for the log would be archived with the next epoch. */

@@ -61,7 +61,7 @@ final class VectorReader extends MultishardReader<Consumer<CodeSearch>, CodeSear
       answer.failed(new ReadFailure(ReadFailure.Reason.UNKNOWN_INDEX, "the index was dropped"));
       return;
     }
-    Version version = table.version();
+    Version version = table.visibleVersion();
     List<TokenRange> ranges = command.wanted().ranges();
     for (TokenRange range : ranges) {
       TableManifest.Listed damaged = version.damagedBetween(range.first(), range.last());

@@ -17,6 +17,7 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.AutoSnapshots;
+import io.quorate.sstable.snapshot.RemovedWrites;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.Snapshots;
 import io.quorate.sstable.table.TableSettings;
@@ -26,7 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -205,7 +206,13 @@ class MemtableFlushTest {
       node.engine
           .autoSnapshots()
           .create(
-              new AutoSnapshots.Request(name, "ks.t", 1, 0, false, Set.of(table), () -> contents),
+              new AutoSnapshots.Request(
+                  name,
+                  "ks.t",
+                  new RemovedWrites(1, 0, 0, new TreeMap<>(Map.of(table, 0L))),
+                  0,
+                  false,
+                  () -> contents),
               () -> ended.add(name));
     }
     node.world.runFor(60 * SECOND);

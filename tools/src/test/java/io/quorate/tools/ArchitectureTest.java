@@ -209,6 +209,7 @@ class ArchitectureTest {
           "io.quorate.sstable.maintenance.CompactionOptions",
           "io.quorate.sstable.maintenance.CompactionStats",
           "io.quorate.sstable.snapshot.AutoSnapshots",
+          "io.quorate.sstable.snapshot.RemovedWrites",
           "io.quorate.sstable.snapshot.Exports",
           "io.quorate.sstable.snapshot.LaterWrites",
           "io.quorate.sstable.maintenance.Maintenance",

@@ -54,6 +54,9 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   private final WriteClass writer;
   private final long deadlineNanos;
 
+  /** True for the write of a client at ANY, and false for the replay of a batch. */
+  private final boolean isNewAtAny;
+
   /**
    * Replicas that refused while no other replica was known to have the write. Allocated when
    * needed.
@@ -84,6 +87,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     this.writer = WriteClass.ofClient(context.isBatch());
     this.deadlineNanos = context.deadlineNanos();
     this.trace = CoordinationTrace.of(context);
+    this.isNewAtAny = context.level() == ConsistencyLevel.ANY;
     this.waiting = answer;
   }
 
@@ -182,7 +186,13 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     exists();
     boolean counts = quorum.level() == ConsistencyLevel.ANY && waiting != null;
     trace.keepsHint(replica);
-    replicas.hint(replica, mutation, quorum.epoch(), counts ? () -> acknowledged(replica) : null);
+    // A truncation discards older hints. So a hint that replaces a refusal is planned after it.
+    long refusedAt = counts && isNewAtAny ? replicas.internode().newestRefusalEpoch() : 0;
+    replicas.hint(
+        replica,
+        mutation,
+        Math.max(quorum.epoch(), refusedAt),
+        counts ? () -> acknowledged(replica) : null);
   }
 
   /** Records that the write exists: replicas that refuse, now or later, get a hint. */

@@ -115,15 +115,10 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
             one ->
                 snapshot(one, isReplayed)
                     .await(done -> truncate(one.tableIds().getFirst(), one.epoch(), done)))
-        .await(done ->
-            followTables(
-                next,
-                () -> {
-                  ready.run();
-                  done.run();
-                }))
+        .await(done -> followTables(next, done))
         .run(
             () -> drops.forEach(one -> snapshot(one, isReplayed).run(() -> drop(one)).start(shard)))
+        .run(ready) // after the snapshots are requested, so that the batch log keeps their writes
         .start(shard);
   }
 

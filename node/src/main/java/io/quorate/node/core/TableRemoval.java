@@ -2,18 +2,21 @@ package io.quorate.node.core;
 
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
+import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.snapshot.AutoSnapshots;
+import io.quorate.sstable.snapshot.RemovedWrites;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Collectors;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,10 +75,9 @@ record TableRemoval(
     return new AutoSnapshots.Request(
         name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)).replaceAll("[^\\w.-]", "_"),
         subject,
-        epoch,
+        removedWrites(tables.values()),
         nowMillis,
         isReplayed,
-        tables.values().stream().map(TableMetadata::id).collect(Collectors.toSet()),
         () -> {
           SortedMap<String, KeyspaceMetadata> saved = new TreeMap<>();
           saved.put(keyspace.name(), keyspace.with(tables, keyspace.types()));
@@ -84,6 +86,14 @@ record TableRemoval(
                   before, hostId, cluster, new SavedSchema(saved, null, lostGrants()));
           return new AutoSnapshots.Contents(contents.origin(), contents.tables());
         });
+  }
+
+  private RemovedWrites removedWrites(Collection<TableMetadata> tables) {
+    SortedMap<UUID, Long> since = new TreeMap<>();
+    tables.forEach(table -> since.put(table.id(), before.truncatedAt(table)));
+    RepairRounds rounds = before.repairRounds();
+    return new RemovedWrites(
+        epoch, rounds.fence(), TimeUnit.SECONDS.toMicros(rounds.horizonSeconds()), since);
   }
 
   /** Returns the permissions that the statement has revoked, in roles without credentials. */

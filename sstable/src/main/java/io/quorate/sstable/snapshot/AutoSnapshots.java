@@ -8,6 +8,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
+import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import io.quorate.sstable.table.StorageEvents;
@@ -27,10 +28,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -49,6 +53,9 @@ import org.slf4j.LoggerFactory;
  * auto-snapshots/&lt;n&gt;-00000000@&lt;epoch&gt;.sst   links
  * auto-snapshots/restoring                  the name of the one that is being restored
  * </pre>
+ *
+ * <p>Before its last flush, a table is <em>sealed</em>: it refuses the writes that were planned
+ * before the statement. So each write that this node has acknowledged is in the snapshot.
  *
  * <p>A snapshot is deleted when it has expired, when the disk needs its space, or when there are
  * too many. The one that is being restored is exempt.
@@ -75,6 +82,7 @@ public final class AutoSnapshots {
   private final FileSystem files;
   private final TableFiles tableFiles;
   private final Snapshots.Flusher flusher;
+  private final BiConsumer<RemovedWrites, Runnable> sealer;
   private final LongSupplier confirmedSeconds;
   private final Path directory;
   private final StorageEvents events;
@@ -83,6 +91,12 @@ public final class AutoSnapshots {
   private final Map<String, Kept> kept = new LinkedHashMap<>();
 
   private boolean isCheckPlanned;
+
+  /** A copy of {@link #kept} for threads that must not wait for the disk. */
+  private volatile List<Kept> published = List.of();
+
+  /** The writes of the snapshots that are being taken. */
+  private final Queue<RemovedWrites> requested = new ConcurrentLinkedQueue<>();
 
   /** The commands that run or wait, in their order. Owned by the admin thread. */
   private final List<Command> commands = new ArrayList<>();
@@ -98,7 +112,7 @@ public final class AutoSnapshots {
    * The parameters of a snapshot.
    *
    * @param subject the keyspace or table that the statement has named
-   * @param epoch the epoch of the statement
+   * @param removed names the tables whose files are kept. Of others, only the schema is kept
    * @param isReplayed true if the node may have carried out the statement before its start. Empty
    *     tables then get no snapshot, which would claim that they have had no rows
    * @param contents called on the admin thread
@@ -106,11 +120,18 @@ public final class AutoSnapshots {
   public record Request(
       String name,
       String subject,
-      long epoch,
+      RemovedWrites removed,
       long createdMillis,
       boolean isReplayed,
-      Set<UUID> tables,
-      Supplier<Contents> contents) {}
+      Supplier<Contents> contents) {
+    long epoch() {
+      return removed.epoch();
+    }
+
+    Set<UUID> tables() {
+      return removed.tables();
+    }
+  }
 
   /** The description of the tables, for the manifest. */
   public record Contents(SnapshotManifest.Origin origin, Map<UUID, Snapshots.Named> tables) {}
@@ -127,19 +148,26 @@ public final class AutoSnapshots {
    * @param sinceNanos the time at which this process has made or found it
    * @param usesWallTime true if an earlier process has made it, at a time that was confirmed
    */
-  private record Kept(Summary summary, List<String> links, long sinceNanos, boolean usesWallTime) {
+  private record Kept(
+      Summary summary,
+      List<String> links,
+      long sinceNanos,
+      boolean usesWallTime,
+      RemovedWrites removed) {
     long bytes() {
       return summary.bytes();
     }
   }
 
   /**
+   * @param sealer seals the tables on all shards, and then runs a task
    * @param confirmedSeconds gives a time that has passed even if this node's clock is wrong
    */
   public AutoSnapshots(
       Environment environment,
       TableFiles tableFiles,
       Snapshots.Flusher flusher,
+      BiConsumer<RemovedWrites, Runnable> sealer,
       LongSupplier confirmedSeconds,
       Path directory,
       StorageEvents events) {
@@ -147,6 +175,7 @@ public final class AutoSnapshots {
     this.files = environment.files();
     this.tableFiles = tableFiles;
     this.flusher = flusher;
+    this.sealer = sealer;
     this.confirmedSeconds = confirmedSeconds;
     this.directory = directory;
     this.events = events;
@@ -170,11 +199,16 @@ public final class AutoSnapshots {
       }
       found.sort(Comparator.comparingLong(one -> one.summary().createdMillis()));
       found.forEach(one -> kept.put(one.summary().name(), one));
+      publish();
       delete(unused);
       makeRoom(0);
     } catch (IOException e) {
       events.backgroundWorkFailed("reading the auto snapshots", e);
     }
+  }
+
+  private void publish() {
+    published = List.copyOf(kept.values());
   }
 
   /** Begins to watch the age of the snapshots, and the free space. */
@@ -207,7 +241,8 @@ public final class AutoSnapshots {
             .map(DataFile::exportedName)
             .toList(),
         environment.clock().nanos(),
-        !isNew && manifest.beganMillis() > 0);
+        !isNew && manifest.beganMillis() > 0,
+        manifest.removed());
   }
 
   /** Sets the age at which snapshots are deleted. Until the first call, none expires. */
@@ -258,17 +293,19 @@ public final class AutoSnapshots {
   // ---- creation ----
 
   /**
-   * Takes a snapshot of all writes that were applied before this call. Does nothing if the snapshot
+   * Seals some tables, and takes a snapshot of all their writes. Does nothing if the snapshot
    * exists, or if the table was truncated at this epoch already.
    *
    * @param done also called after a failure, because the statement may be meant to free a full disk
    */
   public void create(Request request, Runnable done) {
+    requested.add(request.removed());
     enqueue(
         request.tables(),
         next -> {
           Runnable end =
               () -> {
+                requested.remove(request.removed());
                 done.run();
                 next.run();
               };
@@ -286,12 +323,13 @@ public final class AutoSnapshots {
         });
   }
 
-  /** Flushes twice. The second flush is short, and has the writes that came during the first. */
+  /** Flushes twice, because writes wait from the seal on. The second flush is short. */
   private void flush(Request request, Consumer<Boolean> isFlushed) {
     Predicate<UUID> chosen = request.tables()::contains;
     Callback<Done, IOException> last =
         Callback.of(_ -> isFlushed.accept(true), _ -> isFlushed.accept(false));
-    flusher.flush(chosen, Callback.ended(() -> flusher.flush(chosen, last)));
+    Runnable flushRest = () -> flusher.flush(chosen, last);
+    flusher.flush(chosen, Callback.ended(() -> sealer.accept(request.removed(), flushRest)));
   }
 
   /** Runs a task when the snapshots that were requested so far exist. */
@@ -376,7 +414,10 @@ public final class AutoSnapshots {
       Contents contents = request.contents().get();
       List<SavedTable> tables = new ArrayList<>();
       for (Map.Entry<UUID, Snapshots.Named> table : contents.tables().entrySet()) {
-        List<DataFile> linked = link(table.getKey(), request.epoch(), made);
+        List<DataFile> linked =
+            request.tables().contains(table.getKey())
+                ? link(table.getKey(), request.epoch(), made)
+                : new ArrayList<>();
         if (!isFlushed) {
           linked.add(new DataFile(0, 0, 0, Long.MIN_VALUE, Long.MAX_VALUE, true, 0));
         }
@@ -392,12 +433,14 @@ public final class AutoSnapshots {
               millis,
               0,
               contents.origin(),
-              tables);
+              tables,
+              request.removed());
       byte[] bytes = manifest.encode();
       files.replace(directory.resolve(manifestName), bytes); // also syncs the links
       limitCount(one -> one.summary().subject().equals(request.subject()), MAX_PER_SUBJECT);
       limitCount(_ -> true, MAX_SNAPSHOTS);
       kept.put(request.name(), describe(manifest, bytes.length, true));
+      publish();
       LOG.info("auto snapshot {} keeps {} bytes", request.name(), manifest.bytes());
       planCheck();
     } catch (IOException e) {
@@ -439,6 +482,25 @@ public final class AutoSnapshots {
   }
 
   // ---- reading ----
+
+  /** Returns whether a write belongs to a snapshot that exists or is being taken. Never blocks. */
+  public boolean includes(Mutation write, long plannedEpoch) {
+    // A snapshot is published before its request ends, so the requests are looked at first.
+    return requested.stream().anyMatch(each -> each.includes(write, plannedEpoch))
+        || published.stream().anyMatch(one -> one.removed().includes(write, plannedEpoch));
+  }
+
+  /**
+   * Returns the epoch of the last snapshot of a table, or 0. After a crash between the snapshot and
+   * the truncation, the table must stay sealed.
+   */
+  public long sealedAt(UUID table) {
+    return published.stream()
+        .map(Kept::removed)
+        .filter(each -> each.tables().contains(table))
+        .mapToLong(RemovedWrites::epoch)
+        .reduce(0, Math::max);
+  }
 
   /** Lists the snapshots, oldest first. */
   public void list(Consumer<List<Summary>> answer) {
@@ -575,6 +637,7 @@ public final class AutoSnapshots {
     delete(List.of(name + SUFFIX));
     delete(one.links());
     kept.remove(name);
+    publish();
     LOG.info("auto snapshot {} is deleted: {}", name, why);
   }
 

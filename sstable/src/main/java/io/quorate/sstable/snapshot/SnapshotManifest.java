@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *           | expiresMillis i64 (0: never) | hostId 16 bytes | cluster text | epoch i64
  *           | tokenCount u32 | token i64 * | hostCount u32 | hostId 16 bytes *
  *           | schema bytes | script text
- *           | tableCount u32 | table *
+ *           | tableCount u32 | table * | [removed]          see {@link RemovedWrites}
  * table    := id 16 bytes | name text | fileCount u32 | file *
  *           | rangeCount u32 | (firstToken i64 | lastToken i64) *
  * file     := number i64 | bytes i64 | crc32c u32 over the whole file
@@ -47,13 +47,34 @@ public record SnapshotManifest(
     long createdMillis,
     long expiresMillis,
     Origin origin,
-    List<SavedTable> tables) {
+    List<SavedTable> tables,
+    RemovedWrites removed) {
   static final String FILE_NAME = "MANIFEST";
   private static final CheckedFile FORMAT =
       new CheckedFile("the manifest of a snapshot", 0x5153_4E50, 5);
 
   public SnapshotManifest {
     tables = List.copyOf(tables);
+  }
+
+  /** A snapshot that is no auto snapshot. */
+  public SnapshotManifest(
+      String name,
+      String series,
+      long beganMillis,
+      long createdMillis,
+      long expiresMillis,
+      Origin origin,
+      List<SavedTable> tables) {
+    this(
+        name,
+        series,
+        beganMillis,
+        createdMillis,
+        expiresMillis,
+        origin,
+        tables,
+        RemovedWrites.NONE);
   }
 
   /**
@@ -210,6 +231,9 @@ public record SnapshotManifest(
         out.putLong(range.last());
       }
     }
+    if (!removed.tables().isEmpty()) {
+      removed.write(out); // version 0.3.0 ignores these bytes
+    }
     return FORMAT.encode(out.buffer());
   }
 
@@ -255,7 +279,14 @@ public record SnapshotManifest(
       tables.add(new SavedTable(readUuid(in), readText(in), readFiles(in), readRanges(in)));
     }
     return new SnapshotManifest(
-        name, series, beganMillis, createdMillis, expiresMillis, origin, tables);
+        name,
+        series,
+        beganMillis,
+        createdMillis,
+        expiresMillis,
+        origin,
+        tables,
+        in.hasRemaining() ? RemovedWrites.read(in) : RemovedWrites.NONE);
   }
 
   private static List<DataFile> readFiles(ByteReader in) {
@@ -291,12 +322,12 @@ public record SnapshotManifest(
     return new String(in.readBytes(in.readLength()), StandardCharsets.UTF_8);
   }
 
-  private static void putUuid(ByteWriter out, UUID id) {
+  static void putUuid(ByteWriter out, UUID id) {
     out.putLong(id.getMostSignificantBits());
     out.putLong(id.getLeastSignificantBits());
   }
 
-  private static UUID readUuid(ByteReader in) {
+  static UUID readUuid(ByteReader in) {
     return new UUID(in.readLong(), in.readLong());
   }
 }

@@ -49,6 +49,11 @@ public final class Table {
    */
   private volatile int generation;
 
+  /** The generation whose SSTables are hidden until a later one is published; -1 for none. */
+  private volatile int hiddenGeneration = -1;
+
+  private volatile int publishedGeneration;
+
   /** The reason why the damaged rows were not restored yet; null if none is known. */
   private volatile @Nullable String refillTrouble;
 
@@ -357,6 +362,16 @@ public final class Table {
     }
   }
 
+  /** Hides the SSTables from reads. Without the memtables, they would show outdated values. */
+  public void beginTruncation() {
+    hiddenGeneration = generation;
+  }
+
+  /** Returns the SSTables for the read of a client. */
+  public Version visibleVersion() {
+    return hiddenGeneration >= publishedGeneration ? Version.EMPTY : version;
+  }
+
   /** Begins a new generation without SSTables; returns the SSTables of the old one. */
   public List<SSTable> truncate() throws IOException {
     editing.lock();
@@ -432,6 +447,7 @@ public final class Table {
   private void publish(Version next) throws IOException {
     new TableManifest(id, settings, generation, next.listed()).store(files, directory);
     version = next;
+    publishedGeneration = generation;
     List<SSTable> notTaken = List.copyOf(undecided);
     undecided.clear();
     for (SSTable sstable : notTaken) {
