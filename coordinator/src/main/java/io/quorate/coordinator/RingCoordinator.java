@@ -38,6 +38,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.metadata.CanaryTable;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
@@ -238,6 +239,11 @@ public final class RingCoordinator implements Coordinator {
       WriteType kind,
       RequestContext context,
       Callback<Done, RequestFailure> answer) {
+    // The replicas still have a dropped table for a while, and would take the write.
+    if (metadata.table(table.id()) == null && !table.id().equals(CanaryTable.TABLE.id())) {
+      answer.failed(RequestFailure.invalid("table " + table.name() + " does not exist"));
+      return;
+    }
     RequestQuorum quorum = quorum(metadata, table, mutation.token(), context);
     CausalSession session = context.session();
     new WriteCoordination(
@@ -319,21 +325,49 @@ public final class RingCoordinator implements Coordinator {
       }
     }
     if (logged) {
-      CoordinationTrace trace = CoordinationTrace.of(context);
-      trace.logsBatch();
-      batchLog.write(
-          mutations.stream().map(TableMutation::mutation).toList(),
-          ring.metadata().epoch(),
-          context.level(),
-          context.deadlineNanos(),
-          answer,
-          logAnswer -> {
-            trace.loggedBatch(mutations.size());
-            writeAll(mutations, WriteType.BATCH, context, logAnswer);
-          });
+      writeLogged(mutations, context, answer);
     } else {
-      writeAll(mutations, WriteType.UNLOGGED_BATCH, context, answer);
+      writeAll(mutations, WriteType.UNLOGGED_BATCH, Long.MAX_VALUE, context, answer);
     }
+  }
+
+  /**
+   * A truncation does not split a logged batch. The batch fails, so that its entry stays for an
+   * undo, and then begins again as a whole.
+   */
+  private void writeLogged(
+      List<TableMutation> mutations,
+      RequestContext context,
+      Callback<Done, RequestFailure> answer) {
+    long epoch = ring.metadata().epoch();
+    Consumer<RequestFailure> failed =
+        failure -> {
+          boolean isCut =
+              mutations.stream()
+                  .anyMatch(each -> replicas.isTruncatedSince(epoch, each.table().id()));
+          if (isCut && replicas.nowNanos() - context.deadlineNanos() < 0) {
+            writeLogged(
+                mutations,
+                context,
+                Callback.of(
+                    answer::succeeded,
+                    again -> answer.failed(again.hasNoEffect() ? failure : again)));
+          } else {
+            answer.failed(failure);
+          }
+        };
+    CoordinationTrace trace = CoordinationTrace.of(context);
+    trace.logsBatch();
+    batchLog.write(
+        mutations.stream().map(TableMutation::mutation).toList(),
+        epoch,
+        context.level(),
+        context.deadlineNanos(),
+        Callback.of(answer::succeeded, failed),
+        logAnswer -> {
+          trace.loggedBatch(mutations.size());
+          writeAll(mutations, WriteType.BATCH, epoch, context, logAnswer);
+        });
   }
 
   @Override
@@ -376,14 +410,40 @@ public final class RingCoordinator implements Coordinator {
         replicas, quorum(ring.metadata(), mutation.table(), token, context));
   }
 
+  /**
+   * @param loggedEpoch a mutation fails if its table was truncated after this epoch
+   */
   private void writeAll(
       List<TableMutation> mutations,
       WriteType kind,
+      long loggedEpoch,
       RequestContext context,
       Callback<Done, RequestFailure> answer) {
     AllOf all = new AllOf(mutations.size(), kind, answer);
     for (TableMutation mutation : mutations) {
-      write(mutation.table(), mutation.mutation(), kind, context, all);
+      Replanning.start(
+          replicas,
+          context.deadlineNanos(),
+          all,
+          (metadata, planned) -> {
+            if (metadata.table(mutation.table().id()) == null
+                || loggedEpoch < metadata.truncatedAt(mutation.table())) {
+              // The other parts may have been written, so the outcome is unknown.
+
+              planned.failed(
+                  RequestFailure.writeTimeout(context.level(), 0, 1, kind)
+                      .withMessage(
+                          mutation.table() + " was truncated or dropped during the batch"));
+            } else {
+              start(
+                  metadata,
+                  mutation.table(),
+                  Mutation.of(mutation.mutation()),
+                  kind,
+                  context,
+                  planned);
+            }
+          });
     }
   }
 

@@ -287,7 +287,7 @@ public final class SimulatedReplicas {
               node -> !dead.contains(node),
               memory.open());
       batchLog = new BatchLog(environment, replicas, TIMEOUT_NANOS);
-      serial = new SerialService(environment, clock, replicas, barrier, requests);
+      serial = new SerialService(environment, clock, replicas, batchLog, barrier, requests);
       repairs =
           new RepairService(environment, replicas, requests, new Throttle(environment.clock(), 0));
       coordinator =
@@ -298,7 +298,7 @@ public final class SimulatedReplicas {
               batchLog,
               serial,
               new TransactionService(environment, clock, replicas, serial),
-              new CounterService(environment, generation, clock, replicas, requests),
+              new CounterService(environment, generation, clock, replicas, batchLog, requests),
               new FeedService(
                   environment, replicas, requests, barrier, feed, () -> FeedState.MARGIN_NANOS));
       ForwardedStatements.serve(replicas, requests, serial, SwapStatement::decode);

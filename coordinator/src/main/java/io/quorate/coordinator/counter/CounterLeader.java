@@ -4,6 +4,7 @@ import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
@@ -47,7 +48,7 @@ final class CounterLeader {
   private final List<Lane> lanes = new ArrayList<>();
 
   /** The services of the node that increments use. */
-  record Writer(CounterTerms terms, ClusterClock clock, Replicas replicas) {}
+  record Writer(CounterTerms terms, ClusterClock clock, Replicas replicas, BatchLog batches) {}
 
   /**
    * An increment of counters of one partition.

@@ -278,7 +278,11 @@ final class CounterQueue {
           (current, planned) -> {
             TableMetadata now = current.table(tableId);
             if (now == null || metadata.epoch() < current.truncatedAt(now)) {
-              planned.succeeded(Done.DONE); // the increments came before the truncation
+              // The increments came first, but the other replicas may lack them.
+              writer
+                  .batches()
+                  .keepLateWrite(
+                      totals.bytes(), metadata.epoch(), () -> planned.succeeded(Done.DONE));
               return;
             }
             new WriteCoordination(

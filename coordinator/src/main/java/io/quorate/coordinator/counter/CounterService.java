@@ -9,6 +9,7 @@ import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
@@ -47,6 +48,7 @@ public final class CounterService {
       long generation,
       ClusterClock timestamps,
       Replicas replicas,
+      BatchLog batches,
       ReplicaService requests) {
     this.random = environment.random();
     this.replicas = replicas;
@@ -56,7 +58,7 @@ public final class CounterService {
     replicas.ring().onMetadata(this::forgetRemoved);
     this.leader =
         new CounterLeader(
-            environment.shards(), new CounterLeader.Writer(terms, timestamps, replicas));
+            environment.shards(), new CounterLeader.Writer(terms, timestamps, replicas, batches));
     Internode.RequestHandler<ForwardedIncrement> ifOwned =
         requests.ifOwned(
             request -> ReplicaService.Target.of(request.update().mutation()), this::lead);

@@ -11,6 +11,7 @@ import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.StatementOutcome;
+import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
@@ -76,6 +77,7 @@ public final class Acceptor {
   private final AtomicBoolean hasAppliedLate = new AtomicBoolean();
   private final LocalReplica local;
   private final StorageEngine engine;
+  private final BatchLog batches;
   private final Predicate<Partition> takesPart;
   private final List<OfShard> parts = new ArrayList<>();
   private final RegisterFloor floor;
@@ -125,6 +127,7 @@ public final class Acceptor {
       Shards shards,
       MetadataRing ring,
       LocalReplica local,
+      BatchLog batches,
       PaxosBarrier barrier,
       Predicate<Partition> takesPart,
       Proposing proposing,
@@ -133,6 +136,7 @@ public final class Acceptor {
     this.shards = shards;
     this.ring = ring;
     this.local = local;
+    this.batches = batches;
     this.engine = local.engine();
     this.takesPart = takesPart;
     this.proposing = proposing;
@@ -272,13 +276,14 @@ public final class Acceptor {
    */
   void readOwn(
       Partition partition,
+      long epoch,
       @Nullable Proposal predecessor,
       ReadLimits rows,
       List<UUID> statements,
       Callback<PaxosReply, ReplicaRefusal> answer) {
     parts
         .get(shards.owner(partition.token()).index())
-        .readOwn(partition, predecessor, rows, statements, answer);
+        .readOwn(partition, epoch, predecessor, rows, statements, answer);
   }
 
   /**
@@ -352,8 +357,16 @@ public final class Acceptor {
     return engine.maxMutationBytes();
   }
 
-  /** Answers a request on the calling shard. */
-  void handle(PaxosRequest request, Callback<PaxosReply, ReplicaRefusal> answer) {
+  BatchLog batches() {
+    return batches;
+  }
+
+  /**
+   * Answers a request on the calling shard.
+   *
+   * @param epoch of the metadata with which the request was planned
+   */
+  void handle(PaxosRequest request, long epoch, Callback<PaxosReply, ReplicaRefusal> answer) {
     if (!request.isOfChosen() && !takesPart.test(request.partition())) {
       answer.failed(
           new ReplicaRefusal(
@@ -362,11 +375,11 @@ public final class Acceptor {
     }
     Shard owner = shards.owner(request.partition().token());
     if (owner.isCurrent()) {
-      parts.get(owner.index()).handle(request, answer);
+      parts.get(owner.index()).handle(request, epoch, answer);
       return;
     }
     Shard caller = shards.currentOrFirst();
-    owner.execute(() -> parts.get(owner.index()).handle(request, answer.on(caller)));
+    owner.execute(() -> parts.get(owner.index()).handle(request, epoch, answer.on(caller)));
   }
 
   /** The partitions of one shard, to which they belong. */
@@ -451,19 +464,19 @@ public final class Acceptor {
           });
     }
 
-    void handle(PaxosRequest request, Callback<PaxosReply, ReplicaRefusal> answer) {
+    void handle(PaxosRequest request, long epoch, Callback<PaxosReply, ReplicaRefusal> answer) {
       registers.use(
           request.partition(),
           answer,
           register -> {
             switch (request) {
               case PaxosRequest.Prepare prepare -> prepare(register, prepare, answer);
-              case PaxosRequest.Read read -> read(register, read, answer);
-              case PaxosRequest.Check check -> check(register, check, answer);
-              case PaxosRequest.Accept accept -> accept(register, accept, answer);
+              case PaxosRequest.Read read -> read(register, read, epoch, answer);
+              case PaxosRequest.Check check -> check(register, check, epoch, answer);
+              case PaxosRequest.Accept accept -> accept(register, accept, epoch, answer);
               case PaxosRequest.Commit commit -> commit(register, commit, answer);
               case PaxosRequest.Chosen chosen -> chosen(register, chosen, answer);
-              case PaxosRequest.Peek peek -> peek(register, peek, answer);
+              case PaxosRequest.Peek peek -> peek(register, peek, epoch, answer);
               case PaxosRequest.Forget forget -> forget(register, forget, answer);
             }
           });
@@ -472,6 +485,7 @@ public final class Acceptor {
     /** See {@link Acceptor#readOwn}. */
     void readOwn(
         Partition partition,
+        long epoch,
         @Nullable Proposal predecessor,
         ReadLimits rows,
         List<UUID> statements,
@@ -483,7 +497,7 @@ public final class Acceptor {
             if (predecessor == null
                 || !register.isNew(predecessor)
                 || apply(register, partition, predecessor, answer)) {
-              rows(partition, rows, statements, answer, answer::succeeded);
+              rows(partition, epoch, rows, statements, answer, answer::succeeded);
             }
           });
     }
@@ -507,10 +521,12 @@ public final class Acceptor {
     private void read(
         PaxosRegister register,
         PaxosRequest.Read read,
+        long epoch,
         Callback<PaxosReply, ReplicaRefusal> answer) {
       if (isReady(register, read.partition(), read.ballot(), read.predecessor(), answer)) {
         rows(
             read.partition(),
+            epoch,
             read.rows(),
             read.statements(),
             answer,
@@ -543,10 +559,12 @@ public final class Acceptor {
     private void check(
         PaxosRegister register,
         PaxosRequest.Check check,
+        long epoch,
         Callback<PaxosReply, ReplicaRefusal> answer) {
       if (isReady(register, check.partition(), check.ballot(), check.predecessor(), answer)) {
         compare(
             check.partition(),
+            epoch,
             check.evidence(),
             answer,
             () -> confirm(check.partition(), check.ballot(), answer, new PaxosReply.Accepted()));
@@ -578,6 +596,7 @@ public final class Acceptor {
     private void accept(
         PaxosRegister register,
         PaxosRequest.Accept accept,
+        long epoch,
         Callback<PaxosReply, ReplicaRefusal> answer) {
       Partition partition = accept.partition();
       ProposalNumber number = accept.proposal().number();
@@ -588,6 +607,7 @@ public final class Acceptor {
           register, partition, number.ballot(), accept.proposal().predecessor(), answer)) {
         compare(
             partition,
+            epoch,
             accept.evidence(),
             answer,
             () -> registers.use(partition, answer, now -> store(now, accept, answer)));
@@ -645,6 +665,7 @@ public final class Acceptor {
     private void peek(
         PaxosRegister register,
         PaxosRequest.Peek peek,
+        long epoch,
         Callback<PaxosReply, ReplicaRefusal> answer) {
       Partition partition = peek.partition();
       Proposal last = register.committed();
@@ -673,6 +694,7 @@ public final class Acceptor {
           };
       compare(
           partition,
+          epoch,
           peek.evidence(),
           answer,
           () -> read(registerRead(partition, List.of(Slice.ofRow(registerKey))), answer, report));
@@ -819,6 +841,9 @@ public final class Acceptor {
         return !changesRows
             || write(List.of(Mutation.of(chosen.mutation())), chosen.epoch(), answer);
       }
+      if (!keepLateWrites(register, partition, chosen, changesRows, answer)) {
+        return false;
+      }
       if (changesRows
           && PurgeHorizon.isLate(ring.metadata(), chosen.epoch())
           && isOwnOpen(register, partition, chosen)) {
@@ -841,6 +866,38 @@ public final class Acceptor {
       }
       registers.replace(partition, after);
       return true;
+    }
+
+    /**
+     * Keeps the changes of a chosen proposal for an undo, if they were decided before the seal of
+     * the table. Returns false after it has refused the request.
+     */
+    private boolean keepLateWrites(
+        PaxosRegister register,
+        Partition partition,
+        Proposal chosen,
+        boolean changesRows,
+        Callback<PaxosReply, ReplicaRefusal> answer) {
+      long sealedAt = engine.sealedAt(partition.table());
+      Proposal last = register.committed();
+      // After a truncation, the proposal that commits an earlier intent leaves out its changes.
+      for (Intent intent : last == null || sealedAt == 0 ? List.<Intent>of() : last.intents()) {
+        long planned = intent.attempt().epoch();
+        if (planned < sealedAt
+            && intent.writes()
+            && chosen.commits(intent.attempt())
+            && !keepLateWrite(intent.mutation(), planned, answer)) {
+          return false;
+        }
+      }
+      return !changesRows
+          || chosen.epoch() >= sealedAt
+          || keepLateWrite(chosen.mutation(), chosen.epoch(), answer);
+    }
+
+    private boolean keepLateWrite(
+        byte[] mutation, long epoch, Callback<PaxosReply, ReplicaRefusal> answer) {
+      return write(List.of(batches.lateWrite(mutation, epoch)), Long.MAX_VALUE, answer);
     }
 
     /**
@@ -919,6 +976,7 @@ public final class Acceptor {
     /** Compares the rows of this replica with those that a proposer has used. */
     private void compare(
         Partition partition,
+        long epoch,
         @Nullable Evidence evidence,
         Callback<PaxosReply, ReplicaRefusal> answer,
         Runnable equal) {
@@ -928,6 +986,7 @@ public final class Acceptor {
       }
       rows(
           partition,
+          epoch,
           evidence.rows(),
           evidence.statements(),
           answer,
@@ -940,9 +999,13 @@ public final class Acceptor {
           });
     }
 
-    /** Reads rows, and the known outcomes of some statements. */
+    /**
+     * Reads rows, and the known outcomes of some statements. The rows of a sealed table prove
+     * nothing to an earlier request: they lack its last updates, or are gone already.
+     */
     private void rows(
         Partition partition,
+        long epoch,
         ReadLimits limits,
         List<UUID> statements,
         Callback<PaxosReply, ReplicaRefusal> answer,
@@ -958,9 +1021,14 @@ public final class Acceptor {
               read(
                   outcomes,
                   answer,
-                  known ->
+                  known -> {
+                    if (epoch < engine.sealedAt(partition.table())) {
+                      answer.failed(new ReplicaRefusal("the table is being truncated or dropped"));
+                    } else {
                       then.accept(
-                          new PaxosReply.Rows(RegisterRows.outcomes(known.fragment()), found))));
+                          new PaxosReply.Rows(RegisterRows.outcomes(known.fragment()), found));
+                    }
+                  }));
     }
 
     private ReadCommand registerRead(Partition partition, List<Slice> slices) {
@@ -1035,7 +1103,7 @@ public final class Acceptor {
         refusal =
             switch (outcome) {
               case ApplyOutcome.Applied applied -> null;
-              // The update was decided before the table was truncated, and has no effect any more.
+              // The update was decided before the table was truncated. It is a late write.
               case ApplyOutcome.Truncated truncated -> null;
               case ApplyOutcome.UnknownTable unknown -> "the table does not exist any more";
               case ApplyOutcome.TooLarge large -> "the update is too large";

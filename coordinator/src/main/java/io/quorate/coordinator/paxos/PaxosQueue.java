@@ -655,6 +655,7 @@ final class PaxosQueue {
     node.acceptor()
         .readOwn(
             partition,
+            owners.metadata.epoch(),
             null,
             batch.rows(),
             List.of(),
@@ -864,6 +865,7 @@ final class PaxosQueue {
     node.acceptor()
         .readOwn(
             partition,
+            owners.metadata.epoch(),
             chosen,
             rows,
             ids,

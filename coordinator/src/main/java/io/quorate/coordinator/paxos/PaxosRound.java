@@ -223,7 +223,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
               && replicas.isTruncatedSince(epoch, request.partition().table()))) {
         answer.failed(Replicas.STALE);
       } else {
-        acceptor.handle(request, answer);
+        acceptor.handle(request, epoch, answer);
       }
       return;
     }

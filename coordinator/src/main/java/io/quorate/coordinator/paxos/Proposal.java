@@ -1,5 +1,6 @@
 package io.quorate.coordinator.paxos;
 
+import io.quorate.coordinator.lock.Attempt;
 import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.request.StatementOutcome;
 import java.util.List;
@@ -30,6 +31,12 @@ public record Proposal(
 
   boolean isEmpty() {
     return mutation.length == 0;
+  }
+
+  /** Returns whether it has the commit record of an attempt. */
+  boolean commits(Attempt attempt) {
+    return intents.stream()
+        .anyMatch(each -> each.isCommitted() && each.attempt().id().equals(attempt.id()));
   }
 
   /** Returns the memory that its update, its outcomes and its intents take. */

@@ -22,6 +22,7 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
+import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
@@ -36,6 +37,7 @@ import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.snapshot.RemovedWrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Conditional updates and SERIAL reads on this node. {@link SerialCoordination} sends a client's
@@ -79,6 +82,7 @@ public final class SerialService {
       Environment environment,
       ClusterClock timestamps,
       Replicas replicas,
+      BatchLog batches,
       PaxosBarrier barrier,
       ReplicaService requests) {
     Clock clock = replicas.clock();
@@ -95,6 +99,7 @@ public final class SerialService {
             shards,
             ring,
             replicas.local(),
+            batches,
             barrier,
             partition ->
                 isKnownReplica(ring.metadata(), hostId, partition)
@@ -117,6 +122,7 @@ public final class SerialService {
           Replied replied = new Replied(reply, request.isAwaited());
           acceptor.handle(
               request,
+              epoch,
               Callback.of(
                   result -> {
                     if (!(result instanceof PaxosReply.Rows)
@@ -226,6 +232,35 @@ public final class SerialService {
         0,
         new ArrayList<>(),
         (shard, ofShard) -> acceptor.openBefore(epoch, shard, ofShard),
+        found.on(caller()));
+  }
+
+  /**
+   * Tells whether this replica has an open update or an intent from before the truncation of a
+   * table. It may still become a late write. Answers like {@link #intents}.
+   */
+  public void hasUndecided(RemovedWrites removed, Callback<Boolean, ReplicaRefusal> answer) {
+    Predicate<UUID> isTruncated =
+        table -> removed.tables().contains(table) && ring.metadata().table(table) != null;
+    Predicate<HeldIntent> isOld =
+        each ->
+            isTruncated.test(each.partition().table()) && each.attempt().epoch() < removed.epoch();
+    Callback<List<Partition>, ReplicaRefusal> found =
+        Callback.of(
+            open -> {
+              if (open.stream().anyMatch(each -> isTruncated.test(each.table()) && holds(each))) {
+                answer.succeeded(true);
+              } else {
+                intents(
+                    Callback.of(
+                        all -> answer.succeeded(all.stream().anyMatch(isOld)), answer::failed));
+              }
+            },
+            answer::failed);
+    collect(
+        0,
+        new ArrayList<>(),
+        (shard, ofShard) -> acceptor.openBefore(removed.epoch(), shard, ofShard),
         found.on(caller()));
   }
 

@@ -47,6 +47,9 @@ public final class RequestQuorum {
   /** The keyspace, if it has {@link MissingReplicas}; null for almost all requests. */
   private @Nullable String shortOfNodes;
 
+  /** The keyspace, if it was dropped after the request was parsed. */
+  private @Nullable String dropped;
+
   /** True for a read whose rows must survive a power loss. */
   private boolean awaitsSync;
 
@@ -104,6 +107,7 @@ public final class RequestQuorum {
     this.behind = plain.behind;
     this.lacking = plain.lacking;
     this.shortOfNodes = plain.shortOfNodes;
+    this.dropped = plain.dropped;
     this.awaitsSync = plain.awaitsSync;
     this.ignoresUpdates = plain.ignoresUpdates;
   }
@@ -202,6 +206,7 @@ public final class RequestQuorum {
    * about requests at ONE. So it also needs a former replica that may have served these.
    */
   private RequestQuorum withBehind(ClusterMetadata metadata, String keyspace, long token) {
+    dropped = replicas.isEmpty() && metadata.keyspace(keyspace) == null ? keyspace : null;
     lacking = metadata.missed().gainedBy(keyspace, token);
     if (tracker.needsAll() && level() != ConsistencyLevel.ANY) {
       for (UUID hostId : metadata.missed().lostBy(keyspace, token)) {
@@ -385,6 +390,9 @@ public final class RequestQuorum {
    * enough are.
    */
   public Optional<RequestFailure> unavailable(Predicate<NodeInfo> isUp) {
+    if (dropped != null) {
+      return Optional.of(RequestFailure.invalid("keyspace " + dropped + " does not exist"));
+    }
     if (replicas.isEmpty()) {
       return Optional.of(RequestFailure.unavailable(level(), Math.max(1, required()), 0));
     }

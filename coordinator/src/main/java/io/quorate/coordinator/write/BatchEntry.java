@@ -166,6 +166,15 @@ record BatchEntry(
     return new BatchEntry(id, micros, epoch, mutations, isCopy, partner, nowMicros);
   }
 
+  /** Returns whether this is a late write. A batch of one mutation is never logged. */
+  boolean isLateWrite() {
+    return ByteBuffer.wrap(mutations).getInt() == 1;
+  }
+
+  static long token(UUID id) {
+    return Murmur3.token(key(id));
+  }
+
   Removal removal() {
     return new Removal(id, micros);
   }

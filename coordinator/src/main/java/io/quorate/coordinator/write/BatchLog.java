@@ -31,6 +31,7 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.snapshot.RemovedWrites;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -45,6 +46,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -64,6 +66,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A backup has no hints, and may lack a node. So a replay first stores a second copy, and the
  * entry stays until each mutation has reached a quorum.
+ *
+ * <p>The log also has the writes that an auto snapshot lacks, for as long as that exists. These are
+ * incomplete batches, and <em>late writes</em>: a conditional update, a transaction or an increment
+ * was decided before a {@code TRUNCATE} or {@code DROP}, and reached the rows too late. A late
+ * write is never replayed. Only an undo sends it.
  *
  * <p>Safe for use from every shard; replay runs on the shard that started it.
  */
@@ -305,6 +312,58 @@ public final class BatchLog {
             }));
   }
 
+  /** Returns the entry for a late write. The calling shard owns its token, and must apply it. */
+  public Mutation lateWrite(byte[] mutation, long plannedEpoch) {
+    UUID id;
+    do {
+      id = environment.random().nextUuid();
+    } while (!environment.shards().owner(BatchEntry.token(id)).isCurrent());
+    replayNeed.stored(id);
+    long micros = environment.clock().wallMicros();
+    return new BatchEntry(
+            id, micros, plannedEpoch, BatchEntry.encode(List.of(mutation)), false, null, micros)
+        .mutation();
+  }
+
+  /** Stores a late write. {@code then} runs on the calling shard, also after a failure. */
+  public void keepLateWrite(byte[] mutation, long plannedEpoch, Runnable then) {
+    local.apply(
+        lateWrite(mutation, plannedEpoch),
+        Callback.of(
+            _ -> then.run(),
+            refusal -> {
+              if (logLimit.permits()) {
+                log.warn(
+                    "cannot keep a write for the undo of a TRUNCATE or DROP: {}", refusal.why());
+              }
+              then.run();
+            }));
+  }
+
+  private boolean isForUndo(BatchEntry entry) {
+    return entry.decoded().stream().anyMatch(each -> isForUndo(each, entry));
+  }
+
+  private boolean isForUndo(byte[] mutation, BatchEntry entry) {
+    return local.engine().autoSnapshots().includes(Mutation.of(mutation), entry.epoch());
+  }
+
+  /**
+   * This node may not have heard of the statement yet. After a failure, a later pass tries again.
+   */
+  private void removeUnlessForUndo(BatchEntry entry) {
+    if (!isForUndo(entry)) {
+      ring.catchUp(
+          nowNanos() + timeoutNanos,
+          () -> {
+            if (!isForUndo(entry)) {
+              removeHere(entry.removal());
+            }
+          },
+          _ -> {});
+    }
+  }
+
   /** Removes a completed batch from the logs of this node and of others. */
   void remove(Removal removal, List<NodeInfo> others) {
     removeHere(removal);
@@ -526,16 +585,29 @@ public final class BatchLog {
    * @param answer called on the current shard
    */
   public void read(RangePosition from, Callback<Page, ReplicaRefusal> answer) {
-    readEntries(from, Callback.of(rows -> answer.succeeded(page(rows)), answer::failed));
+    readEntries(
+        from, Callback.of(rows -> answer.succeeded(page(rows, this::harmless)), answer::failed));
   }
 
-  private Page page(RangeRows rows) {
+  /** Like {@link #read}, for the writes that the undo of a TRUNCATE or DROP must send. */
+  public void readRemoved(
+      RemovedWrites removed, RangePosition from, Callback<Page, ReplicaRefusal> answer) {
+    Function<BatchEntry, List<Mutation>> included =
+        entry ->
+            entry.decoded().stream()
+                .map(Mutation::of)
+                .filter(each -> removed.includes(each, entry.epoch()))
+                .toList();
+    readEntries(from, Callback.of(rows -> answer.succeeded(page(rows, included)), answer::failed));
+  }
+
+  private Page page(RangeRows rows, Function<BatchEntry, List<Mutation>> wanted) {
     List<Stored> batches = new ArrayList<>();
     for (PartitionRows partition : rows.partitions()) {
       try {
         BatchEntry entry = BatchEntry.of(partition);
         if (entry != null) {
-          batches.add(new Stored(entry.epoch(), harmless(entry)));
+          batches.add(new Stored(entry.epoch(), wanted.apply(entry)));
         }
       } catch (RuntimeException bug) {
         report(bug);
@@ -567,7 +639,7 @@ public final class BatchLog {
   private boolean mayBeBefore(long epoch, PartitionRows partition) {
     try {
       BatchEntry entry = BatchEntry.of(partition);
-      return entry != null && entry.epoch() < epoch && !isHinted(entry);
+      return entry != null && entry.epoch() < epoch && !isHinted(entry) && !entry.isLateWrite();
     } catch (RuntimeException bug) {
       report(bug);
       return true;
@@ -684,6 +756,10 @@ public final class BatchLog {
     }
 
     private void replay(BatchEntry entry) {
+      if (entry.isLateWrite()) {
+        removeUnlessForUndo(entry);
+        return;
+      }
       Progress progress = replays.getOrDefault(entry.id(), new Progress(nowNanos()));
       if (progress.pauses(nowNanos()) && !isLeaving()) {
         return;
@@ -811,7 +887,7 @@ public final class BatchLog {
         keep(); // until another clock confirms or contradicts its age
         return;
       }
-      if (logLimit.permits()) {
+      if (!isForUndo(mutation, entry) && logLimit.permits()) {
         log.warn(
             "a part of an incomplete batch is not replayed: its rows may have been deleted since");
       }
@@ -819,6 +895,7 @@ public final class BatchLog {
     }
 
     private void sent() {
+      lacksQuorum |= isForUndo(entry);
       // Without a record of its progress, each pass would store the hints of a batch again.
       if (!lacksQuorum || (replays.size() >= MAX_REPLAYS && !replays.containsKey(entry.id()))) {
         replay.completed++;

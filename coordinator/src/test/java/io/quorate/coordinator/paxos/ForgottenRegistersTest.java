@@ -69,7 +69,8 @@ class ForgottenRegistersTest {
             new byte[0],
             List.of());
     RecordingCallback<PaxosReply, ReplicaRefusal> reply = new RecordingCallback<>();
-    peer.onShard(() -> peer.serial.acceptor().handle(new Accept(PARTITION, null, old), reply));
+    peer.onShard(() ->
+        peer.serial.acceptor().handle(new Accept(PARTITION, null, old), Long.MAX_VALUE, reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     return reply.value();
   }
@@ -148,7 +149,8 @@ class ForgottenRegistersTest {
     old.onShard(() ->
         old.serial
             .acceptor()
-            .handle(new PaxosRequest.Forget(PARTITION, last, true, ballot), forgotten));
+            .handle(
+                new PaxosRequest.Forget(PARTITION, last, true, ballot), Long.MAX_VALUE, forgotten));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(forgotten.value()).isInstanceOf(PaxosReply.Accepted.class);
 
@@ -157,8 +159,10 @@ class ForgottenRegistersTest {
     Partition other =
         new Partition(PARTITION.table(), SimulatedReplicas.token(2), SimulatedReplicas.key(2), "");
     RecordingCallback<PaxosReply, ReplicaRefusal> reply = new RecordingCallback<>();
-    next.onShard(
-        () -> next.serial.acceptor().handle(new PaxosRequest.Prepare(other, ballot, false), reply));
+    next.onShard(() ->
+        next.serial
+            .acceptor()
+            .handle(new PaxosRequest.Prepare(other, ballot, false), Long.MAX_VALUE, reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(reply.value()).isInstanceOf(PaxosReply.Higher.class);
   }
@@ -196,7 +200,8 @@ class ForgottenRegistersTest {
     for (PaxosRequest request :
         List.of(
             new Accept(PARTITION, null, large), new PaxosRequest.Commit(PARTITION, large, true))) {
-      old.onShard(() -> old.serial.acceptor().handle(request, new RecordingCallback<>()));
+      old.onShard(
+          () -> old.serial.acceptor().handle(request, Long.MAX_VALUE, new RecordingCallback<>()));
       nodes.run(SimulatedReplicas.TIMEOUT_NANOS / 4);
     }
     assertThat(register(old).committedNumber()).isEqualTo(number);
@@ -216,7 +221,8 @@ class ForgottenRegistersTest {
       PaxosRequest prepare =
           new PaxosRequest.Prepare(
               new Partition(table, PARTITION.token(), PARTITION.key(), ""), ballot, false);
-      old.onShard(() -> old.serial.acceptor().handle(prepare, new RecordingCallback<>()));
+      old.onShard(
+          () -> old.serial.acceptor().handle(prepare, Long.MAX_VALUE, new RecordingCallback<>()));
     }
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS / 2);
     fetchRegisters(nodes.peer(2), old, tables);

@@ -103,7 +103,8 @@ class PaxosRulesTest {
   }
 
   private static void tell(Peer peer, PaxosRequest request) {
-    peer.onShard(() -> peer.serial.acceptor().handle(request, Callback.ended(() -> {})));
+    peer.onShard(
+        () -> peer.serial.acceptor().handle(request, Long.MAX_VALUE, Callback.ended(() -> {})));
   }
 
   /** Proposes {@code y = 1} at A. Only C accepts it, and the client gets a time-out. */

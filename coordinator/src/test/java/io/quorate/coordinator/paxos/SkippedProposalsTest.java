@@ -82,7 +82,7 @@ class SkippedProposalsTest {
   }
 
   private void tellB(PaxosRequest request) {
-    b.onShard(() -> b.serial.acceptor().handle(request, Callback.ended(() -> {})));
+    b.onShard(() -> b.serial.acceptor().handle(request, Long.MAX_VALUE, Callback.ended(() -> {})));
     nodes.run(SHORT_NANOS);
   }
 

@@ -92,9 +92,10 @@ public record DataParts(
             memory.open());
     long writeNanos = TimeUnit.MILLISECONDS.toNanos(node.config().writeTimeoutMillis());
     BatchLog batches = new BatchLog(environment, replicas, writeNanos);
-    SerialService serial = new SerialService(environment, clock, replicas, barrier, requests);
+    SerialService serial =
+        new SerialService(environment, clock, replicas, batches, barrier, requests);
     CounterService counters =
-        new CounterService(environment, node.generation(), clock, replicas, requests);
+        new CounterService(environment, node.generation(), clock, replicas, batches, requests);
     TransactionService transactions = new TransactionService(environment, clock, replicas, serial);
     FeedService feeds =
         new FeedService(

@@ -8,7 +8,8 @@ import io.quorate.metadata.RestoreRequest;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.data.FeedUpkeep;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.data.DataParts;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.Exports;
@@ -32,7 +33,7 @@ import java.util.concurrent.Executor;
 public final class LocalImports {
   private final NodeCore node;
   private final ObjectStore store;
-  private final FeedUpkeep feed;
+  private final DataParts data;
   private final Runnable rowsImported;
 
   /** Reads manifests and logs. A slow store must not hold up the shared pool. */
@@ -43,8 +44,8 @@ public final class LocalImports {
     T from(Exports folder) throws IOException;
   }
 
-  LocalImports(NodeCore node, ObjectStore store, FeedUpkeep feed, Runnable rowsImported) {
-    this.feed = feed;
+  LocalImports(NodeCore node, ObjectStore store, DataParts data, Runnable rowsImported) {
+    this.data = data;
     this.node = node;
     this.store = store;
     this.rowsImported = rowsImported;
@@ -126,7 +127,11 @@ public final class LocalImports {
 
   /** Returns the tables of a new import. {@link ImportTargets} explains the parameters. */
   public ImportTargets targets(RestoreSource source, boolean merges, Set<UUID> emptied) {
-    return new ImportTargets(node, feed, source, merges, emptied);
+    return new ImportTargets(node, data.feedUpkeep(), source, merges, emptied);
+  }
+
+  Procedure restoreLateWrites(RestoreSource source, boolean isPartial) {
+    return new LateWrites(node, data, source, isPartial).restore();
   }
 
   /** Begins an import, after its {@link ImportAdmission}. */

@@ -23,7 +23,7 @@ public record RestoreParts(
         new LocalImports(
             node,
             backup.store(),
-            data.feedUpkeep(),
+            data,
             () -> {
               data.lacking().add(node.hostId(), node.metadata().epoch());
               clients.backdatedWrites().addImport();

@@ -24,6 +24,7 @@ import io.quorate.node.core.SavedSchema;
 import io.quorate.node.restore.LogHistory.Obstacle;
 import io.quorate.node.restore.LogHistory.WrongClock;
 import io.quorate.sstable.snapshot.Exports;
+import io.quorate.sstable.snapshot.RemovedWrites;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -532,6 +533,11 @@ public final class RestoreSource {
     return history != null || origin.epoch() == oldest.origin().epoch()
         ? restored
         : SavedSchema.read(origin, scope.keyspace(), scope.table());
+  }
+
+  /** Returns the writes that belong to an auto snapshot; none for a backup. */
+  RemovedWrites removed() {
+    return oldest.removed();
   }
 
   SnapshotManifest.Origin origin() {

@@ -425,7 +425,8 @@ final class RestoreTurn {
         false,
         imported -> {
           notes.addAll(imported.omissions());
-          return found(new Restore.Losses(imported.damagedFiles(), imported.missingFiles()));
+          return found(new Restore.Losses(imported.damagedFiles(), imported.missingFiles()))
+              .then(imports.restoreLateWrites(source, request.isPartial()));
         });
   }
 

@@ -48,6 +48,28 @@ public final class ColumnMapping {
     return convert(body, offset, length, columnId -> true);
   }
 
+  byte[] convertFragment(byte[] fragment) {
+    FragmentReader in = new FragmentReader().reset(fragment);
+    FragmentWriter converted = new FragmentWriter().begin();
+    Deletion deletion = in.partitionDeletion();
+    if (!deletion.isNone()) {
+      converted.partitionDeletion(deletion.timestampMicros(), deletion.localSeconds());
+    }
+    for (FragmentReader.Entry entry = in.next();
+        entry != FragmentReader.Entry.END;
+        entry = in.next()) {
+      if (entry != FragmentReader.Entry.ROW) {
+        converted.rangeTombstone(in.rangeTombstone());
+        continue;
+      }
+      ByteWriter body = convert(fragment, in.bodyOffset(), in.bodyLength());
+      if (body.length() > 0) {
+        converted.row(fragment, in.keyOffset(), in.keyLength(), body.bytes(), 0, body.length());
+      }
+    }
+    return converted.finish();
+  }
+
   /** Returns the ids of the source's columns, in the order of the columns that receive them. */
   public List<Integer> sourceColumns() {
     return targets.keySet().stream()

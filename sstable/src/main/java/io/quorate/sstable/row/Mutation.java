@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongBinaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An update of one partition: the bytes that messages carry, the commit log stores and the engine
@@ -73,6 +74,18 @@ public final class Mutation {
     byte[] other = Arrays.copyOf(bytes, fragmentOffset() + fragment.length);
     System.arraycopy(fragment, 0, other, fragmentOffset(), fragment.length);
     return new Mutation(other);
+  }
+
+  /**
+   * Returns the same update for another table.
+   *
+   * @param columns null if the columns have the same ids there
+   */
+  public Mutation into(UUID tableId, @Nullable ColumnMapping columns) {
+    byte[] fragment = Arrays.copyOfRange(bytes, fragmentOffset(), bytes.length);
+    byte[] key = Arrays.copyOfRange(bytes, KEY_OFFSET, fragmentOffset());
+    return of(
+        tableId, token(), key, columns == null ? fragment : columns.convertFragment(fragment));
   }
 
   /** Returns one mutation that has the effect of several mutations of the same partition. */

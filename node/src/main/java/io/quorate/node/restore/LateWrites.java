@@ -1,0 +1,121 @@
+package io.quorate.node.restore;
+
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.fail;
+import static io.quorate.node.core.Procedure.steps;
+
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.request.RequestContext;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.write.BatchLog;
+import io.quorate.environment.Backoff;
+import io.quorate.environment.Done;
+import io.quorate.metadata.restore.RestoredTable;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.data.DataParts;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.RangePosition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes the restore of an auto snapshot with the writes that were under way during its
+ * statement. The {@link BatchLog} has kept them. This node sends them to the replicas, because it
+ * may own none of their rows. They have their timestamps, so a repetition does no harm.
+ *
+ * <p>Owned by the first shard.
+ */
+final class LateWrites {
+  private static final int MAX_ATTEMPTS = 10;
+
+  private final NodeCore node;
+  private final DataParts data;
+  private final RestoreSource source;
+  private final boolean isPartial;
+  private final Backoff backoff;
+
+  LateWrites(NodeCore node, DataParts data, RestoreSource source, boolean isPartial) {
+    this.node = node;
+    this.data = data;
+    this.source = source;
+    this.isPartial = isPartial;
+    this.backoff = Backoff.ofBackgroundWork(node.environment().random());
+  }
+
+  Procedure restore() {
+    return source.removed().tables().isEmpty()
+        ? NOTHING
+        : awaitDecisions().then(sendFrom(RangePosition.startOf(Long.MIN_VALUE)));
+  }
+
+  private Procedure awaitDecisions() {
+    Procedure check =
+        steps()
+            .<Boolean, ReplicaRefusal>ask(
+                answer -> data.serial().hasUndecided(source.removed(), answer),
+                ReplicaRefusal::why,
+                hasSome ->
+                    hasSome
+                        ? fail(
+                            "a transaction from before the TRUNCATE has not ended; see 'nodetool transactions'")
+                        : NOTHING);
+    return isPartial ? NOTHING : attempt(check, MAX_ATTEMPTS);
+  }
+
+  private Procedure sendFrom(@Nullable RangePosition from) {
+    if (from == null) {
+      return NOTHING;
+    }
+    return steps()
+        .<BatchLog.Page, ReplicaRefusal>ask(
+            answer -> data.batches().readRemoved(source.removed(), from, answer),
+            refusal -> "cannot read the batch log: " + refusal.why(),
+            page ->
+                steps()
+                    .forEach(
+                        page.batches(), batch -> steps().forEach(batch.mutations(), this::send))
+                    .then(() -> sendFrom(page.next())));
+  }
+
+  private Procedure send(Mutation write) {
+    TableMetadata saved =
+        source.tables().stream()
+            .filter(each -> each.id().equals(write.tableId()))
+            .findAny()
+            .orElse(null);
+    if (saved == null) {
+      return NOTHING; // the operator has chosen another table of the keyspace
+    }
+    TableMetadata table = source.target(saved, node.metadata());
+    if (table == null) {
+      return fail("table " + saved + " was dropped during the restore");
+    }
+    byte[] converted = write.into(table.id(), new RestoredTable(saved, table).mapping()).bytes();
+    // The keyspace may have fewer nodes than its quorum.
+    ConsistencyLevel level =
+        isPartial || node.metadata().missingReplicas(table.keyspace()).total() > 0
+            ? ConsistencyLevel.ANY
+            : ConsistencyLevel.ALL;
+    return attempt(
+        steps()
+            .<Done, RequestFailure>ask(
+                answer ->
+                    data.coordinator()
+                        .write(
+                            table,
+                            converted,
+                            new RequestContext(level, node.ringDeadlineNanos()),
+                            answer),
+                failure -> "cannot restore a write to " + table + ": " + failure.message(),
+                _ -> NOTHING),
+        MAX_ATTEMPTS);
+  }
+
+  private Procedure attempt(Procedure step, int attempts) {
+    return attempts == 1
+        ? step
+        : step.orElse(_ -> steps().sleep(backoff.nextNanos()).then(attempt(step, attempts - 1)));
+  }
+}
