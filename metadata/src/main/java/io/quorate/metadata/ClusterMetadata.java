@@ -905,6 +905,7 @@ public final class ClusterMetadata {
       case MetadataChange.DropTable drop -> schema.dropTable(drop);
       case MetadataChange.TruncateTable truncate -> truncate(truncate.table());
       case MetadataChange.RaiseLifetimeLimit raise -> raise(raise);
+      case MetadataChange.ExpectImport expected -> expect(expected);
       case MetadataChange.CreateType create -> schema.createType(create);
       case MetadataChange.AlterType alter -> schema.alterType(alter);
       case MetadataChange.DropType drop -> schema.dropType(drop);
@@ -1033,6 +1034,13 @@ public final class ClusterMetadata {
     RepairRounds next = RoundRules.after(this, change);
     return next == null
         ? new ChangeOutcome.Conflict()
+        : new ChangeOutcome.Applied(with(next, epoch + 1));
+  }
+
+  private ChangeOutcome expect(MetadataChange.ExpectImport expected) {
+    RepairRounds next = RoundRules.beforeImport(this, expected.tables());
+    return next.equals(repairRounds)
+        ? new ChangeOutcome.Unchanged()
         : new ChangeOutcome.Applied(with(next, epoch + 1));
   }
 

@@ -96,12 +96,18 @@ public final class Feature {
   /** A backup schedule that is switched off keeps its other options. */
   public static final String PAUSED_SCHEDULES = "paused-schedules";
 
+  /**
+   * The rounds keep the tombstones of imported tables, and a dropped column has an auto snapshot.
+   */
+  public static final String SAFE_UNDO = "safe-undo";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
           new TreeSet<>(
               List.of(
                   ANNOTATIONS,
+                  SAFE_UNDO,
                   BACKUP_CUTS,
                   BACKUP_RETENTION,
                   COUNTER_TERMS,

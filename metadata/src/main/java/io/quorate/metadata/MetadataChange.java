@@ -124,6 +124,9 @@ public sealed interface MetadataChange {
    */
   record TruncateTable(UUID table) implements MetadataChange {}
 
+  /** Some tables are about to get old data, for which the rounds so far prove nothing. */
+  record ExpectImport(SortedSet<UUID> tables) implements MetadataChange {}
+
   /** Raises the lifetime limit of a table, so that it may get values with this lifetime. */
   record RaiseLifetimeLimit(UUID table, long seconds) implements MetadataChange {}
 

@@ -82,6 +82,8 @@ import java.util.concurrent.TimeUnit;
  *     {@link Long#MAX_VALUE} if there was none. A crash can lose this data again
  * @param unreported number of further rounds in which any node may lack unreported writes
  * @param compared number of rounds that were compared
+ * @param imports the tables with imported data that not all replicas have compared. Each purges
+ *     nothing in a range until the horizon of that range is after the given wall time
  */
 public record RepairRounds(
     RepairRound newest,
@@ -95,7 +97,8 @@ public record RepairRounds(
     long leastBeforeMicros,
     long comparedSinceMicros,
     int unreported,
-    long compared) {
+    long compared,
+    SortedMap<UUID, Long> imports) {
 
   /** The state before the first round. */
   public static final RepairRounds NONE =
@@ -111,7 +114,8 @@ public record RepairRounds(
           Long.MAX_VALUE,
           Long.MAX_VALUE,
           0,
-          0);
+          0,
+          new TreeMap<>());
 
   /** Number of rounds in which all rows are compared completely. */
   private static final int SLICES = 512;
@@ -141,6 +145,7 @@ public record RepairRounds(
   public RepairRounds {
     compareSince = PersistentMap.copyOf(compareSince);
     absences = PersistentMap.copyOf(absences);
+    imports = PersistentMap.copyOf(imports);
     held = Collections.unmodifiableSortedMap(new TreeMap<>(held));
     newcomers = Collections.unmodifiableSortedSet(new TreeSet<>(newcomers));
   }
@@ -205,6 +210,13 @@ public record RepairRounds(
       seconds = Math.max(seconds, hold.horizonSeconds());
     }
     return seconds;
+  }
+
+  /**
+   * Returns whether replicas with some horizon may still differ in the imported data of a table.
+   */
+  public boolean awaitsImport(UUID table, long ownHorizonSeconds) {
+    return ownHorizonSeconds <= imports.getOrDefault(table, -1L);
   }
 
   /** Returns whether the newest round skips a token, because it moves or has just moved. */

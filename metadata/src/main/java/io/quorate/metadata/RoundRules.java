@@ -58,6 +58,7 @@ final class RoundRules {
   private long comparedSinceMicros;
   private int unreported;
   private long compared;
+  private PersistentMap<UUID, Long> imports;
 
   private RoundRules(ClusterMetadata metadata, long epoch) {
     this.metadata = metadata;
@@ -75,6 +76,7 @@ final class RoundRules {
     comparedSinceMicros = before.comparedSinceMicros();
     unreported = before.unreported();
     compared = before.compared();
+    imports = PersistentMap.copyOf(before.imports());
   }
 
   private RepairRounds result() {
@@ -91,7 +93,8 @@ final class RoundRules {
         leastBeforeMicros,
         comparedSinceMicros,
         unreported,
-        compared);
+        compared,
+        imports);
   }
 
   /** Returns the repair rounds after a change; null if the change comes too late. */
@@ -109,6 +112,22 @@ final class RoundRules {
     }
     rules.completeStep();
     return rules.result();
+  }
+
+  /**
+   * Returns the repair rounds before an import into some tables. The importing nodes keep the
+   * horizon of their ranges until they have been compared. So any later horizon proves that
+   * comparison.
+   */
+  static RepairRounds beforeImport(ClusterMetadata metadata, Set<UUID> tables) {
+    RoundRules rules = new RoundRules(metadata, metadata.epoch() + 1);
+    tables.forEach(table -> rules.imports = rules.imports.with(table, rules.latestSeconds()));
+    return rules.result();
+  }
+
+  /** Returns a time that the horizon cannot pass without a further round. */
+  private long latestSeconds() {
+    return Math.max(horizonSeconds, Math.max(equalSeconds, newest.startSeconds()));
   }
 
   private boolean isInTime(RoundChange change) {
@@ -234,6 +253,7 @@ final class RoundRules {
     fence = newest.number();
     // The margin grows with the interval of the rounds, which can change.
     horizonSeconds = Math.max(horizonSeconds, equalSeconds - newest.marginSeconds());
+    endImports();
     leastBeforeMicros = newest.leastMicros();
     unreported = Math.max(0, unreported - 1);
     newest = newest.at(Step.COMPARING, epoch, participants);
@@ -255,6 +275,22 @@ final class RoundRules {
       HeldRanges ranges = held.getOrDefault(name, HeldRanges.NONE);
       held.put(name, ranges.update(metadata::lastTokenOfRange, next));
     }
+  }
+
+  /** Forgets the imports that all ranges have passed. A time from wrong clocks falls with them. */
+  private void endImports() {
+    long least =
+        Stream.concat(
+                absences.values().stream().map(Absence::horizonSeconds),
+                held.values().stream()
+                    .flatMap(ranges -> ranges.ranges().stream())
+                    .map(range -> range.hold().horizonSeconds()))
+            .reduce(horizonSeconds, Math::min);
+    imports =
+        imports.updated((table, seconds) ->
+            seconds < least || metadata.table(table) == null
+                ? null
+                : Long.valueOf(Math.min(seconds, latestSeconds())));
   }
 
   private @Nullable Hold afterComparison(String keyspace, long token, @Nullable Hold hold) {

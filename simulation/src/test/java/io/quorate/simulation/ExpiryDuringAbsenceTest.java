@@ -147,6 +147,7 @@ class ExpiryDuringAbsenceTest {
   void withoutALimitOnlyValuesFromBeforeTheAbsenceGoCompletely() {
     create(WINDOWS);
     run("INSERT INTO k.t (k, c, v) VALUES (-1, 0, 0x01)");
+    run("ALTER TABLE k.t WITH allow_auto_snapshot = false"); // it would hold the purge
     run("TRUNCATE k.t");
     assertThat(limitSeconds()).isEqualTo(Lifetime.UNLIMITED);
     write(10, "USING TTL 60");

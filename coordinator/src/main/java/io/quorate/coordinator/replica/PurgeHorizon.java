@@ -12,6 +12,8 @@ import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.snapshot.AutoSnapshots;
+import io.quorate.sstable.snapshot.RemovedWrites;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.TableSettings;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets compaction purge the tombstones that all replicas have according to the {@link
@@ -38,6 +41,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A range that has moved is treated in the same way, until its new replicas have been compared.
  *
+ * <p>So is a table with data that the rounds have not seen: in an auto snapshot, which an undo may
+ * bring back, or from an import.
+ *
  * <p>A table that names {@code gc_grace_seconds} also keeps its tombstones for that time.
  *
  * <p>Internal tables, and tables with {@code only_purge_repaired_tombstones = false}, purge
@@ -51,6 +57,7 @@ public final class PurgeHorizon implements PurgeRule {
   private final CheckedClock clock;
   private final FutureHorizon future;
 
+  private volatile @Nullable AutoSnapshots undoable;
   private volatile State state = new State(ClusterMetadata.EMPTY, new ConcurrentHashMap<>());
 
   /**
@@ -80,6 +87,11 @@ public final class PurgeHorizon implements PurgeRule {
    */
   public void metadataChanged(ClusterMetadata newer) {
     shards.afterAllTwice(() -> use(newer));
+  }
+
+  /** Keeps the tombstones that an undo needs. Called before the first metadata. */
+  public void keepFor(AutoSnapshots snapshots) {
+    undoable = snapshots;
   }
 
   private synchronized void use(ClusterMetadata newer) {
@@ -201,7 +213,7 @@ public final class PurgeHorizon implements PurgeRule {
     State current = state;
     ClusterMetadata now = current.metadata;
     TableMetadata table = now.table(tableId);
-    if (InternalTable.of(tableId) != null || settings.compaction().purgesByAge()) {
+    if (InternalTable.of(tableId) != null) {
       return AFTER_GRACE.horizon(tableId, settings, nowSeconds);
     }
     // A node that is starting does not know the tables yet.
@@ -217,10 +229,21 @@ public final class PurgeHorizon implements PurgeRule {
     String keyspace = table.keyspace();
     long least = current.leastSeconds.computeIfAbsent(keyspace, name -> leastSeconds(now, name));
     int grace = table.options().leastGraceSeconds();
+    long keptSince = grace == 0 ? Long.MAX_VALUE : nowSeconds - grace;
+    AutoSnapshots snapshots = undoable;
+    List<RemovedWrites> undos =
+        snapshots == null ? List.of() : snapshots.holdingPurgeOf(tableId, table.toString());
+    if (!undos.isEmpty() || rounds.awaitsImport(tableId, least)) {
+      // The lifetime limit says nothing about the values of a dropped table with the same name.
+      boolean hasLimit = undos.stream().allMatch(each -> each.tables().contains(tableId));
+      return Horizon.of(hasLimit ? duringAbsence(now, table, 0, keptSince) : Purge.NONE);
+    }
+    if (settings.compaction().purgesByAge()) {
+      return AFTER_GRACE.horizon(tableId, settings, nowSeconds);
+    }
     if (least == rounds.horizonSeconds() && grace == 0) {
       return Horizon.of(before(rounds.horizonSeconds()));
     }
-    long keptSince = grace == 0 ? Long.MAX_VALUE : nowSeconds - grace;
     Purge everywhere = duringAbsence(now, table, least, keptSince);
     return new Horizon() {
       @Override

@@ -117,6 +117,7 @@ public final class MetadataCodec {
       case MetadataChange.CancelTransition c -> 14;
       case MetadataChange.EnableFeatures c -> 15;
       case MetadataChange.TruncateTable c -> 16;
+      case MetadataChange.ExpectImport c -> 41;
       case MetadataChange.BeginRound c -> 17;
       case MetadataChange.CloseRound c -> 18;
       case MetadataChange.LeaveOutOfRound c -> 19;
@@ -225,6 +226,7 @@ public final class MetadataCodec {
       case MetadataChange.DropNewcomer c -> out.writeUuid(c.hostId());
       case MetadataChange.EnableFeatures c -> out.writeTexts(c.names());
       case MetadataChange.TruncateTable c -> out.writeUuid(c.table());
+      case MetadataChange.ExpectImport c -> out.writeUuids(c.tables());
       case MetadataChange.RaiseLifetimeLimit c -> {
         out.writeUuid(c.table());
         out.writeLong(c.seconds());
@@ -314,6 +316,7 @@ public final class MetadataCodec {
       case 14 -> new MetadataChange.CancelTransition(in.readLong(), in.readBoolean());
       case 15 -> new MetadataChange.EnableFeatures(in.readTexts());
       case 16 -> new MetadataChange.TruncateTable(in.readUuid());
+      case 41 -> new MetadataChange.ExpectImport(in.readUuids());
       case 17 ->
           new MetadataChange.BeginRound(
               in.readLong(), in.readLong(), in.readLong(), in.readUuids());

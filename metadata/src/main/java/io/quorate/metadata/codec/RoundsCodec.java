@@ -17,6 +17,8 @@ import java.util.TreeMap;
  * order. Keyspaces with the same held ranges share one list of them.
  */
 final class RoundsCodec {
+  private static final int IMPORTS = 1;
+
   private RoundsCodec() {}
 
   static void write(MetadataOutput out, RepairRounds rounds) throws IOException {
@@ -41,6 +43,10 @@ final class RoundsCodec {
     out.writeLong(rounds.comparedSinceMicros());
     out.writeInt(rounds.unreported());
     out.writeLong(rounds.compared());
+    if (!rounds.imports().isEmpty()) {
+      out.beginSection(IMPORTS);
+      out.writeMap(rounds.imports(), MetadataOutput::writeUuid, MetadataOutput::writeLong);
+    }
     out.endRecord();
   }
 
@@ -86,7 +92,10 @@ final class RoundsCodec {
             in.readLong(),
             in.readLong(),
             in.readInt(),
-            in.readLong()));
+            in.readLong(),
+            in.beginSection(IMPORTS)
+                ? in.readMap(MetadataInput::readUuid, MetadataInput::readLong)
+                : new TreeMap<>()));
   }
 
   private static RepairRound readRound(MetadataInput in) throws IOException {

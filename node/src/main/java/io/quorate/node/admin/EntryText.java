@@ -47,6 +47,7 @@ final class EntryText {
       case MetadataChange.DropTable it -> new Words("DROP TABLE", it.name());
       case MetadataChange.TruncateTable _ -> new Words("TRUNCATE");
       case MetadataChange.RaiseLifetimeLimit _ -> new Words("longer TTL limit");
+      case MetadataChange.ExpectImport _ -> new Words("import");
       case MetadataChange.CreateType _ -> new Words("CREATE TYPE");
       case MetadataChange.AlterType _ -> new Words("ALTER TYPE");
       case MetadataChange.DropType _ -> new Words("DROP TYPE");

@@ -4,27 +4,32 @@ import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
+import io.quorate.environment.Backoff;
 import io.quorate.environment.FileFailure;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Restore;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import java.io.IOException;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * Raises the lifetime limits of tables before an import. Imported values pass no coordinator, which
- * does this for the writes of clients.
+ * Prepares the metadata for an import. Its tombstones may be older than the purge horizon, although
+ * other replicas lack them. So its tables purge nothing until the replicas have been compared. It
+ * also raises their lifetime limits, as a coordinator does for the writes of clients.
  */
 public final class ImportAdmission {
   private ImportAdmission() {}
 
   /** Returns the steps after which an import may begin. */
   public static Procedure admit(NodeCore node, SnapshotImport.Request request) {
-    if (request.onlyVerify()
-        || node.metadata().keyspaces().stream().allMatch(each -> each.lifetimeLimits().isEmpty())) {
+    if (request.onlyVerify()) {
       return NOTHING;
     }
     return steps()
@@ -32,9 +37,23 @@ public final class ImportAdmission {
             answer -> node.engine().snapshots().lifetimesOf(request, answer),
             FileFailure::describe,
             lifetimes ->
-                steps()
+                holdPurge(node, new TreeSet<>(lifetimes.keySet()))
                     .forEach(
                         lifetimes.entrySet(), each -> raise(node, each.getKey(), each.getValue())));
+  }
+
+  private static Procedure holdPurge(NodeCore node, SortedSet<UUID> tables) {
+    if (tables.isEmpty() || !node.metadata().features().contains(Feature.SAFE_UNDO)) {
+      return NOTHING;
+    }
+    Procedure record = node.propose(new MetadataChange.ExpectImport(tables), _ -> node.settle());
+    Restore restore = node.metadata().restore();
+    if (restore != null
+        && restore.isRunning()) { // like its other steps, this one waits for the ring
+      return record.retry(Backoff.afterFailure(node.environment().random())::nextNanos, _ -> {});
+    }
+    return record.orElse(
+        why -> fail("the metadata ring must record the import, and has failed: " + why));
   }
 
   private static Procedure raise(NodeCore node, UUID tableId, long seconds) {

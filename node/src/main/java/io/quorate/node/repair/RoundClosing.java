@@ -163,6 +163,8 @@ final class RoundClosing {
     Restore restore = node.metadata().restore();
     if (restore != null && restore.isRunning()) {
       keepHorizon("a restore is running");
+    } else if (node.engine().snapshots().isImporting()) {
+      keepHorizon("an import is running");
     }
   }
 

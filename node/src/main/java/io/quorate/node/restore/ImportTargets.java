@@ -111,13 +111,15 @@ public final class ImportTargets implements SnapshotImport.Targets {
     if (saved.id().equals(table.id()) && metadata.truncatedAt(table) <= origin.epoch()) {
       omissions.add("later updates and deletions stay: to undo them, restore again with --replace");
     }
+    // This node has kept the tombstones of the table since it took the auto snapshot.
+    boolean isHeld = source.removed().tables().contains(saved.id()) && !source.scope().renames();
     return new SnapshotImport.Target(
         table.id(),
         restored.mapping(),
         omissions,
         ownedByKeyspace.computeIfAbsent(
             table.keyspace(), keyspace -> metadata.ownedTokens(node.hostId(), keyspace)),
-        merges ? PurgedTombstones.IGNORED : purged(table));
+        merges || isHeld ? PurgedTombstones.IGNORED : purged(table));
   }
 
   private void refuseFeed(TableMetadata table) throws IOException {

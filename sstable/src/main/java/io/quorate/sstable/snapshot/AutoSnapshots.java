@@ -32,6 +32,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -147,13 +148,15 @@ public final class AutoSnapshots {
   /**
    * @param sinceNanos the time at which this process has made or found it
    * @param usesWallTime true if an earlier process has made it, at a time that was confirmed
+   * @param holding the present tables that keep their tombstones for it; safe for concurrent use
    */
   private record Kept(
       Summary summary,
       List<String> links,
       long sinceNanos,
       boolean usesWallTime,
-      RemovedWrites removed) {
+      RemovedWrites removed,
+      Set<UUID> holding) {
     long bytes() {
       return summary.bytes();
     }
@@ -242,7 +245,8 @@ public final class AutoSnapshots {
             .toList(),
         environment.clock().nanos(),
         !isNew && manifest.beganMillis() > 0,
-        manifest.removed());
+        manifest.removed(),
+        ConcurrentHashMap.newKeySet());
   }
 
   /** Sets the age at which snapshots are deleted. Until the first call, none expires. */
@@ -502,6 +506,23 @@ public final class AutoSnapshots {
         .reduce(0, Math::max);
   }
 
+  /**
+   * Returns the snapshots whose rows an undo would bring into a table. A row that a client deletes
+   * meanwhile must stay deleted, so the table must keep its tombstones. Never blocks.
+   *
+   * @param name keyspace and table. The table may have been created again, with another id
+   */
+  public List<RemovedWrites> holdingPurgeOf(UUID table, String name) {
+    List<RemovedWrites> found = new ArrayList<>();
+    for (Kept one : published) {
+      if (!one.removed().tables().isEmpty() && one.summary().tables().contains(name)) {
+        one.holding().add(table);
+        found.add(one.removed());
+      }
+    }
+    return found;
+  }
+
   /** Lists the snapshots, oldest first. */
   public void list(Consumer<List<Summary>> answer) {
     whenTaken(() -> answer.accept(summaries()));
@@ -565,14 +586,20 @@ public final class AutoSnapshots {
       boolean isInVain = free + bytes < 0;
       if (isInVain
           || free >= LEAST_FREE_SHARE * files.totalBytes(directory)
-          || bytes <= free / NEGLIGIBLE) {
+          || left.stream().mapToLong(this::costBytes).sum() <= free / NEGLIGIBLE) {
         return;
       }
       long smallBytes = Math.max(free / NEGLIGIBLE, bytes / left.size() / NEGLIGIBLE);
-      Stream<Kept> large = left.stream().filter(one -> one.bytes() > smallBytes);
+      Stream<Kept> large = left.stream().filter(one -> costBytes(one) > smallBytes);
       LOG.warn("the disk is short of space, so an auto snapshot is deleted before its time");
       remove(large.findFirst().orElse(left.getFirst()), "the disk needs its space");
     }
+  }
+
+  /** Returns the most space that a snapshot costs: its files, and the tables that cannot purge. */
+  private long costBytes(Kept one) {
+    return one.bytes()
+        + one.holding().stream().mapToLong(table -> tableFiles.version(table).fileBytes()).sum();
   }
 
   /** The smallest one goes, so that repeated truncations do not push out the first one. */

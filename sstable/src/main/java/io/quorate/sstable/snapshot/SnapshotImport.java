@@ -400,7 +400,8 @@ public final class SnapshotImport {
     return new IOException(
         "rows that were deleted after snapshot "
             + request.name()
-            + " could come back: TRUNCATE the tables first, or accept this with --merge");
+            + " could come back: accept this with --merge, or use 'nodetool restore' with --as"
+            + " for a copy, or with --replace to discard the present rows");
   }
 
   private long oldestMicros(ImportedFile piece) throws IOException {

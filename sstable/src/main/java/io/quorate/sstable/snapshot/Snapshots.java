@@ -42,6 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,7 @@ public final class Snapshots {
   private final Clock clock;
   private final Environment environment;
   private final TableFiles tableFiles;
+  private final AtomicInteger imports = new AtomicInteger();
   private final Compaction compaction;
   private final Flusher flusher;
   private final SnapshotCut.Cutter cutter;
@@ -794,16 +796,32 @@ public final class Snapshots {
   public StorageTask importFrom(
       SnapshotImport.Request request, Callback<SnapshotImport.Imported, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.IMPORT, request.name());
+    imports.incrementAndGet();
+    Callback<SnapshotImport.Imported, IOException> ending =
+        Callback.of(
+            imported -> {
+              answer.succeeded(imported);
+              imports.decrementAndGet();
+            },
+            failure -> {
+              answer.failed(failure);
+              imports.decrementAndGet();
+            });
     tableFiles.execute(() -> {
       Map<UUID, Table> known = new TreeMap<>(tableFiles.tables());
       answer(
           task,
-          answer,
+          ending,
           () ->
               new SnapshotImport(
                       files, tableFiles, compaction, archive, memtableBytes, known, request)
                   .run(task));
     });
     return task;
+  }
+
+  /** Returns whether an import has begun, and has not been answered. Called on any thread. */
+  public boolean isImporting() {
+    return imports.get() > 0;
   }
 }
