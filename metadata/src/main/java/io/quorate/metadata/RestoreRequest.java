@@ -31,6 +31,9 @@ public record RestoreRequest(
   /** Stands for the auto snapshots of each node. No directory has this name. */
   public static final String AUTO_SNAPSHOTS = "\0auto";
 
+  /** Begins the name of an auto snapshot of dropped columns. */
+  public static final String ALTERED = "altered-";
+
   private static final int MAX_NAMES_LENGTH = 2_000;
 
   /** The treatment of the rows that the restored tables have now. */
@@ -71,6 +74,11 @@ public record RestoreRequest(
     if (isLocal && presentRows == PresentRows.REPLACE) {
       throw new IllegalArgumentException("the rows of a single node cannot be replaced");
     }
+    if (isOfColumns(backup, directory) && (scope.renames() || presentRows == PresentRows.REPLACE)) {
+      throw new IllegalArgumentException(
+          backup
+              + " brings dropped columns back into their own table: leave out --as and --replace");
+    }
     if ((backup + time + directory + scope).length() > MAX_NAMES_LENGTH) {
       throw new IllegalArgumentException("the names of the directory or of the table are too long");
     }
@@ -78,6 +86,15 @@ public record RestoreRequest(
 
   public boolean isOfAutoSnapshot() {
     return directory.equals(AUTO_SNAPSHOTS);
+  }
+
+  /** Returns whether only the schema is restored. A table keeps the values of a dropped column. */
+  public boolean isOfColumns() {
+    return isOfColumns(backup, directory);
+  }
+
+  private static boolean isOfColumns(String backup, String directory) {
+    return directory.equals(AUTO_SNAPSHOTS) && backup.startsWith(ALTERED);
   }
 
   /** Returns the name of the backup, or the time. */

@@ -47,8 +47,12 @@ class AutoSnapshotTest {
   }
 
   private RestoreRequest request(PresentRows rows, boolean isPartial) {
-    story.world.runFor(1_000_000); // a DROP queues its snapshot one task after its answer
-    String name = snapshots(story.first).getFirst().name();
+    String name =
+        snapshots(story.first).stream()
+            .map(Summary::name)
+            .filter(each -> !each.startsWith(RestoreRequest.ALTERED))
+            .findFirst()
+            .orElseThrow();
     RestoreRequest.Wish no = RestoreRequest.Wish.NO;
     return new RestoreRequest(
         name,

@@ -140,7 +140,7 @@ public record RestoredTable(TableMetadata saved, TableMetadata present) {
   }
 
   /** Returns the columns of the backup whose values the present table lacks or hides. */
-  List<ColumnMetadata> dropped() {
+  public List<ColumnMetadata> dropped() {
     return savedCells().stream()
         .filter(column -> {
           ColumnMetadata now = present.column(column.name());
@@ -148,6 +148,16 @@ public record RestoredTable(TableMetadata saved, TableMetadata present) {
               || present.hiddenUpToMicros(now.id()) > saved.hiddenUpToMicros(column.id());
         })
         .toList();
+  }
+
+  /** Returns whether the present table is the one that has lost the {@link #dropped} columns. */
+  public boolean hasHiddenValues() {
+    return dropped().stream()
+            .allMatch(column -> {
+              TableMetadata.DroppedColumn drop = present.dropped(column.name());
+              return drop != null && drop.column().id() == column.id();
+            })
+        && (saved.id().equals(present.id()) || !dropped().isEmpty());
   }
 
   /** Returns a sentence for each column whose imported values would not be shown. */

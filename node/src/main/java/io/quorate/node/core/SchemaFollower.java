@@ -29,9 +29,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -105,10 +107,15 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
       followTables(next, ready);
       return;
     }
-    List<TableRemoval> drops = due.stream().filter(TableRemoval::isDrop).toList();
-    List<TableRemoval> truncations = due.stream().filter(one -> !one.isDrop()).toList();
+    List<TableRemoval> drops = ofKind(due, TableRemoval.Kind.DROP);
+    List<TableRemoval> truncations = ofKind(due, TableRemoval.Kind.TRUNCATION);
     drops.forEach(one -> dropping.addAll(one.tableIds()));
     boolean isReplayed = !hasRecovered;
+    for (TableRemoval one : ofKind(due, TableRemoval.Kind.COLUMNS)) {
+      if (!isReplayed || hasJustLostColumn(next.table(one.tableIds().getFirst()))) {
+        snapshot(one, false).start(shard);
+      }
+    }
     Procedure.steps()
         .forEach(
             truncations,
@@ -120,6 +127,19 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
             () -> drops.forEach(one -> snapshot(one, isReplayed).run(() -> drop(one)).start(shard)))
         .run(ready) // after the snapshots are requested, so that the batch log keeps their writes
         .start(shard);
+  }
+
+  private static List<TableRemoval> ofKind(List<TableRemoval> all, TableRemoval.Kind kind) {
+    return all.stream().filter(one -> one.kind() == kind).toList();
+  }
+
+  /** A crash may have prevented the snapshot of a recent drop. That of an old one has expired. */
+  private boolean hasJustLostColumn(@Nullable TableMetadata table) {
+    long sinceMicros =
+        clock.wallMicros()
+            - TimeUnit.MILLISECONDS.toMicros(settings.current().autoSnapshotMillis());
+    return table != null
+        && table.dropped().stream().anyMatch(drop -> drop.droppedAtMicros() > sinceMicros);
   }
 
   /** Before the recovery, the setting that switches snapshots off may be an outdated one. */

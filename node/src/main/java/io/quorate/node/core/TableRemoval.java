@@ -3,6 +3,8 @@ package io.quorate.node.core;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.RestoreRequest;
+import io.quorate.metadata.restore.RestoredTable;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -20,15 +22,28 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code TRUNCATE}, {@code DROP TABLE} or {@code DROP KEYSPACE}, as the metadata before and after
- * it show it. Immutable.
+ * A {@code TRUNCATE}, or a {@code DROP} of a keyspace, a table or columns, as the metadata before
+ * and after it show it. Immutable.
  *
  * @param subject the keyspace or table that the statement has named
  * @param keyspace with the affected tables only
  */
 record TableRemoval(
-    boolean isDrop, String subject, KeyspaceMetadata keyspace, ClusterMetadata before, long epoch) {
+    Kind kind, String subject, KeyspaceMetadata keyspace, ClusterMetadata before, long epoch) {
   private static final int MAX_NAME_LENGTH = 100;
+
+  enum Kind {
+    TRUNCATION("truncated-"),
+    DROP("dropped-"),
+    /** The values stay in the table, hidden. So the snapshot has only the schema. */
+    COLUMNS(RestoreRequest.ALTERED);
+
+    private final String prefix;
+
+    Kind(String prefix) {
+      this.prefix = prefix;
+    }
+  }
 
   /** Returns the removals between two versions. Unchanged objects keep their identity. */
   @SuppressWarnings("ReferenceEquality")
@@ -38,25 +53,38 @@ record TableRemoval(
     for (KeyspaceMetadata old : before.keyspaces()) {
       KeyspaceMetadata now = after.keyspace(old.name());
       if (now == null) {
-        found.add(new TableRemoval(true, old.name(), old, before, after.epoch()));
+        found.add(new TableRemoval(Kind.DROP, old.name(), old, before, after.epoch()));
       } else if (now != old) {
         for (TableMetadata table : old.tables().values()) {
           TableMetadata changed = after.table(table.id());
           if (changed != null && changed != table) {
             views.changed(table, changed, after.epoch());
+            if (before.features().contains(Feature.SAFE_UNDO)
+                && !new RestoredTable(table, changed).dropped().isEmpty()) {
+              found.add(of(Kind.COLUMNS, old, table, before, after.epoch()));
+            }
           }
           boolean isDrop = changed == null;
           long epoch = isDrop ? after.epoch() : after.truncatedAt(table);
           if (epoch > before.epoch()) {
             TableMetadata saved = isDrop ? views.remove(table, epoch) : table;
-            KeyspaceMetadata one =
-                old.with(new TreeMap<>(Map.of(table.name(), saved)), old.types());
-            found.add(new TableRemoval(isDrop, table.toString(), one, before, epoch));
+            found.add(of(isDrop ? Kind.DROP : Kind.TRUNCATION, old, saved, before, epoch));
           }
         }
       }
     }
     return found;
+  }
+
+  private static TableRemoval of(
+      Kind kind,
+      KeyspaceMetadata keyspace,
+      TableMetadata table,
+      ClusterMetadata before,
+      long epoch) {
+    KeyspaceMetadata one =
+        keyspace.with(new TreeMap<>(Map.of(table.name(), table)), keyspace.types());
+    return new TableRemoval(kind, table.toString(), one, before, epoch);
   }
 
   List<UUID> tableIds() {
@@ -71,11 +99,11 @@ record TableRemoval(
     if (tables.isEmpty() || !before.features().contains(Feature.AUTO_SNAPSHOTS)) {
       return null;
     }
-    String name = (isDrop ? "dropped-" : "truncated-") + epoch + "-" + subject;
+    String name = kind.prefix + epoch + "-" + subject;
     return new AutoSnapshots.Request(
         name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)).replaceAll("[^\\w.-]", "_"),
         subject,
-        removedWrites(tables.values()),
+        kind == Kind.COLUMNS ? RemovedWrites.NONE : removedWrites(tables.values()),
         nowMillis,
         isReplayed,
         () -> {
@@ -99,7 +127,7 @@ record TableRemoval(
   /** Returns the permissions that the statement has revoked, in roles without credentials. */
   private List<Role> lostGrants() {
     List<Role> grants = new ArrayList<>();
-    for (Role role : isDrop ? before.roles().all() : List.<Role>of()) {
+    for (Role role : kind == Kind.DROP ? before.roles().all() : List.<Role>of()) {
       Role lost = Role.named(role.id(), role.name());
       for (Resource resource : role.permissions().keySet()) {
         if (isDropped(resource)) {

@@ -12,9 +12,11 @@ import io.quorate.metadata.Restore;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.RestoreScope;
+import io.quorate.metadata.restore.RestoredTable;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.api.RestoreAnswers.RestorePlan;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.api.SnapshotAnswers.BackupNode;
@@ -103,6 +105,9 @@ final class RestoreTurn {
   private Procedure step() {
     boolean importsRows =
         restore.step() == Restore.Step.VERIFYING || restore.step() == Restore.Step.IMPORTING;
+    if (importsRows && request.isOfColumns()) {
+      return NOTHING;
+    }
     if (importsRows
         && request.isOfAutoSnapshot()
         && !restore.found().readers().contains(node.hostId())) {
@@ -235,7 +240,7 @@ final class RestoreTurn {
   }
 
   private Restore.Found searchAutoSnapshot(List<SnapshotManifest> own) throws IOException {
-    if (own.isEmpty()) {
+    if (own.isEmpty() && !request.isOfColumns()) {
       acceptGap("has no auto snapshot " + request.backup());
     }
     String created =
@@ -319,6 +324,14 @@ final class RestoreTurn {
           source.time() == null
               ? "backup " + source.backup() + " does not contain " + wanted
               : wanted + " did not exist at " + source.time());
+    }
+    for (TableMetadata table : request.isOfColumns() ? source.tables() : List.<TableMetadata>of()) {
+      TableMetadata present = source.target(table, node.metadata());
+      if (present == null || !new RestoredTable(table, present).hasHiddenValues()) {
+        throw new IOException(
+            table
+                + " was dropped after its columns, and no longer has their values: undo that DROP first, or restore a backup");
+      }
     }
     RestorePlan plan = source.plan(node.metadata());
     notes.addAll(plan.notes());
