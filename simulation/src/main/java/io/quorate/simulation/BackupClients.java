@@ -20,6 +20,7 @@ import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.LoggedBatches;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedRestore;
+import io.quorate.simulation.cluster.SnapshotImports;
 import io.quorate.simulation.cluster.Story;
 import io.quorate.sstable.snapshot.Exports;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.simulation.cluster.Operator;
+import io.quorate.simulation.cluster.SnapshotImports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,7 +40,7 @@ final class Faults {
     network = new NetworkFaults(run);
     nodes = new NodeFaults(run);
     disks = new StorageFaults(run);
-    imports = new SnapshotImports(run.cluster);
+    imports = new SnapshotImports(run.cluster, DeletedRows.KEYSPACE, DeletedRows.TABLE_ID);
     ownership = new OwnershipFaults(run, operator);
     Stream.of("crashes", "cuts", "absences", "damaged_files", "imports", "ownership_changes")
         .forEach(name -> run.story.count(name, 0));

@@ -7,7 +7,8 @@
  *       Accounts} read and write the tables of workloads. {@link FollowedRows} follows a feed.
  *       {@link LoggedBatches} meet the cuts of backups. {@link RivalWriters} meet in one row.
  *   <li>{@link Operator}: adds, removes and replaces nodes. {@link SimulatedBackups} and {@link
- *       SimulatedRestore} take and restore backups.
+ *       SimulatedRestore} take and restore backups. {@link SnapshotImports} imports at single
+ *       nodes.
  *   <li>{@link BulkRows}: a load that never pauses. {@link LongJobs} run beside it.
  *   <li>{@link MessageTap}: sees and loses single messages. {@link StalledFetches} uses it.
  *   <li>{@link MetadataChecker}: checks each epoch of each node. {@link Convergence} checks that

@@ -1,4 +1,4 @@
-package io.quorate.simulation;
+package io.quorate.simulation.cluster;
 
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.Coordinator;
@@ -14,9 +14,6 @@ import io.quorate.node.RunningNode;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.simulation.cluster.SimulatedCluster;
-import io.quorate.simulation.cluster.SmallRows;
-import io.quorate.simulation.cluster.Story;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import io.quorate.sstable.snapshot.SnapshotManifest;
@@ -29,10 +26,10 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** Imports snapshots into the table of {@link DeletedRows}, each at a single node. */
-final class SnapshotImports {
+/** Imports snapshots into a table of {@link SmallRows}, each at a single node. */
+public final class SnapshotImports {
   /** The beginning of the names of its snapshots. */
-  static final String PREFIX = "to-import-";
+  public static final String PREFIX = "to-import-";
 
   private static final Path DIRECTORY = Path.of("/backups");
   private static final UUID OTHER_TABLE = new UUID(0x64656C65746564L, 2);
@@ -40,43 +37,46 @@ final class SnapshotImports {
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
   private final Story story;
+  private final String keyspace;
+  private final UUID tableId;
   private final SmallRows otherRows;
   private final List<Integer> otherKeys = new ArrayList<>();
   private int snapshots;
   private boolean isEnded;
 
-  SnapshotImports(SimulatedCluster cluster) {
+  public SnapshotImports(SimulatedCluster cluster, String keyspace, UUID tableId) {
+    this.keyspace = keyspace;
+    this.tableId = tableId;
     this.cluster = cluster;
     this.world = cluster.world();
     this.story = cluster.story();
     this.otherRows =
-        new SmallRows(
-            cluster, OTHER_TABLE, DeletedRows.KEYSPACE, "other_rows", TableOptions.DEFAULT);
+        new SmallRows(cluster, OTHER_TABLE, keyspace, "other_rows", TableOptions.DEFAULT);
   }
 
-  TableMetadata otherTable() {
+  public TableMetadata otherTable() {
     return otherRows.table();
   }
 
   /** The keys of the rows of the other table. */
-  List<Integer> otherKeys() {
+  public List<Integer> otherKeys() {
     return otherKeys;
   }
 
   /** Begins no further imports. */
-  void end() {
+  public void end() {
     isEnded = true;
   }
 
   /** Mostly imports a snapshot of the same table. It has rows that were deleted since. */
-  void importAt(SimulatedHost host, Randomness random) {
+  public void importAt(SimulatedHost host, Randomness random) {
     if (!cluster.serving().contains(host)) {
       return;
     }
     if (random.nextInt(3) == 0) {
       importOtherRows(host);
     } else {
-      export(host, DeletedRows.TABLE_ID, random.nextInt(random.nextInt(2) == 0 ? 4_000 : 80_000));
+      export(host, tableId, random.nextInt(random.nextInt(2) == 0 ? 4_000 : 80_000));
     }
   }
 
@@ -110,9 +110,7 @@ final class SnapshotImports {
                 List.of(),
                 metadata.nodes().stream().map(NodeInfo::hostId).toList(),
                 SnapshotManifest.Schema.NONE),
-            Map.of(
-                table,
-                new Snapshots.Named("rows", metadata.readTokens(hostId, DeletedRows.KEYSPACE))));
+            Map.of(table, new Snapshots.Named("rows", metadata.readTokens(hostId, keyspace))));
     Runnable exported =
         () ->
             world.after(
@@ -137,7 +135,7 @@ final class SnapshotImports {
     }
     RunningNode node = cluster.node(host);
     Coordinator coordinator = node.coordinator();
-    TableMetadata table = coordinator.metadata().table(DeletedRows.TABLE_ID);
+    TableMetadata table = coordinator.metadata().table(tableId);
     if (table == null) {
       return;
     }
