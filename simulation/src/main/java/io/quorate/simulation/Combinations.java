@@ -89,7 +89,10 @@ final class Combinations {
               "while a node is dead, requests lack a quorum and changes wait for the node",
               List.of(Fault.FINAL_DEATH),
               both(both(FEW_REPLICAS, DAMAGE), both(OWNERSHIP, List.of(Workload.SCHEMA_CHANGES)))),
-
+          new Rule(
+              "each node restores its own auto snapshot, so it must keep its ranges and its files",
+              List.of(Workload.UNDO),
+              both(both(OWNERSHIP, DAMAGE), List.of(Fault.FINAL_DEATH))),
           // Limits of the simulation
           new Rule(
               "only the checkers of the bank and of lists allow for clocks that are a minute wrong",
@@ -139,7 +142,7 @@ final class Combinations {
   /** Returns the ingredients without which an ingredient has no effect, or cannot be checked. */
   static List<Ingredient> needs(Ingredient ingredient) {
     return switch (ingredient) {
-      case Workload.DELETES, Fault.DAMAGED_ROWS -> List.of(Setting.ROUNDS);
+      case Workload.DELETES, Workload.UNDO, Fault.DAMAGED_ROWS -> List.of(Setting.ROUNDS);
       case Fault.DAMAGED_REGISTERS -> List.of(Setting.ROUNDS, Workload.CONDITIONAL_UPDATES);
       case Workload.DELETED_PAIRS -> List.of(Setting.FAST_ROUNDS);
       case Workload.BULK -> List.of(Setting.NARROW_DISKS, Setting.BUSY_HEALING);

@@ -25,6 +25,8 @@ public enum Scenario {
   /** The last digit of the seed chooses the events that transactions meet. */
   TRANSACTIONS,
   BACKUPS,
+  /** A mistaken TRUNCATE or DROP meets writers, and is undone. Every fourth seed has no fault. */
+  UNDO,
   /** Consumers follow change feeds. The last digit of the seed chooses what they meet. */
   CHANGES,
   /** One clock is hours ahead, beside values with a TTL. */
@@ -79,6 +81,7 @@ public enum Scenario {
               .add(Fault.STORE_FAILURES, Fault.LONG_PAUSES, Fault.HANDOVERS)
               .percent(50, Fault.OPERATOR)
               .recipe(70, 1, 4);
+      case UNDO -> undo(draw);
       case CHANGES -> changes(draw);
       case CLOCKS ->
           draw.add(Workload.LIFETIMES, Fault.CLOCK_HOURS_AHEAD, Fault.FLUSHES)
@@ -198,6 +201,19 @@ public enum Scenario {
         .recipe(seconds, draw.below(2), 1 << draw.below(hasCommonFaults ? 3 : 4));
   }
 
+  private static Recipe undo(Draw draw) {
+    draw.add(Workload.UNDO)
+        .percent(30, Setting.NO_HINTS, Setting.CHANGING_SHARDS)
+        .percent(10, Setting.ONE_REPLICA, Setting.FIVE_REPLICAS, Setting.METADATA_SNAPSHOTS);
+    if (draw.seed % 4 != 0) {
+      draw.percent(50, Fault.ABSENCES, Fault.SLOW_LINKS)
+          .percent(25, Fault.MISSED_WRITES, Fault.SLOW_DISKS, Fault.UNRELIABLE_LINKS)
+          .percent(15, COMMON_FAULTS)
+          .percent(15, SHORT_FAULTS);
+    }
+    return draw.recipe(15, draw.below(3), 1);
+  }
+
   private static Recipe changes(Draw draw) {
     int digit = Math.floorMod(draw.seed, 10);
     if (Math.floorMod(draw.seed, 30) == 21) {
@@ -277,7 +293,11 @@ public enum Scenario {
     boolean fitsBulk =
         recipe.has(Setting.NARROW_DISKS)
             && Combinations.objection(draw.plus(Workload.BULK)) == null;
-    return fitsBulk && sizes.below(3) == 0 ? recipe.with(Workload.BULK) : recipe;
+    if (fitsBulk && sizes.below(3) == 0) {
+      return recipe.with(Workload.BULK);
+    }
+    boolean fitsUndo = Combinations.objection(draw.plus(Workload.UNDO)) == null;
+    return fitsUndo && sizes.below(4) == 0 ? recipe.with(Workload.UNDO) : recipe;
   }
 
   private static Ingredient[] withoutSizes(Ingredient[] all) {

@@ -108,7 +108,14 @@ public enum Setting implements Ingredient {
 
   /** The ingredients that the swarm draws apart from the rest of its recipe. */
   static final List<Ingredient> SIZES =
-      List.of(MANY_SHARDS, MANY_TABLES, MANY_NODES, NARROW_DISKS, Workload.BULK, Workload.WRITERS);
+      List.of(
+          MANY_SHARDS,
+          MANY_TABLES,
+          MANY_NODES,
+          NARROW_DISKS,
+          Workload.BULK,
+          Workload.WRITERS,
+          Workload.UNDO);
 
   static final String REMOTE = "remote";
   static final String THIRD = "third";

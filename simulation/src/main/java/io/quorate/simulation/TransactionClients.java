@@ -185,6 +185,7 @@ final class TransactionClients {
               default ->
                   isChangeOfSchema(cql)
                       || cql.contains(ERASABLE)
+                      || cql.contains(UndoClients.PREFIX)
                       || (cql.contains(FutureTimestamps.KEYSPACE + ".")
                           && failure.message().contains("is in the future"));
             };

@@ -65,6 +65,8 @@ public enum Workload implements Ingredient {
 
   /** Consumers of change feeds keep copies of three tables. */
   CHANGES(Map.of("complete_pages", 20, "delivered_rows", 100, "followed_writes", 30)),
+  /** Tables are truncated or dropped beside their writers, and restored from auto snapshots. */
+  UNDO(Map.of("undoable_writes", 100)),
   /** Values whose TTL outlasts the run. */
   LIFETIMES(Map.of("living_values", 10)),
   /** Consumers of a change feed follow rows with a TTL, while columns are added. */
@@ -112,6 +114,7 @@ public enum Workload implements Ingredient {
       case RESTORES -> new BankRestores(run);
       case FUTURE_TIMESTAMPS -> new FutureTimestamps(run.clients, run.world.random());
       case CHANGES -> new FeedClients(run);
+      case UNDO -> new UndoClients(run);
       case BULK -> new BulkClients(run);
       case LIFETIMES -> new LifetimeClients(new LivingValues(run.cluster));
       case FOLLOWED_ROWS -> new Followers(new FollowedRows(run.cluster));
