@@ -36,7 +36,7 @@ final class UndoClients implements Actor {
 
   private static final int TABLES = 3;
   private static final int BURST_CLIENTS = 6;
-  private static final int BURST_WRITES = 150;
+  private static final int BURST_WRITES = 400;
   private static final int ATTEMPTS_PER_LOCK = 8;
 
   private final Simulation run;

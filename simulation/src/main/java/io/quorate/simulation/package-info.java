@@ -35,6 +35,7 @@
  *   <li>{@code TransactionClients} send the transactions of {@code ListAppends}, {@code
  *       BankClients}, {@code PairedRows} and {@code TwinQueues}. {@code AppendHistory} checks
  *       strict serializability.
+ *   <li>{@code UndoClients} write beside a mistaken TRUNCATE or DROP, and undo it.
  *   <li>{@code FeedClients} write three tables, and each {@code FeedConsumer} follows a {@code
  *       FeedTable}. {@code CellVersions} checks what it receives.
  *   <li>{@code BackupClients} and {@code BankRestores} check backups, with {@code SimulatedBackups}

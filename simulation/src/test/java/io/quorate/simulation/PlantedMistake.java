@@ -77,6 +77,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             RestoreCrashTest.mistakes(),
             RegionMistakes.ALL,
             FeedMistakes.ALL,
+            UndoMistakes.ALL,
             RareCasesTest.mistakes(),
             LostFilesTest.mistakes(),
             WrongClockTest.mistakes(),

@@ -1,0 +1,62 @@
+package io.quorate.simulation;
+
+import io.quorate.simulation.Mutant.Edit;
+import io.quorate.simulation.PlantedMistake.Trial;
+import java.util.List;
+
+/** Planted mistakes of TRUNCATE, DROP and their undo. Seeds of {@link Scenario#UNDO} find them. */
+final class UndoMistakes {
+  static final List<PlantedMistake> ALL =
+      List.of(
+          mistake(
+              "NO_SEAL",
+              0,
+              "the undo lacks a write: insert",
+              new Edit(
+                  "sstable.snapshot.AutoSnapshots",
+                  "sealer.accept(request.removed(), flushRest)",
+                  "{ if (ON) { flushRest.run(); } else { $; } }")),
+          mistake(
+              "PAXOS_READS_A_SEALED_TABLE",
+              0,
+              "a lock has two owners",
+              new Edit(
+                  "coordinator.paxos.Acceptor",
+                  "epoch < engine.sealedAt(partition.table())",
+                  "false")),
+          mistake(
+              "LATE_UPDATES_ARE_DISCARDED",
+              0,
+              "the undo lacks a write",
+              new Edit("coordinator.paxos.Acceptor", "chosen.epoch() >= sealedAt", "true")),
+          mistake(
+              "LATE_INTENTS_ARE_DISCARDED",
+              0,
+              "a write: COMMIT TRANSACTION",
+              new Edit("coordinator.paxos.Acceptor", "planned < sealedAt", "false")),
+          mistake(
+              "CUT_BATCHES_ARE_DISCARDED",
+              0,
+              "half of a write: APPLY BATCH",
+              new Edit("coordinator.write.BatchLog", "lacksQuorum |= isForUndo(entry);", "")),
+          mistake(
+              "PURGES_BESIDE_AN_AUTO_SNAPSHOT",
+              0,
+              "a deleted row is back",
+              new Edit("coordinator.replica.PurgeHorizon", "!undos.isEmpty()", "false")),
+          mistake(
+              "PURGES_IMPORTED_TOMBSTONES",
+              0,
+              "a deleted row is back",
+              new Edit(
+                  "coordinator.replica.PurgeHorizon",
+                  "rounds.awaitsImport(tableId, least)",
+                  "false")));
+
+  private UndoMistakes() {}
+
+  private static PlantedMistake mistake(String name, long seed, String symptom, Edit... edits) {
+    return new PlantedMistake(
+        "undo." + name, Trial.of(seed, 1, 200, Scenario.UNDO::recipe, symptom), edits);
+  }
+}

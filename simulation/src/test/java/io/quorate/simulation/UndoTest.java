@@ -1,0 +1,270 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.coordinator.write.BatchLog;
+import io.quorate.environment.Callback;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.RepairRounds;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.SimulatedRestore;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** If this breaks, the undo of a mistake loses a write, brings a deleted row back, or refuses. */
+class UndoTest {
+  private static final int ROWS = 20;
+
+  private StoryCluster story;
+
+  private void start(int nodes, String options) {
+    story =
+        new StoryCluster(nodes, cluster -> cluster.setRepairInterval(2_000))
+            .withTable(nodes, options);
+    IntStream.range(0, ROWS).forEach(k -> story.run(story.first, ConsistencyLevel.ALL, insert(k)));
+  }
+
+  private static String insert(int key) {
+    return "INSERT INTO k.t (k, v) VALUES (" + key + ", 1)";
+  }
+
+  private List<String> snapshots() {
+    List<List<Summary>> answers = new ArrayList<>();
+    story.cluster.node(story.first).engine().autoSnapshots().list(answers::add);
+    story.await(() -> !answers.isEmpty());
+    return answers.getFirst().stream().map(Summary::name).toList();
+  }
+
+  private void undo(String snapshot) {
+    SimulatedRestore.undo(story.cluster, snapshot, false);
+    story.await(story.cluster::hasOneEpoch);
+  }
+
+  private void clearSnapshots() {
+    for (SimulatedHost host : story.cluster.hosts()) {
+      story.cluster.node(host).engine().autoSnapshots().clear(_ -> true, Callback.ended(() -> {}));
+    }
+    story.await(() ->
+        story.cluster.hosts().stream()
+            .flatMap(host -> host.disk().files().stream())
+            .noneMatch(path -> path.toString().endsWith(".manifest")));
+  }
+
+  /** Waits until all tombstones so far may be purged. */
+  private void passHorizon() {
+    long now = story.cluster.wallSeconds(story.first);
+    story.await(() -> {
+      RepairRounds rounds = story.cluster.metadata().repairRounds();
+      return rounds.horizonSeconds() > now + 1 && rounds.absences().isEmpty();
+    });
+    story.runFor(1);
+  }
+
+  private void compactAll() {
+    story.cluster.hosts().forEach(story::compact);
+  }
+
+  private boolean hasFiles() {
+    String id = story.cluster.metadata().table("k", "t").id().toString();
+    return story.first.disk().files().stream()
+        .map(String::valueOf)
+        .anyMatch(path -> path.contains(id) && path.endsWith(".sst"));
+  }
+
+  /**
+   * Sends a statement, and meanwhile another one every 100 µs. Returns the answers to the others.
+   */
+  private List<Response> beside(
+      String statement, ConsistencyLevel level, IntFunction<String> others) {
+    List<Response> ended = new ArrayList<>();
+    List<Response> answers = new ArrayList<>();
+    story.client.send(story.first, statement, QueryParameters.of(ConsistencyLevel.ONE), ended::add);
+    for (int i = 0; ended.isEmpty(); i++) {
+      story.client.send(story.last, others.apply(i), QueryParameters.of(level), answers::add);
+      story.world.runFor(100_000);
+    }
+    story.runFor(10);
+    assertThat(ended.getFirst()).isNotInstanceOf(Response.Failure.class);
+    assertThat(answers).hasSizeGreaterThan(5);
+    return answers;
+  }
+
+  @Test
+  void theFirstSeedPasses() {
+    Verdict verdict = Simulation.run(Scenario.UNDO.recipe(0));
+    assertThat(verdict.violations()).isEmpty();
+    assertThat(verdict.counts().get("writes_beside_mistakes")).isGreaterThan(5);
+    assertThat(verdict.counts().get("undone_mistakes")).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "WITH gc_grace_seconds = 1 AND compaction = {'class': 'UnifiedCompactionStrategy', 'only_purge_repaired_tombstones': false}"
+      })
+  void restoredTombstonesReachTheReplicaThatMissedThem(String options) {
+    start(3, options);
+    story.last.crash();
+    IntStream.range(0, ROWS).forEach(k -> story.run("DELETE FROM k.t WHERE k = " + k));
+    story.run("DROP KEYSPACE k");
+    story.run("CREATE KEYSPACE other" + StoryCluster.replication(3));
+    story.run("CREATE TABLE other.t (k int PRIMARY KEY)");
+    story.start(story.last);
+    passHorizon();
+
+    undo(snapshots().getFirst());
+    clearSnapshots();
+    compactAll();
+    passHorizon();
+    compactAll();
+    story.runFor(1);
+    assertThat(story.values()).isZero();
+    assertThat(story.cluster.metadata().repairRounds().imports()).isEmpty();
+    assertThat(hasFiles()).as("the tombstones are purged in the end").isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TRUNCATE k.t", "DROP TABLE k.t"})
+  void theApplicationMayWriteOn(String mistake) {
+    start(1, "");
+    story.run(mistake);
+    story.run("CREATE TABLE IF NOT EXISTS k.t (k int PRIMARY KEY, a text, v int)");
+    story.run(insert(ROWS));
+    story.run("DELETE FROM k.t WHERE k IN (1, 2, 3)");
+    story.first.kill();
+    story.start(story.first);
+    passHorizon();
+    compactAll();
+    undo(snapshots().getFirst());
+    assertThat(story.values()).isEqualTo(ROWS + 1 - 3);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ANY", "ONE", "QUORUM", "ALL"})
+  @Tag("ci")
+  void noWriteFailsOrIsLostBesideATruncation(ConsistencyLevel level) {
+    start(3, "");
+    List<Response> answers = beside("TRUNCATE k.t", level, i -> insert(ROWS + i));
+    assertThat(answers).noneMatch(Response.Failure.class::isInstance);
+    story.await(() -> story.cluster.hosts().stream().noneMatch(story.cluster::hasHints));
+    undo(snapshots().getFirst());
+    assertThat(story.values()).isEqualTo(ROWS + answers.size());
+  }
+
+  @Test
+  @Tag("ci")
+  void aTruncationSplitsNoLoggedBatch() {
+    start(3, "");
+    List<Response> answers =
+        beside(
+            "TRUNCATE k.t",
+            ConsistencyLevel.QUORUM,
+            i -> "BEGIN BATCH %s; %s; APPLY BATCH".formatted(insert(ROWS + i), insert(-ROWS - i)));
+    assertThat(answers).noneMatch(Response.Failure.class::isInstance);
+    assertThat(CqlClient.lines((Response.Rows) story.run("SELECT sum(k) FROM k.t")))
+        .containsExactly("0");
+  }
+
+  @Test
+  @Tag("ci")
+  void lateWritesFollowTheColumnsOfANewTableAndEndWithTheirSnapshot() {
+    start(3, "");
+    List<Response> answers =
+        beside("TRUNCATE k.t", ConsistencyLevel.QUORUM, i -> insert(ROWS + i) + " IF NOT EXISTS");
+    assertThat(answers).noneMatch(Response.Failure.class::isInstance);
+    int later = story.values();
+    story.run("DROP TABLE k.t");
+    story.run("CREATE TABLE k.t (k int PRIMARY KEY, a text, v int)");
+    story.runFor(20);
+    assertThat(loggedWrites()).isPositive();
+    undo(snapshots().getFirst());
+    assertThat(story.values()).isEqualTo(ROWS + answers.size() - later);
+    clearSnapshots();
+    story.runFor(30);
+    assertThat(loggedWrites()).isZero();
+  }
+
+  private int loggedWrites() {
+    List<BatchLog.Page> pages = new ArrayList<>();
+    for (SimulatedHost host : story.cluster.hosts()) {
+      BatchLog log = story.cluster.node(host).parts().data().batches();
+      story
+          .cluster
+          .shard(host, 0)
+          .execute(() ->
+              log.read(RangePosition.startOf(Long.MIN_VALUE), Callback.of(pages::add, _ -> {})));
+    }
+    story.await(() -> pages.size() == story.cluster.hosts().size());
+    return pages.stream().mapToInt(page -> page.batches().size()).sum();
+  }
+
+  @Test
+  void aTruncationShowsNoDeletedRow() {
+    start(1, "WITH allow_auto_snapshot = false");
+    compactAll();
+    story.run("DELETE FROM k.t WHERE k = 1");
+    assertThat(beside("TRUNCATE k.t", ConsistencyLevel.ONE, _ -> "SELECT * FROM k.t WHERE k = 1"))
+        .allMatch(answer -> ((Response.Rows) answer).rowCount() == 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT * FROM k.t",
+        "SELECT * FROM k.t WHERE k = 1",
+        "SELECT * FROM k.t WHERE v = 1",
+        "DELETE FROM k.t WHERE k = 1",
+        "DELETE FROM k.t WHERE k = 1 IF EXISTS"
+      })
+  @Tag("ci")
+  void aHealthyClusterIsAvailableBesideADrop(String statement) {
+    start(3, "");
+    story.run("CREATE INDEX ON k.t (v)");
+    story.runFor(5);
+    assertThat(beside("DROP KEYSPACE k", ConsistencyLevel.QUORUM, _ -> statement))
+        .noneMatch(answer ->
+            answer instanceof Response.Failure failure
+                && (failure.code() == ErrorCode.UNAVAILABLE
+                    || failure.code() == ErrorCode.SERVER_ERROR));
+  }
+
+  @Test
+  void aDroppedColumnComesBackEvenIfItWasAddedAgain() {
+    start(3, "");
+    story.run("ALTER TABLE k.t DROP v");
+    story.run("DELETE FROM k.t WHERE k IN (1, 2)");
+    story.run("ALTER TABLE k.t ADD v int");
+    story.run(insert(ROWS));
+    passHorizon();
+    compactAll();
+    assertThat(story.values()).isOne();
+    undo(snapshots().getFirst());
+    assertThat(story.values()).isEqualTo(ROWS - 2 + 1);
+  }
+
+  @Test
+  void theColumnOfADroppedTableNeedsItsTableFirst() {
+    start(1, "");
+    story.run("ALTER TABLE k.t DROP v");
+    story.run("DROP TABLE k.t");
+    assertThatThrownBy(() -> undo(snapshots().getFirst()))
+        .hasMessageContaining("undo that DROP first");
+    snapshots().reversed().forEach(this::undo);
+    assertThat(story.values()).isEqualTo(ROWS);
+  }
+}
