@@ -32,12 +32,13 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("ci")
 class LauncherIT {
-  @TempDir Path home;
+  private Path home;
   private final String address = Subnet.reserve().address(1);
   private Distribution quorate;
 
   @BeforeEach
-  void distribution() throws IOException {
+  void distribution(@TempDir Path parent) throws IOException {
+    home = Files.createDirectory(parent.resolve("My Projects"));
     quorate = new Distribution(home);
   }
 

@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import io.quorate.client.Session;
 import io.quorate.system.Clients;
 import io.quorate.system.Subnet;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,8 +26,11 @@ class QuickStartIT {
   private static final String SELECT = "SELECT item FROM shop.orders WHERE customer = 'anna'";
 
   @Test
-  void aRowFromTheShellIsReadThroughTheOtherNodes(@TempDir Path home) throws Exception {
+  void aRowFromTheShellIsReadThroughTheOtherNodes(@TempDir Path parent) throws Exception {
+    Path home = Files.createDirectory(parent.resolve("My Projects"));
     Distribution quorate = new Distribution(home);
+    // A real cache takes 15 seconds. The launcher passes this one on too, and the JVM ignores it.
+    Files.writeString(home.resolve("quorate.aot"), "no cache");
     Subnet subnet = Subnet.reserve();
     String first = subnet.address(1);
     try {
