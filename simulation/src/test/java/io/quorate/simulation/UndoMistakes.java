@@ -1,10 +1,12 @@
 package io.quorate.simulation;
 
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** Planted mistakes of TRUNCATE, DROP and their undo. Seeds of {@link Scenario#UNDO} find them. */
+/** Planted mistakes of TRUNCATE, DROP and their undo. */
 final class UndoMistakes {
   static final List<PlantedMistake> ALL =
       List.of(
@@ -51,12 +53,37 @@ final class UndoMistakes {
               new Edit(
                   "coordinator.replica.PurgeHorizon",
                   "rounds.awaitsImport(tableId, least)",
-                  "false")));
+                  "false")),
+          story(
+              "OPEN_PROPOSALS_ARE_DISCARDED",
+              UndoTest::anUpdateThatOnlyTheRegistersHaveSurvivesADrop,
+              new Edit("coordinator.paxos.DroppedProposals", "!open.isEmpty()", "false")),
+          story(
+              "REPLACED_PROPOSALS_ARE_COMPLETED",
+              UndoTest::aReplacedProposalIsNotCompleted,
+              new Edit("node.restore.LateWrites", "replaced.contains(true)", "false")),
+          story(
+              "HINTS_AT_ANY_ARE_TRUNCATED",
+              test -> test.noWriteFailsOrIsLostBesideATruncation(ConsistencyLevel.ANY),
+              new Edit("coordinator.write.WriteCoordination", "counts && isNewAtAny", "false")),
+          story(
+              "READS_SEE_TRUNCATED_FILES",
+              UndoTest::aTruncationShowsNoDeletedRow,
+              new Edit("sstable.StorageEngine", "table.beginTruncation();", "")),
+          story(
+              "A_DROPPED_KEYSPACE_IS_UNAVAILABLE",
+              test -> test.aHealthyClusterIsAvailableBesideADrop("SELECT * FROM k.t WHERE k = 1"),
+              new Edit("coordinator.quorum.RequestQuorum", "dropped != null", "false")));
 
   private UndoMistakes() {}
 
   private static PlantedMistake mistake(String name, long seed, String symptom, Edit... edits) {
     return new PlantedMistake(
         "undo." + name, Trial.of(seed, 1, 200, Scenario.UNDO::recipe, symptom), edits);
+  }
+
+  private static PlantedMistake story(String name, Consumer<UndoTest> test, Edit edit) {
+    return new PlantedMistake(
+        "undo." + name, Trial.ofTest(() -> test.accept(new UndoTest())), edit);
   }
 }

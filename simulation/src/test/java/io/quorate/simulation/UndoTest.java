@@ -3,20 +3,24 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -29,11 +33,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UndoTest {
   private static final int ROWS = 20;
 
+  private final LostMessages messages = new LostMessages();
+  private long roundMillis = 2_000;
   private StoryCluster story;
 
   private void start(int nodes, String options) {
     story =
-        new StoryCluster(nodes, cluster -> cluster.setRepairInterval(2_000))
+        new StoryCluster(
+                nodes,
+                cluster -> {
+                  cluster.setRepairInterval(roundMillis);
+                  cluster.filterMessaging(messages::filter);
+                })
             .withTable(nodes, options);
     IntStream.range(0, ROWS).forEach(k -> story.run(story.first, ConsistencyLevel.ALL, insert(k)));
   }
@@ -197,6 +208,65 @@ class UndoTest {
     clearSnapshots();
     story.runFor(30);
     assertThat(loggedWrites()).isZero();
+  }
+
+  private SimulatedHost proposerOf(int key) {
+    long token = Murmur3.token(ByteBuffer.allocate(4).putInt(key).array());
+    UUID first = story.cluster.metadata().replicas("k", token).getFirst().hostId();
+    return story.cluster.hosts().stream()
+        .filter(host -> story.cluster.node(host).core().hostId().equals(first))
+        .findAny()
+        .orElseThrow();
+  }
+
+  @Test
+  void anUpdateThatOnlyTheRegistersHaveSurvivesADrop() {
+    start(3, "");
+    int key =
+        IntStream.iterate(ROWS, k -> k + 1)
+            .filter(k -> proposerOf(k).equals(story.last))
+            .findFirst()
+            .orElseThrow();
+    messages.lose((_, _, message) -> LostMessages.isCommit(message));
+    story.run(story.last, ConsistencyLevel.QUORUM, insert(key) + " IF NOT EXISTS");
+    story.last.crash();
+    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.PAXOS));
+    story.run("DROP TABLE k.t");
+    story.start(story.last);
+    story.runFor(10);
+    undo(snapshots().getFirst());
+    assertThat(story.values()).isEqualTo(ROWS + 1);
+  }
+
+  @Test
+  void aReplacedProposalIsNotCompleted() {
+    roundMillis = 3_600_000; // a proposal from before the horizon is left out anyway
+
+    start(3, "");
+    int key =
+        IntStream.iterate(ROWS, k -> k + 1)
+            .filter(k -> proposerOf(k).equals(story.first))
+            .findFirst()
+            .orElseThrow();
+    String read = "SELECT * FROM k.t WHERE k = " + key;
+    story.run("DELETE FROM k.t WHERE k = " + key + " IF EXISTS"); // begins a ballot
+    story.runFor(1);
+    // Only the last node accepts, and the proposer does not hear of it.
+    messages.lose((from, to, message) ->
+        from.equals(story.last.name())
+            || (!to.equals(story.last.name()) && LostMessages.asks(message, Verb.PAXOS)));
+    story.failure(ConsistencyLevel.QUORUM, insert(key) + " IF NOT EXISTS");
+    story.last.kill();
+    messages.heal();
+    story.runFor(10);
+    assertThat(
+            CqlClient.lines((Response.Rows) story.run(story.first, ConsistencyLevel.SERIAL, read)))
+        .isEmpty();
+    story.run("DROP TABLE k.t");
+    story.start(story.last);
+    story.runFor(10);
+    undo(snapshots().getFirst());
+    assertThat(story.values()).isEqualTo(ROWS);
   }
 
   private int loggedWrites() {

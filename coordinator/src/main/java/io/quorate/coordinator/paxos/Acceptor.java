@@ -357,10 +357,6 @@ public final class Acceptor {
     return engine.maxMutationBytes();
   }
 
-  BatchLog batches() {
-    return batches;
-  }
-
   /**
    * Answers a request on the calling shard.
    *

@@ -47,7 +47,6 @@ final class PaxosCommit {
   private final List<NodeInfo> accepted;
   private final List<Waiting> waiting = new ArrayList<>();
   private long deadlineNanos;
-  private boolean isKeptForUndo;
 
   private record Waiting(RequestQuorum quorum, Submission statement) {}
 
@@ -175,13 +174,6 @@ final class PaxosCommit {
     public void failed(ReplicaRefusal refusal) {
       if (refusal.isStale()) {
         replicas.internode().refusedAsStale(refusal.neededEpoch());
-      }
-      // After a DROP, no replica completes the proposal, and its hints are discarded.
-      boolean mayBeDropped =
-          refusal.isStale() || replicas.ring().metadata().table(partition.table()) == null;
-      if (mayBeDropped && !chosen.isEmpty() && !isKeptForUndo) {
-        isKeptForUndo = true;
-        local.batches().keepLateWrite(chosen.mutation(), chosen.epoch(), () -> {});
       }
       refused(replica, refusal.why());
     }

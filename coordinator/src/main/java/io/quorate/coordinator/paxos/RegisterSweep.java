@@ -25,6 +25,7 @@ import io.quorate.sstable.row.ReadLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,8 +40,8 @@ import org.slf4j.LoggerFactory;
  *   <li>A proposal that is still open is settled.
  *   <li>A register that nobody has used for ten minutes is deleted at all replicas. First they have
  *       to confirm that they have applied its last proposal, and that none is open.
- *   <li>The registers of dropped tables are deleted. So are the unused ones of partitions that this
- *       node has lost.
+ *   <li>The registers of dropped tables are deleted after their auto snapshots. So are the unused
+ *       ones of partitions that this node has lost.
  * </ul>
  *
  * <p>Owned by one shard.
@@ -181,7 +182,7 @@ final class RegisterSweep {
     TableMetadata table = metadata.table(partition.table());
     if (table == null) {
       // This node may just not know the table yet, after a restart.
-      if (register.epoch() <= metadata.epoch()) {
+      if (register.epoch() <= metadata.epoch() && !keepsForUndo(partition.table())) {
         acceptor.drop(partition, () -> true);
       }
     } else if (register.epoch() <= metadata.epoch() && isAbandoned(partition, table)) {
@@ -214,6 +215,12 @@ final class RegisterSweep {
             && !metadata.isMoving(keyspace)
             && metadata.replicas(keyspace, token).stream()
                 .noneMatch(replica -> replica.datacenter().equals(scope)));
+  }
+
+  /** Returns whether {@link DroppedProposals} may need the registers of a table. Any shard. */
+  boolean keepsForUndo(UUID table) {
+    return ring.metadata().table(table) == null
+        && local.engine().autoSnapshots().sealedAt(table) > 0;
   }
 
   private static long usedMicros(PaxosRegister register) {

@@ -138,7 +138,8 @@ public final class SerialService {
             Verb.READ_REGISTERS,
             RegisterRead::read,
             (from, epoch, deadline, request, reply) ->
-                request.answer(requests, epoch, deadline, reply));
+                request.answer(
+                    requests, sweep.keepsForUndo(request.table()), epoch, deadline, reply));
   }
 
   private static Target target(PaxosRequest request) {
@@ -152,7 +153,7 @@ public final class SerialService {
   }
 
   /**
-   * A request of a new owner for registers.
+   * A request for registers, of a new owner or of {@link DroppedProposals}.
    *
    * @param table the table whose rows the registers describe. Registers belong to the owners of
    *     these rows
@@ -167,10 +168,11 @@ public final class SerialService {
       return new RegisterRead(RegisterRows.tableOf(range.command().limits().slices()), range);
     }
 
-    void answer(ReplicaService requests, long epoch, long deadlineNanos, Reply reply) {
+    void answer(
+        ReplicaService requests, boolean isDropped, long epoch, long deadlineNanos, Reply reply) {
       Runnable read = () -> requests.readRange(range, reply);
-      if (table.equals(RegisterRows.FLOOR_TABLE)) {
-        requests.whenApplied(epoch, deadlineNanos, 0, reply, read); // each node has its own floor
+      if (isDropped || table.equals(RegisterRows.FLOOR_TABLE)) {
+        requests.whenApplied(epoch, deadlineNanos, 0, reply, read); // neither has owners
       } else {
         requests.runWhenOwned(Target.of(table, range.command()), epoch, deadlineNanos, reply, read);
       }

@@ -39,6 +39,7 @@
  *       {@code SkippedProposals}. {@code HeldIntents}: finds intents that need a recovery.
  *   <li>{@code RegisterSweep}: finds open proposals after a restart, and deletes unused registers.
  *       {@code RegisterFloor}: replaces the promises of deleted registers.
+ *   <li>{@code DroppedProposals}: decides the open proposals of a dropped table, for its undo.
  * </ul>
  *
  * <p>Invariants:

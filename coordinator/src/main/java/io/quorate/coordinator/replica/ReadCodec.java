@@ -91,6 +91,23 @@ public final class ReadCodec {
     out.writeBoolean(false); // accepts damage: only a RangeFetch does
   }
 
+  /** Writes a range read of the stored rows, which waits for no update. */
+  public static void writeFetch(
+      ByteBuf out,
+      UUID table,
+      RangePosition from,
+      long lastToken,
+      int pageRows,
+      ReadLimits limits,
+      boolean acceptsDamage) {
+    Wire.writeId(out, table);
+    writePosition(out, from);
+    out.writeLong(lastToken).writeInt(pageRows);
+    writeUpdates(out, AwaitedUpdates.NONE);
+    writeLimits(out, limits);
+    out.writeLong(Long.MIN_VALUE).writeBoolean(acceptsDamage);
+  }
+
   /** Decodes the output of {@link #writeRange} as a command for the storage engine. */
   public static Received<RangeCommand> readRange(ByteBuf in) {
     UUID table = Wire.readId(in);

@@ -5,11 +5,9 @@ import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.paxos.Acceptor;
 import io.quorate.coordinator.paxos.RegisterFloor;
 import io.quorate.coordinator.paxos.RegisterRows;
-import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
@@ -239,15 +237,8 @@ public final class RangeFetch {
       long epoch,
       Consumer<Page> received) {
     Consumer<ByteBuf> payload =
-        request -> {
-          Wire.writeId(request, from);
-          ReadCodec.writePosition(request, first);
-          request.writeLong(last);
-          request.writeInt(pageRows);
-          ReadCodec.writeUpdates(request, AwaitedUpdates.NONE);
-          ReadCodec.writeLimits(request, limits);
-          request.writeLong(Long.MIN_VALUE).writeBoolean(acceptsDamage);
-        };
+        request ->
+            ReadCodec.writeFetch(request, from, first, last, pageRows, limits, acceptsDamage);
     node.internode.askInBackground(
         source,
         ofRegisters ? Verb.READ_REGISTERS : Verb.READ_RANGE,

@@ -5,11 +5,13 @@ import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.paxos.DroppedProposals;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Done;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.restore.RestoredTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
@@ -18,12 +20,16 @@ import io.quorate.node.data.DataParts;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangePosition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Completes the restore of an auto snapshot with the writes that were under way during its
- * statement. The {@link BatchLog} has kept them. This node sends them to the replicas, because it
- * may own none of their rows. They have their timestamps, so a repetition does no harm.
+ * statement. The {@link BatchLog} has kept them, or they are {@link DroppedProposals}. This node
+ * sends them to the replicas, because it may own none of their rows. They have their timestamps, so
+ * a repetition does no harm.
  *
  * <p>Owned by the first shard.
  */
@@ -35,19 +41,22 @@ final class LateWrites {
   private final RestoreSource source;
   private final boolean isPartial;
   private final Backoff backoff;
+  private final DroppedProposals proposals;
 
   LateWrites(NodeCore node, DataParts data, RestoreSource source, boolean isPartial) {
     this.node = node;
     this.data = data;
     this.source = source;
+    this.proposals = new DroppedProposals(data.replicas());
     this.isPartial = isPartial;
     this.backoff = Backoff.ofBackgroundWork(node.environment().random());
   }
 
   Procedure restore() {
+    RangePosition start = RangePosition.startOf(Long.MIN_VALUE);
     return source.removed().tables().isEmpty()
         ? NOTHING
-        : awaitDecisions().then(sendFrom(RangePosition.startOf(Long.MIN_VALUE)));
+        : awaitDecisions().then(sendFrom(start)).then(completeFrom(start));
   }
 
   private Procedure awaitDecisions() {
@@ -77,6 +86,41 @@ final class LateWrites {
                     .forEach(
                         page.batches(), batch -> steps().forEach(batch.mutations(), this::send))
                     .then(() -> sendFrom(page.next())));
+  }
+
+  private Procedure completeFrom(@Nullable RangePosition from) {
+    if (from == null) {
+      return NOTHING;
+    }
+    return steps()
+        .<DroppedProposals.Page, ReplicaRefusal>ask(
+            answer -> proposals.read(source.removed(), from, answer),
+            refusal -> "cannot read the Paxos registers: " + refusal.why(),
+            page ->
+                steps().forEach(page.open(), this::complete).then(() -> completeFrom(page.next())));
+  }
+
+  private Procedure complete(DroppedProposals.Open open) {
+    List<NodeInfo> others =
+        new ArrayList<>(
+            node.metadata().replicas(source.keyspaces().getFirst().name(), open.update().token()));
+    others.removeIf(
+        each -> data.replicas().isLocal(each) || (isPartial && !node.isAlive(each.hostId())));
+    List<Boolean> replaced = new ArrayList<>();
+    Function<NodeInfo, Procedure> ask =
+        other ->
+            steps()
+                .<Boolean, ReplicaRefusal>ask(
+                    answer -> proposals.isReplacedAt(other, open, answer),
+                    refusal ->
+                        "cannot read the Paxos registers of "
+                            + other.internode()
+                            + ": "
+                            + refusal.why(),
+                    isReplaced -> steps().run(() -> replaced.add(isReplaced)));
+    return steps()
+        .forEach(others, other -> attempt(ask.apply(other), MAX_ATTEMPTS))
+        .then(() -> replaced.contains(true) ? NOTHING : send(open.update()));
   }
 
   private Procedure send(Mutation write) {

@@ -489,9 +489,12 @@ public final class AutoSnapshots {
 
   /** Returns whether a write belongs to a snapshot that exists or is being taken. Never blocks. */
   public boolean includes(Mutation write, long plannedEpoch) {
-    // A snapshot is published before its request ends, so the requests are looked at first.
-    return requested.stream().anyMatch(each -> each.includes(write, plannedEpoch))
-        || published.stream().anyMatch(one -> one.removed().includes(write, plannedEpoch));
+    return removedWrites().anyMatch(each -> each.includes(write, plannedEpoch));
+  }
+
+  /** A snapshot is published before its request ends, so the requests are read first. */
+  private Stream<RemovedWrites> removedWrites() {
+    return Stream.concat(List.copyOf(requested).stream(), published.stream().map(Kept::removed));
   }
 
   /**
@@ -499,8 +502,7 @@ public final class AutoSnapshots {
    * the truncation, the table must stay sealed.
    */
   public long sealedAt(UUID table) {
-    return published.stream()
-        .map(Kept::removed)
+    return removedWrites()
         .filter(each -> each.tables().contains(table))
         .mapToLong(RemovedWrites::epoch)
         .reduce(0, Math::max);

@@ -1,0 +1,146 @@
+package io.quorate.coordinator.paxos;
+
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.environment.Callback;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.schema.InternalTable;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PartitionRows;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.Slice;
+import io.quorate.sstable.snapshot.RemovedWrites;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the proposals that were open at this replica when their table was dropped. A client may
+ * have been told "applied", so the undo of the drop must complete them, as the next proposer would
+ * have done. The registers cannot change any more, so no ballot is needed: an open proposal counts
+ * unless another replica has a proposal that has replaced it.
+ *
+ * <p>Answers on the calling shard.
+ */
+public final class DroppedProposals {
+  private static final int PAGE_ROWS = 1_000;
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final Replicas replicas;
+
+  /** An open proposal that changes rows. */
+  public record Open(Partition partition, Proposal proposal) {
+    public Mutation update() {
+      return Mutation.of(proposal.mutation());
+    }
+
+    private boolean isReplacedIn(PartitionRows rows) {
+      PaxosRegister other = RegisterRows.register(rows.fragment(), partition.registerKey());
+      return Arrays.equals(rows.key(), partition.key())
+          && (isReplacedBy(other.accepted()) || isReplacedBy(other.committed()));
+    }
+
+    private boolean isReplacedBy(@Nullable Proposal other) {
+      return other != null
+          && other.number().compareTo(proposal.number()) > 0
+          && !other.predecessor().equals(proposal.number());
+    }
+  }
+
+  /**
+   * Some open proposals.
+   *
+   * @param next the start of the next page; null after the last one
+   */
+  public record Page(List<Open> open, @Nullable RangePosition next) {}
+
+  public DroppedProposals(Replicas replicas) {
+    this.replicas = replicas;
+  }
+
+  /** Finds the open proposals of dropped tables that belong to an auto snapshot. */
+  public void read(
+      RemovedWrites removed, RangePosition from, Callback<Page, ReplicaRefusal> answer) {
+    ReadLimits all = ReadLimits.all(replicas.clock().wallSeconds());
+    replicas
+        .local()
+        .readRange(
+            LocalReplica.rangeCommand(
+                InternalTable.REGISTERS.id(), from, Long.MAX_VALUE, all, PAGE_ROWS),
+            Callback.of(
+                rows -> answer.succeeded(new Page(openIn(rows, removed), rows.next())),
+                answer::failed));
+  }
+
+  private List<Open> openIn(RangeRows page, RemovedWrites removed) {
+    List<Open> found = new ArrayList<>();
+    for (PartitionRows rows : page.partitions()) {
+      RegisterRows.registers(rows.fragment())
+          .forEach((key, register) -> {
+            Proposal open = register.open();
+            if (open != null
+                && !open.isEmpty()
+                && replicas.ring().metadata().table(key.table()) == null
+                && removed.includes(Mutation.of(open.mutation()), open.epoch())) {
+              found.add(
+                  new Open(
+                      new Partition(key.table(), rows.token(), rows.key(), key.scope()), open));
+            }
+          });
+    }
+    return found;
+  }
+
+  /** Tells whether another replica has a later proposal that does not build on an open one. */
+  public void isReplacedAt(NodeInfo replica, Open open, Callback<Boolean, ReplicaRefusal> answer) {
+    isReplacedAt(replica, open, RangePosition.startOf(open.partition().token()), answer);
+  }
+
+  private void isReplacedAt(
+      NodeInfo replica,
+      Open open,
+      @Nullable RangePosition from,
+      Callback<Boolean, ReplicaRefusal> answer) {
+    if (from == null) {
+      answer.succeeded(false);
+      return;
+    }
+    List<Slice> ofTable = List.of(RegisterRows.ofTable(open.partition().table()));
+    ReadLimits limits =
+        new ReadLimits(ofTable, false, false, Integer.MAX_VALUE, replicas.clock().wallSeconds());
+    replicas
+        .internode()
+        .askInBackground(
+            replica,
+            Verb.READ_REGISTERS,
+            out ->
+                ReadCodec.writeFetch(
+                    out,
+                    InternalTable.REGISTERS.id(),
+                    from,
+                    from.token(),
+                    PAGE_ROWS,
+                    limits,
+                    false),
+            replicas.ring().metadata().epoch(),
+            TIMEOUT_NANOS,
+            ReadCodec::readRows,
+            Callback.of(
+                page -> {
+                  if (page.partitions().stream().anyMatch(open::isReplacedIn)) {
+                    answer.succeeded(true);
+                  } else {
+                    isReplacedAt(replica, open, page.next(), answer);
+                  }
+                },
+                answer::failed));
+  }
+}
