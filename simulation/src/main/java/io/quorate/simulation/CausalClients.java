@@ -131,7 +131,8 @@ public final class CausalClients implements Actor {
     /** The least value that this client expects in each register. */
     private final long[] expected;
 
-    private CausalContext context = CausalContext.EMPTY;
+    /** The context as bytes. With an object, the threads of the nodes would share memory. */
+    private byte[] context = {};
 
     Client(int number, int registerCount) {
       this.number = number;
@@ -158,7 +159,7 @@ public final class CausalClients implements Actor {
      * @param response receives the context of the response
      */
     private @Nullable CausalSession session(AtomicReference<CausalContext> response) {
-      return haveContexts ? new CausalSession(context, response::set) : null;
+      return haveContexts ? new CausalSession(CausalContext.of(context), response::set) : null;
     }
 
     private void write(int own) {
@@ -176,7 +177,7 @@ public final class CausalClients implements Actor {
             if (operation.outcome() == Outcome.OK) {
               counter.accept("causal_writes");
               expected[register] = Math.max(expected[register], value);
-              context = context.and(response.get());
+              learn(response.get());
             }
             ended(operation);
           });
@@ -198,7 +199,7 @@ public final class CausalClients implements Actor {
                 violations.add("client expected " + least + " or more: " + operation);
               }
               expected[register] = Math.max(expected[register], operation.value());
-              context = context.and(response.get());
+              learn(response.get());
             }
             ended(operation);
           });
@@ -207,7 +208,7 @@ public final class CausalClients implements Actor {
     private void ended(Operation operation) {
       operations.add(operation);
       if (operation.outcome() == Outcome.REFUSED) {
-        context = CausalContext.EMPTY;
+        context = new byte[0];
         Arrays.fill(expected, 0);
       }
       pause();
@@ -223,7 +224,11 @@ public final class CausalClients implements Actor {
       for (int register = 0; register < expected.length; register++) {
         expected[register] = Math.max(expected[register], sender.expected[register]);
       }
-      context = context.and(sender.context);
+      learn(CausalContext.of(sender.context));
+    }
+
+    private void learn(CausalContext other) {
+      context = CausalContext.of(context).and(other).toBytes();
     }
   }
 }
