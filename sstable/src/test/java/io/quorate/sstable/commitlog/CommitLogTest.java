@@ -188,9 +188,9 @@ class CommitLogTest {
     fixture.world.runUntil(() -> answered.get() > 10 * clients, 1_000_000_000L);
     int before = answered.get();
     long syncsBefore = fixture.host.disk().syncCount();
-    fixture.world.runUntil(() -> answered.get() - before > 20 * clients, 1_000_000_000L);
-    assertThat(answered.get() - before).isGreaterThan(20 * clients);
-    assertThat(fixture.host.disk().syncCount() - syncsBefore).isLessThan(25);
+    fixture.world.runUntil(() -> answered.get() - before > 400 * clients, 1_000_000_000L);
+    assertThat(answered.get() - before).isGreaterThan(400 * clients);
+    assertThat(fixture.host.disk().syncCount() - syncsBefore).isLessThan(500);
   }
 
   /** The pause begins at any point of a round, with few clients and while writes gather. */
