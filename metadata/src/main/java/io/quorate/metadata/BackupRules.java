@@ -363,9 +363,10 @@ final class BackupRules {
             backup.keyIds(),
             false));
     Predicate<KeptBackup> isRead = each -> isRead(each, backup.createdMillis());
-    kept = schedule.retained(all, isRead);
+    boolean isByDate = !metadata.features().contains(Feature.CLOCK_REWINDS);
+    kept = schedule.retained(all, isRead, isByDate);
     if (metadata.features().contains(Feature.BACKUP_RETENTION)) {
-      oldestWithLogs = Math.max(oldestWithLogs, schedule.oldestWithLogs(kept, isRead));
+      oldestWithLogs = Math.max(oldestWithLogs, schedule.oldestWithLogs(kept, isRead, isByDate));
     }
     failure = null;
     end(true);

@@ -5,7 +5,9 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -64,7 +66,7 @@ public record BackupSchedule(
    * @param all oldest first
    */
   public List<KeptBackup> expired(List<KeptBackup> all) {
-    Set<KeptBackup> staying = new HashSet<>(retained(all, _ -> false));
+    Set<KeptBackup> staying = new HashSet<>(retained(all, _ -> false, false));
     return all.stream().filter(each -> !staying.contains(each)).toList();
   }
 
@@ -113,16 +115,19 @@ public record BackupSchedule(
    *
    * @param all oldest first
    * @param isLeased tells the backups that stay in addition to those that the schedule asks for
+   * @param isByDate orders the periods as 0.3.0 does, and not as their backups were made. A period
+   *     from wrong clocks then stays the newest one
    */
-  List<KeptBackup> retained(List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
+  List<KeptBackup> retained(
+      List<KeptBackup> all, Predicate<KeptBackup> isLeased, boolean isByDate) {
     List<KeptBackup> intact = counted(all);
     if (!isOn() || intact.size() < keep) {
       return all;
     }
     long oldestRecent = intact.get(intact.size() - keep).number();
-    Set<Long> periodic = new HashSet<>(firstOfPeriods(intact, keepDays, day -> day));
-    periodic.addAll(firstOfPeriods(intact, keepWeeks, day -> day.with(DayOfWeek.MONDAY)));
-    periodic.addAll(firstOfPeriods(intact, keepMonths, day -> day.withDayOfMonth(1)));
+    Set<Long> periodic = new HashSet<>(firstOfPeriods(intact, isByDate, keepDays, day -> day));
+    periodic.addAll(firstOfPeriods(intact, isByDate, keepWeeks, day -> day.with(DayOfWeek.MONDAY)));
+    periodic.addAll(firstOfPeriods(intact, isByDate, keepMonths, day -> day.withDayOfMonth(1)));
     return all.stream()
         .filter(each ->
             !each.request().isScheduled()
@@ -139,9 +144,9 @@ public record BackupSchedule(
    *
    * @param all oldest first
    */
-  long oldestWithLogs(List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
+  long oldestWithLogs(List<KeptBackup> all, Predicate<KeptBackup> isLeased, boolean isByDate) {
     List<KeptBackup> intact = counted(all);
-    List<Long> numbers = new ArrayList<>(firstOfPeriods(intact, keepDays, day -> day));
+    List<Long> numbers = new ArrayList<>(firstOfPeriods(intact, isByDate, keepDays, day -> day));
     if (!isOn() || intact.size() < keep || numbers.size() < keepDays) {
       return 0;
     }
@@ -156,12 +161,15 @@ public record BackupSchedule(
 
   /** Returns the number of the first backup in each of the last periods that have a backup. */
   private static List<Long> firstOfPeriods(
-      List<KeptBackup> backups, int periods, UnaryOperator<LocalDate> startOfPeriod) {
-    TreeMap<LocalDate, Long> first = new TreeMap<>();
+      List<KeptBackup> backups,
+      boolean isByDate,
+      int periods,
+      UnaryOperator<LocalDate> startOfPeriod) {
+    SequencedMap<LocalDate, Long> first = isByDate ? new TreeMap<>() : new LinkedHashMap<>();
     for (KeptBackup each : backups) {
       LocalDate day = LocalDate.ofEpochDay(TimeUnit.MILLISECONDS.toDays(each.createdMillis()));
       first.putIfAbsent(startOfPeriod.apply(day), each.number());
     }
-    return first.descendingMap().values().stream().limit(periods).toList();
+    return first.reversed().values().stream().limit(periods).toList();
   }
 }

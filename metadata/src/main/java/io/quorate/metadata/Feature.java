@@ -87,7 +87,7 @@ public final class Feature {
   /** A schedule keeps weekly and monthly backups, and old backups keep no archived logs. */
   public static final String BACKUP_RETENTION = "backup-retention";
 
-  /** The purge horizon falls when the clocks return from the future. */
+  /** The purge horizon and the retention of backups follow clocks that return from the future. */
   public static final String CLOCK_REWINDS = "clock-rewinds";
 
   /** The elements of a new list have identifiers that those of no other list have. */

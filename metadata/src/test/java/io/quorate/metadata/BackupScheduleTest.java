@@ -35,7 +35,9 @@ class BackupScheduleTest {
     for (long hour = 0; hour < 24 * 400 + 6; hour++) {
       kept =
           schedule.retained(
-              Stream.concat(kept.stream(), Stream.of(at(hour, hour != 5))).toList(), any -> false);
+              Stream.concat(kept.stream(), Stream.of(at(hour, hour != 5))).toList(),
+              any -> false,
+              false);
     }
     assertThat(kept)
         .map(KeptBackup::number)
@@ -45,7 +47,8 @@ class BackupScheduleTest {
   @Test
   void aDamagedBackupDoesNotReplaceAnIntactOne() {
     List<KeptBackup> all = List.of(at(1, true), at(2, true).damaged());
-    assertThat(new BackupSchedule(3_600, 0, 1, 0).retained(all, any -> false)).isEqualTo(all);
+    assertThat(new BackupSchedule(3_600, 0, 1, 0).retained(all, any -> false, false))
+        .isEqualTo(all);
   }
 
   @Test
@@ -63,7 +66,7 @@ class BackupScheduleTest {
     for (long hour = 0; hour <= lastHour; hour += 12) {
       kept =
           schedule.retained(
-              Stream.concat(kept.stream(), Stream.of(at(hour, true))).toList(), _ -> false);
+              Stream.concat(kept.stream(), Stream.of(at(hour, true))).toList(), _ -> false, false);
     }
     assertThat(kept)
         .map(each -> Instant.ofEpochMilli(each.createdMillis()).toString().substring(5, 13))
@@ -77,21 +80,40 @@ class BackupScheduleTest {
             "02-10T00",
             "02-11T00",
             "02-11T12");
-    assertThat(schedule.oldestWithLogs(kept, _ -> false)).isEqualTo(lastHour - 36);
+    assertThat(schedule.oldestWithLogs(kept, _ -> false, false)).isEqualTo(lastHour - 36);
   }
 
   @Test
   void aBackupFromAFarFutureCountsAsOnePeriod() {
     BackupSchedule schedule = new BackupSchedule(3_600, 0, 1, 3, 0, 3);
     List<KeptBackup> all = List.of(at(1, true), at(1_000, true), at(1_000_000, true));
-    assertThat(schedule.retained(all, _ -> false)).isEqualTo(all);
-    assertThat(schedule.oldestWithLogs(all, _ -> false)).isEqualTo(1);
+    assertThat(schedule.retained(all, _ -> false, false)).isEqualTo(all);
+    assertThat(schedule.oldestWithLogs(all, _ -> false, false)).isEqualTo(1);
   }
 
   @Test
   void aYoungScheduleLeavesTheLogsOfEarlierBackups() {
     List<KeptBackup> all = List.of(at(1, false), at(30, true), at(31, true));
-    assertThat(new BackupSchedule(3_600, 0, 3, 0).oldestWithLogs(all, _ -> false)).isZero();
-    assertThat(new BackupSchedule(3_600, 0, 1, 2).oldestWithLogs(all, _ -> false)).isZero();
+    assertThat(new BackupSchedule(3_600, 0, 3, 0).oldestWithLogs(all, _ -> false, false)).isZero();
+    assertThat(new BackupSchedule(3_600, 0, 1, 2).oldestWithLogs(all, _ -> false, false)).isZero();
+  }
+
+  @Test
+  void aBackupFromTheFutureDoesNotStayTheNewestOfItsPeriods() {
+    BackupSchedule schedule = new BackupSchedule(3_600, 0, 1, 0, 0, 1);
+    KeptBackup wrong =
+        new KeptBackup(
+            0,
+            at(0, true).request(),
+            at(9_000, true).createdMillis(),
+            1,
+            0,
+            0,
+            0,
+            new TreeSet<>(),
+            false);
+    List<KeptBackup> all = List.of(wrong, at(1, true), at(2, true));
+    assertThat(schedule.retained(all, _ -> false, false)).isEqualTo(all.subList(1, 3));
+    assertThat(schedule.retained(all, _ -> false, true)).containsExactly(wrong, at(2, true));
   }
 }
