@@ -149,10 +149,10 @@ final class LostFiles {
   }
 
   private void stop(List<Loss> losses) {
+    losses.stream().filter(loss -> !loss.isMissing()).findFirst().ifPresent(this::noteReplaced);
     Runnable end =
         () -> node.life().abort(describe(losses) + "; see 'Files are missing' in the guide");
     if (losses.stream().allMatch(loss -> loss.part() == Part.COMMIT_LOG)) {
-
       log.error("{}; flushing the memtables", describe(losses));
       node.engine()
           .giveUpLog(
@@ -166,6 +166,14 @@ final class LostFiles {
       node.shard().schedule(FLUSH_NANOS, end);
     } else {
       end.run();
+    }
+  }
+
+  private void noteReplaced(Loss loss) {
+    try {
+      inventory.noteReplaced(loss.file());
+    } catch (IOException e) {
+      log.error("the next start will not know that {}: {}", loss, FileFailure.describe(e));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.FileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
@@ -103,7 +104,22 @@ class LostFilesTest {
       host.disk().replace(file, new byte[0]);
     }
     assertFails("was replaced");
+    nodes.cluster.start(host);
+    assertFails("was replaced");
+    host.disk().replace(Path.of("/data/ACCEPT_LOSS"), new byte[0]);
     assertHasBothRowsAlone();
+  }
+
+  @Test
+  void aFailedStartForgetsNoFile() throws IOException {
+    host.kill();
+    lose("TABLE");
+    host.disk().fail(FileSystem.Operation.READ, "inventory");
+    nodes.cluster.start(host);
+    assertFails("Input/output error");
+    host.disk().heal();
+    nodes.cluster.start(host);
+    assertFails("is missing");
   }
 
   @Test

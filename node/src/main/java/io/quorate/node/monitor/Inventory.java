@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * storage+tables+ID+MANIFEST.kept    a marker
+ * ROUND.replaced                     a file was replaced while the node ran
  * STATE := generation i64 | fingerprint i64 of each small file, after a clean stop
  * </pre>
  *
@@ -46,6 +47,7 @@ public final class Inventory {
   private static final CheckedFile FORMAT =
       new CheckedFile("the state of the inventory", 0x5149_4E56, 1);
   private static final String MARKER = ".kept";
+  private static final String REPLACED = ".replaced";
 
   /** The most files of tables in one check. */
   private static final int MOST_CHECKED = 500;
@@ -104,7 +106,10 @@ public final class Inventory {
   private final Map<String, KeptFile> unmarked = new ConcurrentSkipListMap<>();
 
   private final AtomicBoolean hasUnsyncedMarkers = new AtomicBoolean();
-  private volatile long generation;
+
+  /** The greatest number until the start has got one, so that a failed start outdates nothing. */
+  private volatile long generation = Long.MAX_VALUE;
+
   private volatile boolean isOpen;
   private volatile boolean isSealed;
 
@@ -125,22 +130,23 @@ public final class Inventory {
    *
    * @param lastGeneration of the last start; 0 for a new node
    */
-  public List<Loss> findLosses(long lastGeneration, long newGeneration) throws IOException {
-    generation = newGeneration;
+  public List<Loss> findLosses(long lastGeneration) throws IOException {
+    if (lastGeneration == 0) {
+      return List.of();
+    }
     files.createDirectories(markers);
     LongBuffer state = readState();
     // Release 0.3.0 may have run meanwhile, which keeps no markers.
-    boolean isOutdated =
-        lastGeneration == 0 || (state.hasRemaining() && state.get() < lastGeneration);
+    boolean isOutdated = state.hasRemaining() && state.get() < lastGeneration;
     Set<Long> fingerprints = new TreeSet<>();
     while (!isOutdated && state.hasRemaining()) {
       fingerprints.add(state.get());
     }
     List<Loss> losses = new ArrayList<>();
-    for (String name : markedNames()) {
+    for (String name : namesWith(MARKER)) {
       Part part = Part.of(name);
       if (isOutdated || part == null) {
-        files.delete(markerOf(name));
+        files.delete(markerOf(name, MARKER));
       } else if (identity(name) == null) {
         losses.add(new Loss(part, data.resolve(name), true));
       } else if (part == Part.SMALL_FILE
@@ -149,19 +155,25 @@ public final class Inventory {
         losses.add(new Loss(part, data.resolve(name), false));
       }
     }
-    if (!losses.isEmpty()) {
-      writeState(fingerprints);
+    for (String name : namesWith(REPLACED)) {
+      losses.add(new Loss(Part.SMALL_FILE, data.resolve(name), false));
     }
+    writeState(fingerprints);
     return losses;
   }
 
   /** Takes the present files as the complete ones. */
-  public void open() throws IOException {
+  public void open(long newGeneration) throws IOException {
+    generation = newGeneration;
+    files.createDirectories(markers);
+    for (String name : namesWith(REPLACED)) {
+      files.delete(markerOf(name, REPLACED));
+    }
     addAll(data);
-    for (String name : markedNames()) {
+    for (String name : namesWith(MARKER)) {
       KeptFile file = unmarked.remove(name);
       if (file == null) {
-        files.delete(markerOf(name));
+        files.delete(markerOf(name, MARKER));
       } else {
         file.mayHaveMarker = true;
       }
@@ -291,6 +303,11 @@ public final class Inventory {
     return losses;
   }
 
+  /** Lets the next start find a replaced file, which looks like the right one by then. */
+  public void noteReplaced(Path file) throws IOException {
+    files.replace(markerOf(nameOf(file), REPLACED), new byte[0]);
+  }
+
   /** Creates some of the markers that a crash or a failure has prevented, and makes all durable. */
   public void completeMarkers() throws IOException {
     for (Path directory :
@@ -321,14 +338,14 @@ public final class Inventory {
         : "";
   }
 
-  private Path markerOf(String name) {
-    return markers.resolve(name.replace('/', '+') + MARKER);
+  private Path markerOf(String name, String suffix) {
+    return markers.resolve(name.replace('/', '+') + suffix);
   }
 
-  private List<String> markedNames() throws IOException {
+  private List<String> namesWith(String suffix) throws IOException {
     return files.list(markers).stream()
-        .filter(marker -> marker.endsWith(MARKER))
-        .map(marker -> marker.substring(0, marker.length() - MARKER.length()).replace('+', '/'))
+        .filter(marker -> marker.endsWith(suffix))
+        .map(marker -> marker.substring(0, marker.length() - suffix.length()).replace('+', '/'))
         .toList();
   }
 
@@ -369,8 +386,8 @@ public final class Inventory {
       }
       try {
         mayHaveMarker = true;
-        if (!files.exists(markerOf(name))) {
-          files.open(markerOf(name), FileSystem.Mode.CREATE).close();
+        if (!files.exists(markerOf(name, MARKER))) {
+          files.open(markerOf(name, MARKER), FileSystem.Mode.CREATE).close();
           hasUnsyncedMarkers.set(true);
         }
         unmarked.remove(name, this);
@@ -382,8 +399,8 @@ public final class Inventory {
     synchronized void remove(WatchedFiles.Work operation) throws IOException {
       if (part.hasMarker && mayHaveMarker && !isRemoved) {
         unmarked.put(name, this); // for the case that the file stays
-        if (files.exists(markerOf(name))) {
-          files.delete(markerOf(name));
+        if (files.exists(markerOf(name, MARKER))) {
+          files.delete(markerOf(name, MARKER));
         }
         files.syncDirectory(markers);
       }
