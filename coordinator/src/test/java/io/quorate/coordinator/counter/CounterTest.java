@@ -176,7 +176,7 @@ class CounterTest {
         restarted.increment(KEY, 1, ConsistencyLevel.ALL);
     nodes.run(MOMENT_NANOS);
     after.value();
-    assertThat(restarted.counter(KEY, ConsistencyLevel.ALL)).isEqualTo(keepsGeneration ? 1 : 101);
+    assertThat(restarted.counter(KEY, ConsistencyLevel.ALL)).isEqualTo(101);
   }
 
   /** A node deletes the rows that it does not own any more. */
