@@ -124,14 +124,14 @@ public final class Node {
       long lastGeneration = NodeIdentity.check(environment.files(), data);
       boolean isNew = !environment.files().exists(data.resolve("storage"));
       StartReserve.release(environment.files(), data);
-      List<Inventory.Loss> losses = inventory.findLosses(lastGeneration);
       NodeIdentity identity =
-          NodeIdentity.begin(
+          NodeIdentity.next(
               environment,
               data,
               List.of(data.resolve("storage"), data.resolve("metadata")),
               config.clusterName());
-      LostFiles.atStart(environment.files(), data, losses);
+      LostFiles.atStart(environment.files(), data, inventory.findLosses(lastGeneration));
+      identity.store(environment.files(), data);
       inventory.open(identity.generation());
       Encryption encryption =
           Encryption.open(environment, config.security().encryptionKeys(), data);

@@ -59,13 +59,14 @@ public record NodeIdentity(UUID hostId, String clusterName, long generation, Sta
   }
 
   /**
-   * Reads the identity and increases the generation, or creates one in an empty directory.
+   * Reads the identity and increases the generation, or creates one in an empty directory. The
+   * caller must {@link #store} it.
    *
    * @param parts directories of the node's other data
    * @throws StartupException when the directory belongs to another cluster, or to a node that has
    *     left this one, or is damaged or incomplete
    */
-  static NodeIdentity begin(
+  static NodeIdentity next(
       Environment environment, Path directory, List<Path> parts, String clusterName)
       throws IOException {
     FileSystem files = environment.files();
@@ -113,8 +114,12 @@ public record NodeIdentity(UUID hostId, String clusterName, long generation, Sta
       }
       identity = new NodeIdentity(environment.random().nextUuid(), clusterName, now, State.NEW);
     }
-    files.replace(file, identity.bytes());
     return identity;
+  }
+
+  NodeIdentity store(FileSystem files, Path directory) throws IOException {
+    note(state, files, directory);
+    return this;
   }
 
   /** Returns the reason why a removed node cannot start. */

@@ -34,7 +34,7 @@ class NodeIdentityTest {
 
   private NodeIdentity begin() throws IOException {
     disk.createDirectories(DATA);
-    return NodeIdentity.begin(environment, DATA, PARTS, "ring");
+    return NodeIdentity.next(environment, DATA, PARTS, "ring").store(environment.files(), DATA);
   }
 
   private void write(Path path, String text) throws IOException {
@@ -163,13 +163,16 @@ class NodeIdentityTest {
       other.disk().losePowerAt(operation);
       try {
         other.disk().createDirectories(DATA);
-        NodeIdentity.begin(environment, DATA, PARTS, "ring");
+        NodeIdentity.next(environment, DATA, PARTS, "ring").store(environment.files(), DATA);
         other.disk().losePower();
       } catch (PowerLoss lost) {
         environment = other.boot();
       }
       other.disk().createDirectories(DATA);
-      assertThat(NodeIdentity.begin(environment, DATA, PARTS, "ring").clusterName())
+      assertThat(
+              NodeIdentity.next(environment, DATA, PARTS, "ring")
+                  .store(environment.files(), DATA)
+                  .clusterName())
           .isEqualTo("ring");
     }
   }
