@@ -168,14 +168,14 @@ public final class Hooks {
 
   public static void entered(Object monitor) {
     if (watched() instanceof WatchedThread thread) {
-      thread.monitors++;
+      thread.enter(monitor);
       acquire(monitor, MONITOR);
     }
   }
 
   public static void leaving(Object monitor) {
     if (watched() instanceof WatchedThread thread) {
-      thread.monitors--;
+      thread.leave(monitor);
       release(monitor, MONITOR);
     }
   }

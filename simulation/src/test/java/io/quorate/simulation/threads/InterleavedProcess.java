@@ -4,7 +4,9 @@ import io.quorate.environment.Background;
 import io.quorate.environment.simulated.Preemption;
 import io.quorate.environment.simulated.SimulatedHost;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,6 +28,7 @@ public final class InterleavedProcess implements Preemption {
   private final Consumer<String> story;
   private final Queue<InterleavedThread> idle = new ArrayDeque<>();
   private final Map<ReentrantLock, InterleavedThread> lastOwners = new IdentityHashMap<>();
+  private final Map<Object, InterleavedThread> monitorOwners = new IdentityHashMap<>();
 
   /**
    * @param story gets a line for each pause
@@ -58,6 +61,7 @@ public final class InterleavedProcess implements Preemption {
   private final class InterleavedThread extends WatchedThread implements Runner {
     private final String name;
     private final Map<ThreadLocal<?>, Object> locals = new IdentityHashMap<>(4);
+    private final List<Object> monitors = new ArrayList<>();
     private Coroutine task;
     private long pauseNanos;
 
@@ -98,10 +102,10 @@ public final class InterleavedProcess implements Preemption {
       return host.world().nowNanos();
     }
 
-    /** The JVM would let another simulated thread into the monitors of this one. */
+    /** Checkers run outside all threads, and cannot wait for a monitor. */
     @Override
     boolean mayPause() {
-      return monitors == 0 && updates == 0 && host.isUp() && !isInChecker();
+      return monitors.isEmpty() && updates == 0 && host.isUp() && !isInChecker();
     }
 
     @Override
@@ -126,12 +130,26 @@ public final class InterleavedProcess implements Preemption {
       locals.remove(local);
     }
 
+    /** The owner of a monitor pauses only while it waits for a lock. */
+    @Override
+    void enter(Object monitor) {
+      while (monitorOwners.computeIfAbsent(monitor, _ -> this) != this) {
+        pause(LOCK_POLL_NANOS, "a monitor of " + monitorOwners.get(monitor).name);
+      }
+      monitors.add(monitor);
+    }
+
+    @Override
+    void leave(Object monitor) {
+      monitors.removeLast();
+      if (monitors.stream().noneMatch(outer -> outer == monitor)) {
+        monitorOwners.remove(monitor);
+      }
+    }
+
     @Override
     void lock(ReentrantLock lock) {
       while (!tryLock(lock)) {
-        if (monitors > 0) {
-          throw new AssertionError(name + " cannot wait for a lock inside 'synchronized'");
-        }
         pause(LOCK_POLL_NANOS, "a lock of " + lastOwners.get(lock).name);
       }
     }

@@ -148,10 +148,14 @@ final class MethodWeaver implements CodeTransform {
       case FieldInstruction field when !isInitialiser && !isInPrologue -> access(code, field);
       case InvokeInstruction call when !isInitialiser -> call(code, call);
       case MonitorInstruction monitor when monitor.opcode() == Opcode.MONITORENTER ->
-          hook(point(code, "a monitor").dup().with(element), "entered");
-      case MonitorInstruction _ -> hook(code.dup(), "leaving").with(element);
+          hook(real(point(code, "a monitor").dup(), monitor), "entered");
+      case MonitorInstruction monitor -> real(hook(code.dup(), "leaving"), monitor);
       default -> code.with(element);
     }
+  }
+
+  private CodeBuilder real(CodeBuilder code, MonitorInstruction monitor) {
+    return weaver.keepsMonitors ? code.with(monitor) : code.pop();
   }
 
   private void follow(CodeElement element) {

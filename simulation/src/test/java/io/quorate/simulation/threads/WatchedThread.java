@@ -18,10 +18,8 @@ abstract class WatchedThread {
   private int[] clock;
   Moment now;
 
-  /** The numbers of class initialisers and of monitors that the thread is in. */
+  /** The number of class initialisers that the thread is in. */
   int initialisers;
-
-  int monitors;
 
   /**
    * The number of running updates of concurrent objects. Time stands still in them, so that the
@@ -69,6 +67,12 @@ abstract class WatchedThread {
   boolean tryLock(ReentrantLock lock) {
     return lock.tryLock();
   }
+
+  void enter(Object monitor) {
+    // The JVM keeps the monitors of real threads.
+  }
+
+  void leave(Object monitor) {}
 
   /** Forgets the state of the last task, which an exception may have ended. */
   void beginTask() {

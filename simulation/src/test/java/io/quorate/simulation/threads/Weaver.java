@@ -3,6 +3,7 @@ package io.quorate.simulation.threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.classfile.AccessFlags;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassElement;
@@ -10,6 +11,8 @@ import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.FieldModel;
+import java.lang.classfile.MethodBuilder;
+import java.lang.classfile.MethodElement;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
 import java.lang.constant.ClassDesc;
@@ -34,6 +37,7 @@ final class Weaver {
   private static final ClassDesc INTENDED_RACE =
       ClassDesc.of("io.quorate.environment.threads.IntendedRace");
 
+  final boolean keepsMonitors;
   private final Function<String, URL> resources;
   private final Map<String, ClassModel> classes = new ConcurrentHashMap<>();
   private final ClassFile format =
@@ -44,8 +48,11 @@ final class Weaver {
 
   /**
    * @param resources finds a class file, or returns null
+   * @param keepsMonitors false for simulated threads. The JVM takes them all for one thread, and
+   *     cannot suspend a task that has a monitor. So the hooks alone exclude other threads
    */
-  Weaver(Function<String, URL> resources) {
+  Weaver(Function<String, URL> resources, boolean keepsMonitors) {
+    this.keepsMonitors = keepsMonitors;
     this.resources = resources;
   }
 
@@ -71,7 +78,10 @@ final class Weaver {
     // The initialisers of other classes may call the server, but only in the first seed.
     if (element instanceof MethodModel method
         && (isOfServer || method.methodName().equalsString("<clinit>"))) {
-      out.transformMethod(method, MethodTransform.transformingCode(new MethodWeaver(this, method)));
+      out.transformMethod(
+          method,
+          MethodTransform.transformingCode(new MethodWeaver(this, method))
+              .andThen(this::weaveFlags));
       return;
     }
     out.with(element);
@@ -81,6 +91,14 @@ final class Weaver {
           field.fieldName() + SHADOW_SUFFIX,
           SHADOW_TYPE,
           flags | field.flags().flagsMask() & ClassFile.ACC_STATIC);
+    }
+  }
+
+  private void weaveFlags(MethodBuilder out, MethodElement element) {
+    if (!keepsMonitors && element instanceof AccessFlags flags) {
+      out.withFlags(flags.flagsMask() & ~ClassFile.ACC_SYNCHRONIZED);
+    } else {
+      out.with(element);
     }
   }
 

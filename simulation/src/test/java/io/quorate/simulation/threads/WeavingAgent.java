@@ -17,7 +17,7 @@ import java.util.jar.Manifest;
  * and the metrics. The node prints its races, and the number of its pauses, to standard error.
  */
 public final class WeavingAgent implements ClassFileTransformer {
-  private final Weaver weaver = new Weaver(ClassLoader::getSystemResource);
+  private final Weaver weaver = new Weaver(ClassLoader::getSystemResource, true);
 
   private WeavingAgent() {}
 

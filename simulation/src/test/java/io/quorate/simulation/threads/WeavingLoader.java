@@ -5,7 +5,7 @@ import java.net.URLClassLoader;
 
 /** Loads woven copies of the classes that its parent does not have. */
 public final class WeavingLoader extends URLClassLoader {
-  private final Weaver weaver = new Weaver(this::findResource);
+  private final Weaver weaver = new Weaver(this::findResource, false);
 
   public WeavingLoader(URL[] classPath, ClassLoader parent) {
     super(classPath, parent);
