@@ -37,7 +37,7 @@ final class QueryMistakes {
           mistake(
               Scenario.WRITERS,
               "A_VIEW_REBUILDS_ITS_KEY",
-              1,
+              2,
               "cql.expression.RowSource",
               "fillPartitionKeyOfView();",
               "{}"),

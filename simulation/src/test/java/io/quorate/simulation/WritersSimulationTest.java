@@ -2,11 +2,18 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.sstable.row.RowSizes;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, a value is lost or falsified when two clients write to one row. */
 @Tag("soak")
@@ -33,5 +40,41 @@ class WritersSimulationTest {
   @Tag("seeded")
   void tinyLimitsDoNotChangeAnswers(@TempDir Path directory) throws Exception {
     TinyLimits.pass(Scenario.WRITERS, directory);
+  }
+
+  /** Tiny limits found this. The answer of the stale replica ends at its row, which is deleted. */
+  @ParameterizedTest
+  @ValueSource(strings = {"%s", "BEGIN BATCH %s; DELETE FROM k.t WHERE k = 2; APPLY BATCH"})
+  void aLargeRowThatAReplicaHasNotDeletedRefusesNoUpdate(String form) {
+    LostMessages messages = new LostMessages();
+    StoryCluster story =
+        new StoryCluster(
+                3,
+                cluster -> {
+                  cluster.setRowSizes(RowSizes.DEFAULT);
+                  cluster.filterMessaging(messages::filter);
+                  cluster.setRepairInterval(1_000_000);
+                })
+            .withTable(3, "");
+    story.run("CREATE TABLE k.large (k int PRIMARY KEY, m map<int, text>)");
+    story.runFor(1);
+    String row = " WHERE k = 1";
+    String value = "x".repeat(100_000);
+    for (int i = 0; i < 45; i++) {
+      story.run(
+          story.first,
+          ConsistencyLevel.ALL,
+          "UPDATE k.large SET m[" + i + "] = '" + value + "'" + row);
+    }
+    story.run(form.formatted("DELETE FROM k.large WHERE k = 3 IF EXISTS"));
+    story.cluster.hosts().get(1).kill();
+    story.runFor(20);
+    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.MUTATION));
+    story.run(story.first, ConsistencyLevel.ONE, "DELETE FROM k.large" + row);
+    messages.heal();
+
+    Response answer =
+        story.run(form.formatted("UPDATE k.large SET m = {1: 'new'}" + row + " IF m = null"));
+    assertThat(CqlClient.lines((Response.Rows) answer)).containsExactly("true");
   }
 }

@@ -841,7 +841,7 @@ final class PaxosQueue {
    * The rows that a batch has read.
    *
    * @param known the outcomes of its requests that were decided before
-   * @param mayShowMore whether replicas were just repaired in a large row
+   * @param mayShowMore whether replicas were just repaired in a large row, or in a large answer
    */
   private record Found(
       ReadResult rows, List<StatementOutcome> known, Proof proof, boolean mayShowMore) {
@@ -855,7 +855,7 @@ final class PaxosQueue {
   private void read(
       Owners owners, ReadLimits rows, List<UUID> ids, boolean mayChange, Consumer<Found> then) {
     List<NodeInfo> confirming = owners.confirming();
-    Runnable readMajority = () -> step(owners, () -> readMajority(owners, rows, ids, then));
+    Runnable readMajority = () -> step(owners, () -> readWholeMajority(owners, rows, ids, then));
     if (differs || confirming.isEmpty()) {
       differs = false;
       readMajority.run();
@@ -914,6 +914,30 @@ final class PaxosQueue {
         .start();
   }
 
+  /**
+   * Reads a second time if an answer has ended early, and replicas were repaired. A replica that
+   * had missed a deletion may have filled its answer with the deleted rows.
+   */
+  private void readWholeMajority(
+      Owners owners, ReadLimits rows, List<UUID> ids, Consumer<Found> then) {
+    readMajority(
+        owners,
+        rows,
+        ids,
+        found -> {
+          if (found.mayShowMore() && endsEarly(found.rows(), rows)) {
+            held.release();
+            readMajority(owners, rows, ids, then);
+          } else {
+            then.accept(found);
+          }
+        });
+  }
+
+  private static boolean endsEarly(ReadResult read, ReadLimits wanted) {
+    return wanted.liveRows() == Integer.MAX_VALUE && !SerialRows.isComplete(read, wanted);
+  }
+
   private void readMajority(Owners owners, ReadLimits rows, List<UUID> ids, Consumer<Found> then) {
     ask(
         owners,
@@ -934,9 +958,9 @@ final class PaxosQueue {
       }
     }
     Reconciliation merged = Reconciliation.of(results, wanted);
-    // After their repair, the replicas may return other cells of a large row.
+    // After their repair, the replicas may return other cells of a large row, or more rows.
     boolean mayShowMore =
-        FragmentReader.hasPartialRows(merged.everything())
+        (FragmentReader.hasPartialRows(merged.everything()) || endsEarly(merged.result(), wanted))
             && results.stream()
                 .anyMatch(its -> FragmentDiff.missing(merged.everything(), its.fragment()) != null);
     Found found = new Found(merged.result(), known, Proof.NONE, mayShowMore);
