@@ -77,12 +77,29 @@ public record BackupSchedule(
    * @param all oldest first
    */
   public List<KeptBackup> givenUp(BackupSchedule before, List<KeptBackup> all, long wallMillis) {
-    List<KeptBackup> later = new ArrayList<>(all);
-    BackupRequest next = new BackupRequest("next", "", "", true, false);
-    later.add(new KeptBackup(Long.MAX_VALUE, next, wallMillis, 1, 0, 0, 0, new TreeSet<>(), false));
+    List<KeptBackup> later = withNext(all, wallMillis);
     Set<KeptBackup> anyway =
         new HashSet<>(before.equals(NONE) ? List.of() : before.every(everySeconds).expired(later));
     return expired(later).stream().filter(each -> !anyway.contains(each)).toList();
+  }
+
+  /** As {@link #givenUp}, for archived logs: returns whether any are given up. */
+  public boolean givesUpLogs(BackupState before, long wallMillis) {
+    if (before.schedule().equals(NONE)) {
+      return false;
+    }
+    List<KeptBackup> later = withNext(before.kept(), wallMillis);
+    long anyway = before.schedule().every(everySeconds).oldestWithLogs(later, _ -> false, false);
+    long from = Math.max(before.oldestWithLogs(), anyway);
+    long to = oldestWithLogs(later, _ -> false, false);
+    return later.stream().anyMatch(each -> from <= each.number() && each.number() < to);
+  }
+
+  private static List<KeptBackup> withNext(List<KeptBackup> all, long wallMillis) {
+    List<KeptBackup> later = new ArrayList<>(all);
+    BackupRequest next = new BackupRequest("next", "", "", true, false);
+    later.add(new KeptBackup(Long.MAX_VALUE, next, wallMillis, 1, 0, 0, 0, new TreeSet<>(), false));
+    return later;
   }
 
   /** Returns the reason why this schedule is invalid; null if it is valid. */

@@ -60,4 +60,14 @@ class BackupRetentionTest {
     post(next, "take-over?yes=true");
     assertThat(next.state().kept()).hasSize(3);
   }
+
+  @Test
+  void fewerArchivedLogsNeedAConfirmation() {
+    BackupCluster archiving = new BackupCluster(1, 1, 1, each -> each.setArchiveInterval(5_000));
+    post(archiving, "schedule?every_seconds=10&keep=1&keep_days=2&keep_months=12");
+    archiving.await(() -> archiving.state().kept().size() == 2);
+
+    assertThat(post(archiving, "schedule?every_seconds=20")).doesNotContain("--yes");
+    assertThat(post(archiving, "schedule?keep_days=0")).contains("archived logs", "--yes");
+  }
 }

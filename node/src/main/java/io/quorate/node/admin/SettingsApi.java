@@ -80,8 +80,12 @@ final class SettingsApi {
             .filter(each -> ttlMillis == 0 || each.createdMillis() <= limitMillis)
             .map(AutoSnapshots.Summary::name)
             .toList();
-    if (lost.isEmpty() || ttlMillis >= node.config().autoSnapshotMillis()) {
+    if (ttlMillis >= node.config().autoSnapshotMillis()) {
       return null;
+    } else if (lost.isEmpty()) {
+      return node.config().isWitness()
+          ? "nothing was changed: a witness cannot tell whether this deletes auto snapshots. Ask another node, or add --yes"
+          : null;
     }
     return "nothing was changed: this would delete the auto snapshot "
         + lost.getFirst()

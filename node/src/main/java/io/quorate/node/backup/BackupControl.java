@@ -53,6 +53,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for concurrent use. Answers may come on any thread.
  */
 public final class BackupControl {
+  private static final String WOULD_DELETE =
+      "nothing was changed: the schedule would delete %s. Let it keep more, or repeat the command with --yes";
+
   /** A slow store must not let requests pile up. */
   private static final int MAX_WAITING = 16;
 
@@ -214,6 +217,11 @@ public final class BackupControl {
                   : "weekly and monthly retention needs 'nodetool upgrade finalize'";
           if (refusal == null && !isConfirmed) {
             refusal = lossOf(schedule.givenUp(state.schedule(), state.kept(), millis));
+            if (refusal == null
+                && node.config().commitLogArchiveMillis() > 0
+                && schedule.givesUpLogs(state, millis)) {
+              refusal = WOULD_DELETE.formatted("archived logs, with their points in time");
+            }
           }
           if (refusal == null) {
             propose(new BackupChange.Schedule(schedule, millis / 1_000), answer);
@@ -233,9 +241,7 @@ public final class BackupControl {
             ? "1 backup, " + lost.getFirst().name()
             : "%d backups, from %s to %s"
                 .formatted(lost.size(), lost.getFirst().name(), lost.getLast().name());
-    return "nothing was changed: the schedule would delete "
-        + names
-        + ". Let it keep more, or repeat the command with --yes";
+    return WOULD_DELETE.formatted(names);
   }
 
   /** Records that a drill has restored a backup. */
