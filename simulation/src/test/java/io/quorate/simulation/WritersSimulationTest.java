@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** If this breaks, a value is lost or falsified when two clients write to one row. */
 @Tag("soak")
@@ -42,10 +42,11 @@ class WritersSimulationTest {
     TinyLimits.pass(Scenario.WRITERS, directory);
   }
 
-  /** Tiny limits found this. The answer of the stale replica ends at its row, which is deleted. */
+  /** The answer of the stale replica ends at its row, which is deleted. */
   @ParameterizedTest
-  @ValueSource(strings = {"%s", "BEGIN BATCH %s; DELETE FROM k.t WHERE k = 2; APPLY BATCH"})
-  void aLargeRowThatAReplicaHasNotDeletedRefusesNoUpdate(String form) {
+  @CsvSource({"false, 0", "true, 0", "true, 2"})
+  void aLargeRowThatAReplicaHasNotDeletedRefusesNoUpdate(boolean isTransaction, int deleter) {
+    String form = isTransaction ? "BEGIN BATCH %s; DELETE FROM k.t WHERE k = 2; APPLY BATCH" : "%s";
     LostMessages messages = new LostMessages();
     StoryCluster story =
         new StoryCluster(
@@ -70,7 +71,8 @@ class WritersSimulationTest {
     story.cluster.hosts().get(1).kill();
     story.runFor(20);
     messages.lose((_, _, message) -> LostMessages.asks(message, Verb.MUTATION));
-    story.run(story.first, ConsistencyLevel.ONE, "DELETE FROM k.large" + row);
+    story.run(
+        story.cluster.hosts().get(deleter), ConsistencyLevel.ONE, "DELETE FROM k.large" + row);
     messages.heal();
 
     Response answer =

@@ -1,6 +1,7 @@
 package io.quorate.coordinator.lock;
 
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.FragmentReader;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** The rules about rows that conditional updates and transactions share. */
 public final class SerialRows {
@@ -53,11 +55,19 @@ public final class SerialRows {
         CellSelection.of(cells));
   }
 
-  /** Returns whether a read has returned all wanted rows. A replica ends a large answer early. */
-  public static boolean isComplete(ReadResult read, ReadLimits wanted) {
+  /**
+   * Returns whether a read has returned all wanted rows. A replica ends a large answer early.
+   *
+   * @param table null if it was dropped
+   */
+  public static boolean isComplete(
+      ReadResult read, ReadLimits wanted, @Nullable TableMetadata table) {
     byte[] reached = read.reached();
     if (reached == null || wanted.slices().isEmpty()) {
       return true;
+    }
+    if (table != null && table.clustering().isEmpty() && hasRow(read.fragment(), reached)) {
+      return true; // the slice has the whole partition, but no further row can follow
     }
     byte[] behind = RowKeys.after(reached);
     if (hasRow(read.fragment(), reached)) {

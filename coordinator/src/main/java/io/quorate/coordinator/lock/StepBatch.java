@@ -114,9 +114,10 @@ public final class StepBatch {
   }
 
   /** Returns whether the rows have to be read again, for one step at a time. */
-  public boolean needsSmallerBatch(ReadResult read) {
+  public boolean needsSmallerBatch(ReadResult read, TableMetadata schema) {
     return reading.size() > 1
-        && (!SerialRows.isComplete(read, rows) || FragmentReader.hasPartialRows(read.fragment()));
+        && (!SerialRows.isComplete(read, rows, schema)
+            || FragmentReader.hasPartialRows(read.fragment()));
   }
 
   /** Returns whether a majority has to confirm the rows, if only the proposer has read them. */
@@ -215,7 +216,8 @@ public final class StepBatch {
     StatementOutcome outcome = known.get(entry.lock().request());
     if (outcome != null) {
       lockReplies.put(entry, new StepReply.Known(outcome));
-    } else if (!SerialRows.isComplete(input.rows(), rows)) {
+    } else if (!SerialRows.isComplete(
+        input.rows(), rows, input.metadata().table(partition.table()))) {
       // The rows of the proposer alone may lack a deletion. Then the next attempt reads a majority.
       lockReplies.put(entry, (input.isOwnRead() ? State.ABSENT : State.TOO_LARGE).vote());
     } else if (changes.isEmpty() || !FragmentReader.hasPartialRows(found)) {
@@ -244,7 +246,8 @@ public final class StepBatch {
     boolean hasSameRows =
         !lock.isUnproven
             || (Arrays.equals(grant.fragment(), rowsOf(lock))
-                && SerialRows.isComplete(input.rows(), rows)
+                && SerialRows.isComplete(
+                    input.rows(), rows, input.metadata().table(partition.table()))
                 && !known.containsKey(lock.lock().request()));
     return hasSameRows && !step.attempt().isOutdated(input.metadata());
   }

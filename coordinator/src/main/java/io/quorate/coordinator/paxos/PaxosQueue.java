@@ -925,7 +925,7 @@ final class PaxosQueue {
         rows,
         ids,
         found -> {
-          if (found.mayShowMore() && endsEarly(found.rows(), rows)) {
+          if (found.mayShowMore() && endsEarly(owners, found.rows(), rows)) {
             held.release();
             readMajority(owners, rows, ids, then);
           } else {
@@ -934,8 +934,10 @@ final class PaxosQueue {
         });
   }
 
-  private static boolean endsEarly(ReadResult read, ReadLimits wanted) {
-    return wanted.liveRows() == Integer.MAX_VALUE && !SerialRows.isComplete(read, wanted);
+  private static boolean endsEarly(Owners owners, ReadResult read, ReadLimits wanted) {
+    return wanted.liveRows() == Integer.MAX_VALUE
+        && (FragmentReader.hasTooLargeRow(read.fragment())
+            || !SerialRows.isComplete(read, wanted, owners.table));
   }
 
   private void readMajority(Owners owners, ReadLimits rows, List<UUID> ids, Consumer<Found> then) {
@@ -960,7 +962,8 @@ final class PaxosQueue {
     Reconciliation merged = Reconciliation.of(results, wanted);
     // After their repair, the replicas may return other cells of a large row, or more rows.
     boolean mayShowMore =
-        (FragmentReader.hasPartialRows(merged.everything()) || endsEarly(merged.result(), wanted))
+        (FragmentReader.hasPartialRows(merged.everything())
+                || endsEarly(owners, merged.result(), wanted))
             && results.stream()
                 .anyMatch(its -> FragmentDiff.missing(merged.everything(), its.fragment()) != null);
     Found found = new Found(merged.result(), known, Proof.NONE, mayShowMore);
@@ -1043,7 +1046,7 @@ final class PaxosQueue {
   }
 
   private void evaluate(Owners owners, StepBatch batch, Found found) {
-    if (batch.needsSmallerBatch(found.rows())) {
+    if (batch.needsSmallerBatch(found.rows(), owners.table)) {
       maxStatements = 1;
       batch();
       return;

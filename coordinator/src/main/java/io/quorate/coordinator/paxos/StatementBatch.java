@@ -129,7 +129,7 @@ final class StatementBatch {
     if (canBeSmaller() && FragmentReader.hasTooLargeRow(read.fragment())) {
       return false; // only the statement that wants too much of the row is refused
     }
-    return SerialRows.isComplete(read, rows);
+    return SerialRows.isComplete(read, rows, statements.getFirst().statement.table());
   }
 
   /** Returns whether a refused statement may have its rows read again. Each may have that once. */
