@@ -97,7 +97,8 @@ public final class Feature {
   public static final String PAUSED_SCHEDULES = "paused-schedules";
 
   /**
-   * The rounds keep the tombstones of imported tables, and a dropped column has an auto snapshot.
+   * The rounds keep the tombstones of imported tables, an undo ends with a repair, and a dropped
+   * column has an auto snapshot.
    */
   public static final String SAFE_UNDO = "safe-undo";
 

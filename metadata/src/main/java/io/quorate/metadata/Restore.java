@@ -57,6 +57,8 @@ public record Restore(
     ALTERING,
     /** Each node imports the rows that it owns ({@link Losses}). */
     IMPORTING,
+    /** Only for an auto snapshot: the replicas compare their rows, since each had its own files. */
+    REPAIRING,
     /** The driver brings back roles and settings. */
     FINISHING;
 
@@ -125,7 +127,7 @@ public record Restore(
   }
 
   /** Returns whether the restore is running, and may have changed the rows of a table. */
-  boolean changesRowsOf(TableMetadata table) {
+  public boolean changesRowsOf(TableMetadata table) {
     return isRunning()
         && step.compareTo(Step.ALTERING) >= 0
         && plan.tables().contains(request.scope().savedName(table));
@@ -148,6 +150,7 @@ public record Restore(
    * the old ones before these have imported theirs.
    */
   public boolean hasLostItsOwners(ClusterMetadata metadata) {
-    return step != Step.FINISHING && (metadata.isChanging() || metadata.ownershipEpoch() > number);
+    return step.compareTo(Step.IMPORTING) <= 0
+        && (metadata.isChanging() || metadata.ownershipEpoch() > number);
   }
 }

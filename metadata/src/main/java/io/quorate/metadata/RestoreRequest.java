@@ -97,6 +97,14 @@ public record RestoreRequest(
     return directory.equals(AUTO_SNAPSHOTS) && backup.startsWith(ALTERED);
   }
 
+  /** Returns whether the restore has the step {@link Restore.Step#REPAIRING}. */
+  public boolean repairsIn(ClusterMetadata metadata) {
+    return isOfAutoSnapshot()
+        && !isOfColumns()
+        && !isLocal
+        && metadata.features().contains(Feature.SAFE_UNDO);
+  }
+
   /** Returns the name of the backup, or the time. */
   public String name() {
     return time.isEmpty() ? backup : time;

@@ -235,9 +235,11 @@ final class RestoreRules {
       checkFound();
     }
     if (awaited.isEmpty() && failures.isEmpty() && step != Step.FINISHING) {
-      boolean hasNoRows = step == Step.CREATING && plan.tables().isEmpty();
+      boolean hasAllRows =
+          (step == Step.CREATING && plan.tables().isEmpty())
+              || (step == Step.IMPORTING && !before.request().repairsIn(metadata));
       enter(
-          hasNoRows
+          hasAllRows
               ? Step.FINISHING
               : Objects.requireNonNull(new TreeSet<>(List.of(Step.values())).higher(step)));
     }

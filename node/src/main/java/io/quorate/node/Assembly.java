@@ -152,7 +152,7 @@ final class Assembly {
         repair,
         canaries,
         backup,
-        RestoreParts.of(core, data, clients, backup, downtime),
+        RestoreParts.of(core, data, repair.tables(), clients, backup, downtime),
         opened.tlsKeys(),
         opened.encryption(),
         opened.watch());

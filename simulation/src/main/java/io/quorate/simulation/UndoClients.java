@@ -91,9 +91,9 @@ final class UndoClients implements Actor {
       }
       victim.undo();
       compactAll();
-      if (random.nextInt(2) == 0) { // a read repairs the replicas, and so hides some faults
-        victim.check(run.clients.quorum());
-      }
+      // A higher level would repair the replicas. The undo of a column does not compare them.
+      victim.check(
+          victim.mistake == Mistake.DROP_COLUMN ? run.clients.quorum() : ConsistencyLevel.ONE);
     }
     awaitRounds();
     compactAll();
@@ -321,7 +321,8 @@ final class UndoClients implements Actor {
       removals = copies.size();
       copies.forEach((name, nodes) -> {
         run.story.tell("restoring " + name + ", which " + nodes + " nodes have");
-        SimulatedRestore.undo(cluster, name, nodes < cluster.dataHosts().size());
+        SimulatedRestore.run(
+            cluster, SimulatedRestore.ofUndo(name, nodes < cluster.dataHosts().size()));
       });
       for (SimulatedHost host : cluster.dataHosts()) {
         run.await(Simulation.PROGRESS_SECONDS, cluster::hasOneEpoch, () -> "a node lags behind");
@@ -346,7 +347,10 @@ final class UndoClients implements Actor {
     }
 
     void check(ConsistencyLevel level) {
-      report(history.checkUndone(rows(level), removals));
+      report(
+          history.checkUndone(rows(level), removals).stream()
+              .map(each -> each + " at " + level)
+              .toList());
     }
 
     void report(List<String> violations) {

@@ -18,6 +18,7 @@ import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.sstable.table.StorageTask;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -208,7 +209,7 @@ class RestoreCrashTest {
   @Test
   @Tag("soak")
   void aRestoreGoesOnAfterACrashAtEachStep() {
-    for (Step step : Step.values()) {
+    for (Step step : EnumSet.complementOf(EnumSet.of(Step.REPAIRING))) {
       crash(asked, step);
       crash(other, step);
     }

@@ -8,11 +8,17 @@ import java.util.function.Consumer;
 
 /** Planted mistakes of TRUNCATE, DROP and their undo. */
 final class UndoMistakes {
+  private static final Edit NO_REPAIR =
+      new Edit(
+          "node.restore.RestoreTurn", "steps().forEach(restoredTables(), this::repair)", "NOTHING");
+  private static final Edit NO_HOLD =
+      new Edit("coordinator.replica.PurgeHorizon", "rounds.awaitsImport(tableId, least)", "false");
+
   static final List<PlantedMistake> ALL =
       List.of(
           mistake(
               "NO_SEAL",
-              0,
+              10,
               "the undo lacks a write: insert",
               new Edit(
                   "sstable.snapshot.AutoSnapshots",
@@ -33,12 +39,12 @@ final class UndoMistakes {
               new Edit("coordinator.paxos.Acceptor", "chosen.epoch() >= sealedAt", "true")),
           mistake(
               "LATE_INTENTS_ARE_DISCARDED",
-              0,
+              12,
               "a write: COMMIT TRANSACTION",
               new Edit("coordinator.paxos.Acceptor", "planned < sealedAt", "false")),
           mistake(
               "CUT_BATCHES_ARE_DISCARDED",
-              0,
+              18,
               "half of a write: APPLY BATCH",
               new Edit("coordinator.write.BatchLog", "lacksQuorum |= isForUndo(entry);", "")),
           mistake(
@@ -46,14 +52,17 @@ final class UndoMistakes {
               0,
               "a deleted row is back",
               new Edit("coordinator.replica.PurgeHorizon", "!undos.isEmpty()", "false")),
+          mistake("NO_REPAIR", 0, "the undo lacks a write", NO_REPAIR),
           mistake(
+              "PURGES_BEFORE_ANY_COMPARISON",
+              6,
+              "a deleted row is back: \\d+ at ALL",
+              NO_REPAIR,
+              NO_HOLD),
+          story(
               "PURGES_IMPORTED_TOMBSTONES",
-              0,
-              "a deleted row is back",
-              new Edit(
-                  "coordinator.replica.PurgeHorizon",
-                  "rounds.awaitsImport(tableId, least)",
-                  "false")),
+              test -> test.restoredTombstonesReachTheReplicaThatMissedThem(""),
+              NO_HOLD),
           story(
               "OPEN_PROPOSALS_ARE_DISCARDED",
               UndoTest::anUpdateThatOnlyTheRegistersHaveSurvivesADrop,

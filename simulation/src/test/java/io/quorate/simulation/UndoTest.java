@@ -8,6 +8,7 @@ import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.Restore;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Murmur3;
@@ -61,7 +62,7 @@ class UndoTest {
   }
 
   private void undo(String snapshot) {
-    SimulatedRestore.undo(story.cluster, snapshot, false);
+    SimulatedRestore.run(story.cluster, SimulatedRestore.ofUndo(snapshot, false));
     story.await(story.cluster::hasOneEpoch);
   }
 
@@ -138,9 +139,16 @@ class UndoTest {
     story.start(story.last);
     passHorizon();
 
-    undo(snapshots().getFirst());
+    // The undo's own repair fails, so the rounds have to spread the tombstones.
+    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.SUM_RANGE));
+    SimulatedRestore.begin(
+        story.cluster, story.first, SimulatedRestore.ofUndo(snapshots().getFirst(), false));
+    story.await(() -> SimulatedRestore.last(story.cluster).step() == Restore.Step.REPAIRING);
+    story.cluster.node(story.first).parts().restore().control().cancel(Callback.ended(() -> {}));
+    story.runFor(1);
     clearSnapshots();
     compactAll();
+    messages.heal();
     passHorizon();
     compactAll();
     story.runFor(1);

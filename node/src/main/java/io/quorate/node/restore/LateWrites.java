@@ -141,7 +141,7 @@ final class LateWrites {
     ConsistencyLevel level =
         isPartial || node.metadata().missingReplicas(table.keyspace()).total() > 0
             ? ConsistencyLevel.ANY
-            : ConsistencyLevel.ALL;
+            : ConsistencyLevel.QUORUM;
     return attempt(
         steps()
             .<Done, RequestFailure>ask(

@@ -146,10 +146,13 @@ public final class RestoreControl {
     }
     int count = restore.nodes().size();
     String nodes = count + (count == 1 ? " node" : " nodes");
-    if (!restore.plan().tables().isEmpty()) {
+    if (!restore.plan().tables().isEmpty() && !restore.request().isOfColumns()) {
       lines.add("verifying the files at " + nodes);
       if (restore.step().compareTo(Step.IMPORTING) >= 0) {
         lines.add("importing the rows at " + nodes);
+      }
+      if (restore.step().compareTo(Step.REPAIRING) >= 0 && restore.request().repairsIn(metadata)) {
+        lines.add("comparing the replicas");
       }
     }
     restore.awaited().stream()
@@ -177,6 +180,8 @@ public final class RestoreControl {
           "the restore is not complete: "
               + why
               + "; run the command again to resume it, with --merge if it asks for that";
+      case REPAIRING ->
+          "the rows were restored, but not the permissions, and replicas may differ: " + why;
       case FINISHING -> "the rows were restored, but not all roles and settings: " + why;
     };
   }

@@ -5,6 +5,7 @@ import io.quorate.metadata.Restore;
 import io.quorate.node.backup.LogArchiver;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Worker;
+import io.quorate.node.repair.TableRepairs;
 import io.quorate.node.state.NodeService;
 import io.quorate.sstable.table.StorageTask;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class RestoreMember implements NodeService {
   private final NodeCore node;
   private final LocalImports imports;
+  private final TableRepairs repairs;
   private final LogArchiver archiver;
   private final Worker turns;
   private final Worker cancellations;
@@ -31,9 +33,10 @@ final class RestoreMember implements NodeService {
 
   private long taskNumber;
 
-  RestoreMember(NodeCore node, LocalImports imports, LogArchiver archiver) {
+  RestoreMember(NodeCore node, LocalImports imports, TableRepairs repairs, LogArchiver archiver) {
     this.node = node;
     this.imports = imports;
+    this.repairs = repairs;
     this.archiver = archiver;
     this.turns = node.worker();
     this.cancellations = node.worker();
@@ -61,7 +64,7 @@ final class RestoreMember implements NodeService {
     if (present != null) {
       present.cancelIfOver();
     } else if (restore.awaited().contains(node.hostId()) && !node.life().isDraining()) {
-      RestoreTurn next = new RestoreTurn(node, imports, archiver, restore);
+      RestoreTurn next = new RestoreTurn(node, imports, repairs, archiver, restore);
       turn = next;
       turns.start(
           next.take()

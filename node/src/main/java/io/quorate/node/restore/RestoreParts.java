@@ -5,6 +5,7 @@ import io.quorate.node.clients.ClientParts;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
+import io.quorate.node.repair.TableRepairs;
 import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
 import java.util.List;
@@ -18,7 +19,12 @@ public record RestoreParts(
     implements NodeFeature {
 
   public static RestoreParts of(
-      NodeCore node, DataParts data, ClientParts clients, BackupParts backup, Downtime downtime) {
+      NodeCore node,
+      DataParts data,
+      TableRepairs repairs,
+      ClientParts clients,
+      BackupParts backup,
+      Downtime downtime) {
     LocalImports imports =
         new LocalImports(
             node,
@@ -28,7 +34,7 @@ public record RestoreParts(
               data.lacking().add(node.hostId(), node.metadata().epoch());
               clients.backdatedWrites().addImport();
             });
-    RestoreMember member = new RestoreMember(node, imports, backup.archiver());
+    RestoreMember member = new RestoreMember(node, imports, repairs, backup.archiver());
     return new RestoreParts(
         imports,
         new RestoreControl(node, member),

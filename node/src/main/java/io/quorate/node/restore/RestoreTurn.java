@@ -4,6 +4,7 @@ import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
+import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileFailure;
@@ -25,6 +26,7 @@ import io.quorate.node.backup.LogArchiver;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.repair.ImportAdmission;
+import io.quorate.node.repair.TableRepairs;
 import io.quorate.node.restore.SchemaRestoration.Stage;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.Exports;
@@ -67,6 +69,7 @@ final class RestoreTurn {
 
   private final NodeCore node;
   private final LocalImports imports;
+  private final TableRepairs repairs;
   private final LogArchiver archiver;
   private final Restore restore;
   private final RestoreRequest request;
@@ -78,9 +81,15 @@ final class RestoreTurn {
 
   private volatile @Nullable StorageTask work;
 
-  RestoreTurn(NodeCore node, LocalImports imports, LogArchiver archiver, Restore restore) {
+  RestoreTurn(
+      NodeCore node,
+      LocalImports imports,
+      TableRepairs repairs,
+      LogArchiver archiver,
+      Restore restore) {
     this.node = node;
     this.imports = imports;
+    this.repairs = repairs;
     this.archiver = archiver;
     this.restore = restore;
     this.request = restore.request();
@@ -126,6 +135,7 @@ final class RestoreTurn {
           read(this::lackingExports, this::acceptIfPartial).then(withSource(this::verify));
       case ALTERING -> withSource(source -> changeSchema(source, Stage.ALTER));
       case IMPORTING -> withSource(this::importRows);
+      case REPAIRING -> steps().forEach(restoredTables(), this::repair);
       case FINISHING -> withSource(source -> changeSchema(source, Stage.FINISH));
     };
   }
@@ -252,11 +262,13 @@ final class RestoreTurn {
   private void acceptGap(String gap) throws IOException {
     if (!request.isPartial()) {
       throw new IOException(
-          "it "
-              + gap
-              + "; use --partial, and then 'nodetool repair' to copy the rows of other replicas");
+          "it " + gap + "; use --partial to take the rows from the other replicas");
     }
-    notes.add(node.self().internode() + " " + gap + ": run 'nodetool repair'");
+    notes.add(
+        node.self().internode()
+            + " "
+            + gap
+            + (request.repairsIn(node.metadata()) ? "" : ": run 'nodetool repair'"));
   }
 
   /** Checks that this node's auto snapshot has all rows that the node owns now. Blocks. */
@@ -457,5 +469,32 @@ final class RestoreTurn {
         request ->
             ImportAdmission.admit(node, request)
                 .ask(answer -> work = imports.begin(request, answer), this::describe, next));
+  }
+
+  private List<TableMetadata> restoredTables() {
+    return node.metadata().keyspaces().stream()
+        .flatMap(keyspace -> keyspace.tables().values().stream())
+        .filter(restore::changesRowsOf)
+        .toList();
+  }
+
+  /** The statement has discarded the hints, and has cut writes off from some of their replicas. */
+  private Procedure repair(TableMetadata table) {
+    TableRepair.Scope own =
+        new TableRepair.Scope(
+            table.id(),
+            List.of(TokenRange.ALL),
+            true,
+            TableRepair.Kind.COMPLETE,
+            restore.leftOut());
+    return steps()
+        .<TableRepair.Report>receive(
+            ended -> work = repairs.add(own, true, () -> !isWanted(), _ -> {}, ended),
+            report -> {
+              if (!report.skipped().isEmpty()) {
+                notes.add("the replicas of " + table + " may differ until the next repair round");
+              }
+              return NOTHING;
+            });
   }
 }

@@ -49,22 +49,20 @@ public final class SimulatedRestore {
     run(cluster, new RestoreRequest(backup, "", "", scope, rows, false, false, no, no, ""));
   }
 
-  /** Like the methods above, for an auto snapshot. The present rows stay. */
-  public static void undo(SimulatedCluster cluster, String snapshot, boolean isPartial) {
+  /** Returns the order to restore an auto snapshot. The present rows stay. */
+  public static RestoreRequest ofUndo(String snapshot, boolean isPartial) {
     RestoreRequest.Wish no = RestoreRequest.Wish.NO;
-    run(
-        cluster,
-        new RestoreRequest(
-            snapshot,
-            "",
-            RestoreRequest.AUTO_SNAPSHOTS,
-            RestoreScope.ALL,
-            RestoreRequest.PresentRows.KEEP,
-            false,
-            isPartial,
-            no,
-            no,
-            ""));
+    return new RestoreRequest(
+        snapshot,
+        "",
+        RestoreRequest.AUTO_SNAPSHOTS,
+        RestoreScope.ALL,
+        RestoreRequest.PresentRows.KEEP,
+        false,
+        isPartial,
+        no,
+        no,
+        "");
   }
 
   /** Like the methods above, for any order. */
