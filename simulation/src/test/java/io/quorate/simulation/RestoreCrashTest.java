@@ -92,7 +92,10 @@ class RestoreCrashTest {
             "REFUSES_TO_REPEAT_AN_IMPORT",
             "could come back",
             RestoreCrashTest::crashBeforeTheReportOfAnImport,
-            new Edit("node.restore.ImportTargets", "emptied.contains(table.id())", "false")));
+            new Edit(
+                "node.restore.ImportTargets",
+                "isEmpty || emptied.contains(table.id())",
+                "isEmpty")));
   }
 
   private static PlantedMistake mistake(

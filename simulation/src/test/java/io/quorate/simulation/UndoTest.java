@@ -345,4 +345,37 @@ class UndoTest {
     snapshots().reversed().forEach(this::undo);
     assertThat(story.values()).isEqualTo(ROWS);
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDroppedColumnSurvivesTheUndoOfATruncation(boolean isColumnFirst) {
+    start(1, "");
+    story.run("ALTER TABLE k.t ADD secret int");
+    story.run("ALTER TABLE k.t DROP v");
+    story.run("TRUNCATE k.t");
+    story.run("ALTER TABLE k.t ADD more int");
+    List<String> mistakes = snapshots();
+    if (isColumnFirst) {
+      mistakes.forEach(this::undo);
+    } else {
+      undo(mistakes.getLast());
+      story.run("ALTER TABLE k.t DROP secret");
+      undo(mistakes.getFirst());
+      assertThat(story.cluster.metadata().table("k", "t").column("secret")).isNull();
+    }
+    assertThat(story.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void theUndoOfAnEarlierTruncationNamesTheLaterOne() {
+    start(1, "");
+    story.run("TRUNCATE k.t");
+    story.run("DELETE FROM k.t WHERE k = 1");
+    story.run("TRUNCATE k.t");
+    undo(snapshots().getFirst());
+    assertThat(SimulatedRestore.last(story.cluster).notes())
+        .anyMatch(note -> note.contains("truncated again"));
+    undo(snapshots().getLast());
+    assertThat(story.values()).isEqualTo(ROWS - 1);
+  }
 }

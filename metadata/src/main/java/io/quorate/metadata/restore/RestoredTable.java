@@ -160,6 +160,16 @@ public record RestoredTable(TableMetadata saved, TableMetadata present) {
         && (saved.id().equals(present.id()) || !dropped().isEmpty());
   }
 
+  /** Returns whether this is the saved table itself, and its columns have kept their ids. */
+  public boolean hasSameIds() {
+    return saved.id().equals(present.id())
+        && savedCells().stream()
+            .allMatch(column -> {
+              ColumnMetadata now = present.column(column.name());
+              return now == null || now.id() == column.id();
+            });
+  }
+
   /** Returns a sentence for each column whose imported values would not be shown. */
   public List<String> omissions() {
     return dropped().stream()

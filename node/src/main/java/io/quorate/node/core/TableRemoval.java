@@ -7,6 +7,7 @@ import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.restore.RestoredTable;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.snapshot.AutoSnapshots;
@@ -59,9 +60,9 @@ record TableRemoval(
           TableMetadata changed = after.table(table.id());
           if (changed != null && changed != table) {
             views.changed(table, changed, after.epoch());
-            if (before.features().contains(Feature.SAFE_UNDO)
-                && !new RestoredTable(table, changed).dropped().isEmpty()) {
-              found.add(of(Kind.COLUMNS, old, table, before, after.epoch()));
+            List<ColumnMetadata> lost = new RestoredTable(table, changed).dropped();
+            if (before.features().contains(Feature.SAFE_UNDO) && !lost.isEmpty()) {
+              found.add(of(Kind.COLUMNS, old, withOnly(lost, table), before, after.epoch()));
             }
           }
           boolean isDrop = changed == null;
@@ -85,6 +86,17 @@ record TableRemoval(
     KeyspaceMetadata one =
         keyspace.with(new TreeMap<>(Map.of(table.name(), table)), keyspace.types());
     return new TableRemoval(kind, table.toString(), one, before, epoch);
+  }
+
+  /** The undo must not bring back other columns or indexes, which may be dropped on purpose. */
+  private static TableMetadata withOnly(List<ColumnMetadata> lost, TableMetadata table) {
+    return table
+        .withViews(List.of())
+        .withIndexes(List.of())
+        .withColumns(
+            table.columns().stream()
+                .filter(each -> each.isPrimaryKey() || lost.contains(each))
+                .toList());
   }
 
   List<UUID> tableIds() {

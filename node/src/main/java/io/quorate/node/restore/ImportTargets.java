@@ -113,9 +113,17 @@ public final class ImportTargets implements SnapshotImport.Targets {
     }
     // This node has kept the tombstones of the table since it took the auto snapshot.
     boolean isHeld = source.removed().tables().contains(saved.id()) && !source.scope().renames();
+    if (isHeld
+        && metadata.truncatedAt(table) > source.removed().epoch()
+        && !emptied.contains(table.id())) {
+      omissions.add(
+          table
+              + " was truncated again: restore its later auto snapshots too, which have the writes and deletions in between");
+    }
+    // A conversion would discard the values of dropped columns, which have an undo of their own.
     return new SnapshotImport.Target(
         table.id(),
-        restored.mapping(),
+        isHeld && restored.hasSameIds() ? null : restored.mapping(),
         omissions,
         ownedByKeyspace.computeIfAbsent(
             table.keyspace(), keyspace -> metadata.ownedTokens(node.hostId(), keyspace)),

@@ -392,7 +392,7 @@ final class RestoreTurn {
                 .then(() -> {
                   if (changes.left() == 0) {
                     notes.addAll(changes.exposures());
-                    notes.addAll(changes.differences());
+                    notes.addAll(request.isOfColumns() ? List.of() : changes.differences());
                     return NOTHING;
                   }
                   int next = changes.made().isEmpty() ? stalls + 1 : stalls;
