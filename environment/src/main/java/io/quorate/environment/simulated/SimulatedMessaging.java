@@ -26,7 +26,13 @@ final class SimulatedMessaging implements Messaging {
   @Override
   public void start(Identity ownIdentity, Receiver ownReceiver) throws IOException {
     identity = ownIdentity;
-    receiver = ownReceiver;
+    // A real port is bound by a handed task, which orders the start before each message.
+    Runnable bound = host.preemption().handed(() -> {});
+    receiver =
+        (from, message) -> {
+          bound.run();
+          ownReceiver.receive(from, message);
+        };
   }
 
   @Override

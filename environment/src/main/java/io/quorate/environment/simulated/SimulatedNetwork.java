@@ -36,7 +36,16 @@ public final class SimulatedNetwork implements Network {
   @Override
   public Listener listen(Endpoint endpoint, Function<Connection, Handler> protocol)
       throws IOException {
-    Listening listening = new Listening(host, this, protocol);
+    // A real port is bound by a handed task, which orders this call before each connection.
+    Runnable bound = host.preemption().handed(() -> {});
+    Listening listening =
+        new Listening(
+            host,
+            this,
+            connection -> {
+              bound.run();
+              return protocol.apply(connection);
+            });
     if (host.world().listening().putIfAbsent(endpoint, listening) != null) {
       throw new IOException(endpoint + ": address already in use");
     }
