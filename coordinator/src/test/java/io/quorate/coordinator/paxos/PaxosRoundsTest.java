@@ -168,6 +168,8 @@ class PaxosRoundsTest {
 
   @Test
   void anUpdateNeedsNoSyncOfItsProposer() {
+    // The third replica must not take twice as long as the second one, as random delays can.
+    nodes.world.links().latency(400_000, 401_000);
     assertThat(swap(0, 1)).isTrue();
     long syncs = proposer().host.disk().syncCount();
     RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome =

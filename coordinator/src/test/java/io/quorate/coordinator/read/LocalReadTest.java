@@ -70,6 +70,7 @@ class LocalReadTest {
   void anotherReplicaIsAskedWhenTheDiskIsSlow() throws IOException {
     nodes.put(near, other);
     reader = reader.flushAndStart();
+    reader.host.disk().disablePageCache();
     reader.host.slowDisk(1_000_000);
     assertThat(sees(near)).isTrue();
   }
@@ -77,6 +78,7 @@ class LocalReadTest {
   @Test
   void aHungDiskIsAwaitedUntilTheDeadline() throws IOException {
     reader = reader.flushAndStart();
+    reader.host.disk().disablePageCache();
     reader.host.slowDisk(1_000_000);
     nodes.dead.add(other.info.hostId());
     RecordingCallback<ReadResult, RequestFailure> read = reader.read(near, ConsistencyLevel.ONE);

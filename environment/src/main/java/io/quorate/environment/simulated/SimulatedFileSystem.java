@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedFileSystem implements FileSystem {
   private final Randomness random;
+  private boolean hasPageCache = true;
   private final String host;
   private final TreeMap<Path, Inode> names = new TreeMap<>();
   private final TreeMap<Path, Inode> durableNames = new TreeMap<>();
@@ -110,6 +111,11 @@ public final class SimulatedFileSystem implements FileSystem {
   /** Ends all failures that {@link #fail} has caused. */
   public void heal() {
     faults.clear();
+  }
+
+  /** Lets each read wait for the disk. */
+  public void disablePageCache() {
+    hasPageCache = false;
   }
 
   /** Sets whether all changes fail, as when the kernel has remounted the disk read-only. */
@@ -566,7 +572,7 @@ public final class SimulatedFileSystem implements FileSystem {
     /** A quarter of the bytes is not in memory, by chance. */
     @Override
     public boolean readCached(byte[] target, int length, long position) {
-      if (random.nextInt(4) == 0) {
+      if (!hasPageCache || random.nextInt(4) == 0) {
         return false;
       }
       ByteBuffer bytes = ByteBuffer.wrap(target, 0, length);
