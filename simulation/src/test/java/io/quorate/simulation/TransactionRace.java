@@ -68,27 +68,31 @@ enum TransactionRace {
   /**
    * The lock of a row that is only read expires. Two transactions each read what the other sets.
    */
-  READ_LOCK_EXPIRES(race -> {
-    Gate late =
-        race.hold(
-            m -> m.sender() == race.coordinator && (m.is(Renew.class) || m.is(Lock.class, race.b)));
-    Supplier<Response> answer = race.begin(setIfZero(race.b, race.a));
-    race.execute(race.b.proposer(), setIfZero(race.a, race.b));
-    late.open();
-    lines(answer.get());
-    assertThat(race.end(race.a, race.b)).isEqualTo("1 0");
-  }),
+  READ_LOCK_EXPIRES(
+      TransactionRace::allowTwoLeases,
+      race -> {
+        Gate late =
+            race.hold(m ->
+                m.sender() == race.coordinator && (m.is(Renew.class) || m.is(Lock.class, race.b)));
+        Supplier<Response> answer = race.begin(setIfZero(race.b, race.a));
+        race.execute(race.b.proposer(), setIfZero(race.a, race.b));
+        late.open();
+        lines(answer.get());
+        assertThat(race.end(race.a, race.b)).isEqualTo("1 0");
+      }),
 
   /** The same for a transaction that only reads. */
-  READER_LOSES_A_LOCK(race -> {
-    Gate late =
-        race.hold(
-            m -> m.sender() == race.coordinator && (m.is(Renew.class) || m.is(Lock.class, race.b)));
-    Supplier<Response> answer = race.begin(readBoth(race));
-    race.execute(race.b.proposer(), race.incrementBoth());
-    late.open();
-    assertThat(lines(answer.get())).containsExactly("1 | 1");
-  }),
+  READER_LOSES_A_LOCK(
+      TransactionRace::allowTwoLeases,
+      race -> {
+        Gate late =
+            race.hold(m ->
+                m.sender() == race.coordinator && (m.is(Renew.class) || m.is(Lock.class, race.b)));
+        Supplier<Response> answer = race.begin(readBoth(race));
+        race.execute(race.b.proposer(), race.incrementBoth());
+        late.open();
+        assertThat(lines(answer.get())).containsExactly("1 | 1");
+      }),
 
   /** A row was written by a client whose clock is fast. */
   ROW_IS_FROM_THE_FUTURE(race -> {
@@ -640,6 +644,14 @@ enum TransactionRace {
     var coordinator = race.cluster.node(race.coordinator).coordinator();
     long wanted = coordinator.metadata().repairRounds().compared() + count;
     race.await(() -> coordinator.metadata().repairRounds().compared() >= wanted);
+  }
+
+  /**
+   * The held lock arrives at two proposers at once. The loser notices that after a further lease
+   * (rule L4), so the story needs the time limit of a real node.
+   */
+  private static void allowTwoLeases(SimulatedCluster cluster) {
+    cluster.stretchTimeLimits(2);
   }
 
   private static void slowDown(RaceCluster race) {
