@@ -22,7 +22,7 @@ final class RepairMistakes {
               new Edit("node.repair.RoundMember", "isDue(metadata, now)", "false")),
           mistake(
               "PURGES_BEFORE_THE_NEXT_ROUND",
-              12,
+              29,
               List.of(Fault.BROKEN_LINKS),
               new Edit(
                   "coordinator.replica.PurgeHorizon",

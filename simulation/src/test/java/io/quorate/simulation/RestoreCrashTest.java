@@ -139,9 +139,9 @@ class RestoreCrashTest {
   private void crash(SimulatedHost victim, Step step) {
     begin(false);
     awaitStep(step);
+    long turn = restore().turn(); // perhaps only the victim knows it yet
     victim.crash();
-    long turn = restore().turn();
-    BooleanSupplier goesOn = () -> restore().turn() != turn || !restore().isRunning();
+    BooleanSupplier goesOn = () -> restore().turn() > turn || !restore().isRunning();
     if (!backups.world.runUntil(goesOn, 15 * SECOND) && step.isOfDriver()) {
       violations.add("no successor for " + step);
     }
