@@ -252,7 +252,8 @@ final class ScriptedCluster implements AutoCloseable {
       FrameEncoder encoder = new FrameEncoder();
       byte[] read = new byte[64 << 10];
       int length;
-      while ((length = socket.getInputStream().read(read)) > 0) {
+      // A read that was blocked at the close can still return a request from after it.
+      while ((length = socket.getInputStream().read(read)) > 0 && !socket.isClosed()) {
         awaitResumption();
         decoder.decode(
             Unpooled.wrappedBuffer(read, 0, length),
