@@ -18,15 +18,17 @@ import org.junit.jupiter.params.provider.ValueSource;
  * If this breaks, the search leaves out some combinations, or cannot report and repeat a failure.
  */
 class SwarmTest {
-  @Test
+  /** An undo needs the old owners, so one run has the join, and the other one the undo. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   @Tag("soak")
-  void allWorkloadsMeetInOneRunThatRepeatsItsTrace() {
-    Recipe recipe =
-        recipe(Fault.ONE_JOIN, Fault.POWER_LOSSES, Setting.LOG_ARCHIVE).with(Workload.values());
+  void allWorkloadsMeetInOneRunThatRepeatsItsTrace(boolean joins) {
+    Recipe all = recipe(Fault.POWER_LOSSES, Setting.LOG_ARCHIVE).with(Workload.values());
+    Recipe recipe = joins ? all.without(Workload.UNDO).with(Fault.ONE_JOIN) : all;
     Verdict verdict = Simulation.run(recipe);
 
     assertThat(verdict.violations()).isEmpty();
-    for (Workload workload : Workload.values()) {
+    for (Workload workload : recipe.all(Workload.class)) {
       workload
           .leastCounts()
           .forEach((name, least) ->
