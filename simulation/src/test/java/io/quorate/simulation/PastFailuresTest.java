@@ -194,7 +194,17 @@ class PastFailuresTest {
   @Test
   @Tag("soak")
   void aFailedBatchDoesNotOutliveBothOfItsLogs() {
-    Verdict verdict = Simulation.run(Scenario.SWARM.recipe(1798834674000151L));
+    Recipe found = Scenario.SWARM.recipe(1798834674000151L);
+    int seconds = found.seconds() + 10; // the time of the second death depends on the trace
+    Verdict verdict =
+        Simulation.run(
+            new Recipe(
+                found.seed(),
+                seconds,
+                found.spareNodes(),
+                found.calm(),
+                found.ingredients(),
+                found.selection()));
 
     assertThat(verdict.violations()).isEmpty();
     assertThat(verdict.story()).filteredOn(line -> line.endsWith("dies for good")).hasSize(2);
