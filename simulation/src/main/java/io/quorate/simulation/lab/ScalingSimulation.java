@@ -185,7 +185,7 @@ public final class ScalingSimulation {
     do {
       await(
           "a repair round has not ended",
-          () -> rounds().compared() > 0 && rounds().newest().step() == RepairRound.Step.DONE);
+          () -> rounds().compared() > 1 && rounds().newest().step() == RepairRound.Step.DONE);
       before = rounds();
       world.runFor(2 * SETTLE_NANOS);
     } while (!rounds().equals(before));
