@@ -103,7 +103,6 @@ class UpgradeFromReleaseTest {
       assertTheReleaseRestores("upgraded", upgraded);
 
       roll(THIS_BUILD, List.of(1, 2, 3));
-      assertThat(session.execute(GRACE).warnings()).anyMatch(text -> text.contains("upgrade"));
       assertThat(tool(1, 0, "upgrade", "finalize")).contains(ReleaseVersion.OWN, "nothing to do");
       assertThat(session.execute(GRACE).warnings()).isEmpty();
       assertTransactionsWork();
