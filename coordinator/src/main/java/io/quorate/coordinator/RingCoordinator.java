@@ -182,8 +182,8 @@ public final class RingCoordinator implements Coordinator {
   }
 
   /**
-   * Raises the lifetime limit of a table, and begins a request again. No replica, hint or batch log
-   * may get a value before the limit has room for it: other nodes drop expired values by the limit.
+   * Raises the lifetime limit of a table, and begins a request again. Only nodes of 0.3.0 need
+   * this: once the upgrade is finalized, no table has a limit.
    */
   private void raiseLimit(
       TableMetadata table,

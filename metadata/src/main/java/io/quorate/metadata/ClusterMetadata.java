@@ -280,12 +280,14 @@ public final class ClusterMetadata {
 
   /**
    * Returns the longest {@link Lifetime} that a value of a table may have, on any node; {@link
-   * Lifetime#UNLIMITED} for most tables. See {@link LifetimeLimits}.
+   * Lifetime#UNLIMITED} once the upgrade from 0.3.0 is finalized. See {@link LifetimeLimits}.
    */
   public long lifetimeLimitSeconds(TableMetadata table) {
     KeyspaceMetadata keyspace = keyspaces.get(table.keyspace());
     Long limit = keyspace == null ? null : keyspace.lifetimeLimits().get(table.id());
-    return limit == null ? Lifetime.UNLIMITED : limit;
+    return limit == null || features.contains(Feature.UNLIMITED_LIFETIMES)
+        ? Lifetime.UNLIMITED
+        : limit;
   }
 
   /** Returns the nodes that own ranges, by host ID. */

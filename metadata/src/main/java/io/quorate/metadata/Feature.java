@@ -102,6 +102,9 @@ public final class Feature {
    */
   public static final String SAFE_UNDO = "safe-undo";
 
+  /** No node relies on lifetime limits, so no write or import has to raise one. */
+  public static final String UNLIMITED_LIFETIMES = "unlimited-lifetimes";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -132,6 +135,7 @@ public final class Feature {
                   FEED_SERIES,
                   PAST_RINGS,
                   NAMED_STREAMS,
+                  UNLIMITED_LIFETIMES,
                   STRONG_COMPRESSION)));
 
   private Feature() {}

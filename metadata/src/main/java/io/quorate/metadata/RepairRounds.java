@@ -2,7 +2,6 @@ package io.quorate.metadata;
 
 import io.quorate.environment.PersistentMap;
 import io.quorate.metadata.HeldRanges.Hold;
-import io.quorate.metadata.schema.LifetimeLimits;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,8 +40,6 @@ import java.util.concurrent.TimeUnit;
  * 14:00  C is back, a new round   C gets the tombstone
  * 15:00  the next round           A, B and C purge the tombstone when all of them have closed it
  * </pre>
- *
- * <p>Expired values need not wait for C in most cases; see {@link LifetimeLimits}.
  *
  * <p><b>Changes of ownership.</b> Rounds go on, and skip the ranges that move. When the {@linkplain
  * ClusterMetadata#holders holders} of a range change, the range is <em>held</em> ({@link

@@ -178,9 +178,10 @@ final class SchemaRules {
       return new ChangeOutcome.Conflict();
     }
     KeyspaceMetadata annotated =
-        keyspace.withAnnotations(keyspace.annotations().with(create.annotations()));
+        keyspace.withAnnotations(keyspace.annotations().with(create.annotations())).with(table);
+    boolean hasLimits = !metadata.features().contains(Feature.UNLIMITED_LIFETIMES);
     return acceptsIndexes(keyspace, table) && acceptsViews(keyspace, table)
-        ? schemaWith(LifetimeLimits.created(annotated.with(table), table))
+        ? schemaWith(hasLimits ? LifetimeLimits.created(annotated, table) : annotated)
         : new ChangeOutcome.Conflict();
   }
 

@@ -2,11 +2,12 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -21,6 +22,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,7 +48,7 @@ class ExpiryDuringAbsenceTest {
   private final SimulatedHost absent = cluster.hosts().getLast();
   private int rows;
 
-  ExpiryDuringAbsenceTest() {
+  private void start() {
     cluster.setRepairInterval(6_000);
     cluster.setHintWindow(0);
     cluster.startAll();
@@ -64,7 +67,15 @@ class ExpiryDuringAbsenceTest {
     assertThat(ask(first, ConsistencyLevel.QUORUM, cql)).isNotInstanceOf(Response.Failure.class);
   }
 
+  private void createBeforeTheUpgrade(String options) {
+    SortedSet<String> old = new TreeSet<>(Feature.KNOWN);
+    old.remove(Feature.UNLIMITED_LIFETIMES);
+    cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, old));
+    create(options);
+  }
+
   private void create(String options) {
+    start();
     run("CREATE TABLE k.t (k int, c int, v blob, PRIMARY KEY (k, c)) WITH " + options);
     runFor(30); // the first rounds
   }
@@ -116,40 +127,18 @@ class ExpiryDuringAbsenceTest {
     write(240, using);
     assertThat(diskBytes()).as("a window, the TTL and two rounds").isLessThan(110 * VALUE_BYTES);
     runFor(60);
-    assertThat(diskBytes()).isZero();
+    System.out.printf("240 expired rows have left %d bytes%n", diskBytes());
+    assertThat(diskBytes()).as("tombstones without their values").isBetween(1L, 240L * 100);
 
-    // The replica has not compacted its expired values. They are no difference.
-    run(
-        "ALTER TABLE k.t WITH compaction = {'class': 'TimeWindowCompactionStrategy', 'enabled': false}");
     cluster.start(absent);
-    world.runUntil(() -> cluster.serves(absent), TimeUnit.SECONDS.toNanos(30));
-    runFor(2);
-    assertThat(metadata().repairRounds().absences()).isNotEmpty();
-    List<TableRepair.Report> reports = new ArrayList<>();
-    cluster
-        .node(first)
-        .parts()
-        .repair()
-        .tables()
-        .add(
-            TableRepair.Scope.ofAll(table().id(), false),
-            false,
-            () -> false,
-            token -> {},
-            reports::add);
-    runFor(40);
-    assertThat(reports.getFirst().problems()).isEmpty();
-    assertThat(reports.getFirst().differences()).isZero();
+    runFor(90);
     assertThat(metadata().repairRounds().absences()).isEmpty();
+    assertThat(diskBytes()).isZero();
   }
 
   @Test
-  void withoutALimitOnlyValuesFromBeforeTheAbsenceGoCompletely() {
+  void onlyValuesFromBeforeTheAbsenceGoCompletely() {
     create(WINDOWS);
-    run("INSERT INTO k.t (k, c, v) VALUES (-1, 0, 0x01)");
-    run("ALTER TABLE k.t WITH allow_auto_snapshot = false"); // it would hold the purge
-    run("TRUNCATE k.t");
-    assertThat(limitSeconds()).isEqualTo(Lifetime.UNLIMITED);
     write(10, "USING TTL 60");
     runFor(30);
     absent.kill();
@@ -183,8 +172,8 @@ class ExpiryDuringAbsenceTest {
   }
 
   @Test
-  void eachKindOfWriteRaisesTheLimit() {
-    create("default_time_to_live = 160");
+  void eachKindOfWriteRaisesTheLimitForOldNodes() {
+    createBeforeTheUpgrade("default_time_to_live = 160");
     assertThat(limitSeconds()).isEqualTo(172);
     run("DELETE v FROM k.t WHERE k = 1 AND c = 1 IF EXISTS");
     run("DELETE FROM k.t USING TIMESTAMP 1 WHERE k = 1");
@@ -206,9 +195,43 @@ class ExpiryDuringAbsenceTest {
     assertThat(limitSeconds()).isEqualTo(Lifetime.UNLIMITED);
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, false", "false, true"})
+  void noWriteNeedsTheMetadataRing(boolean hasWindows, boolean isUpgraded) {
+    String options = hasWindows ? WINDOWS : "default_time_to_live = 60";
+    if (isUpgraded) {
+      createBeforeTheUpgrade(options);
+      for (SimulatedHost host : cluster.hosts()) {
+        cluster.setKnownFeatures(host, Feature.KNOWN);
+        host.kill();
+        cluster.start(host);
+        runFor(10);
+      }
+      cluster.propose(
+          first,
+          new MetadataChange.EnableFeatures(Feature.KNOWN),
+          TimeUnit.SECONDS.toNanos(5),
+          Callback.ended(() -> {}));
+      runFor(5);
+    } else {
+      create(options);
+    }
+    cluster.hosts().subList(0, 2).forEach(SimulatedHost::kill);
+    runFor(15);
+
+    for (String using : List.of("TTL 7200", "TTL 0", "TIMESTAMP 1")) {
+      assertThat(
+              ask(
+                  absent,
+                  ConsistencyLevel.ONE,
+                  "INSERT INTO k.t (k, c) VALUES (1, 1) USING " + using))
+          .isNotInstanceOf(Response.Failure.class);
+    }
+  }
+
   @Test
-  void aNodeThatIsCutOffAcceptsOnlyValuesWithinTheLimit() {
-    create("default_time_to_live = 60");
+  void besideOldNodesOnlyValuesWithinTheLimitNeedNoRing() {
+    createBeforeTheUpgrade("default_time_to_live = 60");
     cluster.hosts().subList(0, 2).forEach(SimulatedHost::kill);
     runFor(15);
 

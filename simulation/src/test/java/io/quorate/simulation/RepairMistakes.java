@@ -102,7 +102,9 @@ final class RepairMistakes {
               8,
               List.of(Setting.EXPIRY, Fault.ABSENCES),
               new Edit(
-                  "coordinator.replica.PurgeHorizon", "metadata.lifetimeLimitSeconds(table)", "0")),
+                  "coordinator.replica.PurgeHorizon",
+                  "Math.min(received, keptSince)",
+                  "keptSince")),
           mistake(
               "PURGES_WHILE_A_RANGE_MOVES",
               24,

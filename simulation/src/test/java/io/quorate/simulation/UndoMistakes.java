@@ -51,7 +51,7 @@ final class UndoMistakes {
               "PURGES_BESIDE_AN_AUTO_SNAPSHOT",
               0,
               "a deleted row is back",
-              new Edit("coordinator.replica.PurgeHorizon", "!undos.isEmpty()", "false")),
+              new Edit("coordinator.replica.PurgeHorizon", "snapshots != null", "false")),
           mistake("NO_REPAIR", 0, "the undo lacks a write", NO_REPAIR),
           mistake(
               "PURGES_BEFORE_ANY_COMPARISON",

@@ -8,12 +8,10 @@ import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.AutoSnapshots;
-import io.quorate.sstable.snapshot.RemovedWrites;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.TableSettings;
@@ -31,13 +29,8 @@ import org.jspecify.annotations.Nullable;
  * replicas.
  *
  * <p>An absent replica may lack recent writes, and may have the older values that they cover. So a
- * tombstone or an expired value is purged during an absence only in these cases ({@link
- * Purge.Lag}):
- *
- * <ul>
- *   <li>It was written before the absence. The replica has it, even if it has expired only since.
- *   <li>The table has a lifetime limit, by which all values with lower timestamps have expired.
- * </ul>
+ * tombstone or an expired value is purged during an absence only if it was written before ({@link
+ * Purge.Lag}).
  *
  * <p>A range that has moved is treated in the same way, until its new replicas have been compared.
  *
@@ -231,12 +224,10 @@ public final class PurgeHorizon implements PurgeRule {
     int grace = table.options().leastGraceSeconds();
     long keptSince = grace == 0 ? Long.MAX_VALUE : nowSeconds - grace;
     AutoSnapshots snapshots = undoable;
-    List<RemovedWrites> undos =
-        snapshots == null ? List.of() : snapshots.holdingPurgeOf(tableId, table.toString());
-    if (!undos.isEmpty() || rounds.awaitsImport(tableId, least)) {
-      // The lifetime limit says nothing about the values of a dropped table with the same name.
-      boolean hasLimit = undos.stream().allMatch(each -> each.tables().contains(tableId));
-      return Horizon.of(hasLimit ? duringAbsence(now, table, 0, keptSince) : Purge.NONE);
+    boolean mayBeUndone =
+        snapshots != null && !snapshots.holdingPurgeOf(tableId, table.toString()).isEmpty();
+    if (mayBeUndone || rounds.awaitsImport(tableId, least)) {
+      return Horizon.of(duringAbsence(rounds, 0, keptSince));
     }
     if (settings.compaction().purgesByAge()) {
       return AFTER_GRACE.horizon(tableId, settings, nowSeconds);
@@ -244,13 +235,13 @@ public final class PurgeHorizon implements PurgeRule {
     if (least == rounds.horizonSeconds() && grace == 0) {
       return Horizon.of(before(rounds.horizonSeconds()));
     }
-    Purge everywhere = duringAbsence(now, table, least, keptSince);
+    Purge everywhere = duringAbsence(rounds, least, keptSince);
     return new Horizon() {
       @Override
       public Purge at(long token) {
         return least == rounds.horizonSeconds()
             ? everywhere
-            : duringAbsence(now, table, horizonSeconds(now, keyspace, token), keptSince);
+            : duringAbsence(rounds, horizonSeconds(now, keyspace, token), keptSince);
       }
 
       @Override
@@ -284,18 +275,10 @@ public final class PurgeHorizon implements PurgeRule {
   /**
    * @param received all holders have the tombstones from before this wall time
    * @param keptSince the start of the grace period. A client that may repeat its writes since then
-   *     needs the same tombstones as an absent replica, but its values may get new lifetimes
+   *     needs the same tombstones as an absent replica
    */
-  private static Purge duringAbsence(
-      ClusterMetadata metadata, TableMetadata table, long received, long keptSince) {
-    long horizon = metadata.repairRounds().horizonSeconds();
-    long expiredBelow = Lifetime.expiredBelowMicros(metadata.lifetimeLimitSeconds(table), horizon);
-    return before(horizon)
-        .with(
-            keptSince < received
-                ? new Purge.Lag(keptSince, Long.MIN_VALUE)
-                : new Purge.Lag(
-                    received, Math.min(expiredBelow, TimeUnit.SECONDS.toMicros(keptSince))));
+  private static Purge duringAbsence(RepairRounds rounds, long received, long keptSince) {
+    return before(rounds.horizonSeconds()).with(new Purge.Lag(Math.min(received, keptSince)));
   }
 
   private static Purge before(long seconds) {

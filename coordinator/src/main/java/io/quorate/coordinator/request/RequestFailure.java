@@ -54,7 +54,7 @@ public record RequestFailure(
     String message =
         "A value would live longer than all earlier values of "
             + table
-            + ". The metadata ring must record this first, and has failed: "
+            + ". Until 'nodetool upgrade finalize', the metadata ring must record this first, and has failed: "
             + why;
     return unavailable(message, level, 1, 0);
   }

@@ -5,24 +5,14 @@ import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Lifetime;
 
 /**
- * The rules for the <i>lifetime limit</i> of a table: no node has a value of the table with a
- * longer {@link Lifetime}. So it is known that all old values have expired, even those on a replica
- * that is down. Compaction can then drop expired values without waiting for this replica.
+ * The rules of release 0.3.0 for the <i>lifetime limit</i> of a table: no node has a value of the
+ * table with a longer {@link Lifetime}. Nodes of that release drop expired values by this limit
+ * while a replica is down.
  *
- * <p>The limit is a promise of the coordinators, and no report of the replicas. A replica that is
- * cut off could accept a value without a TTL, and no other node would know. So a coordinator raises
- * the limit in the metadata <em>before</em> it sends a longer-lived value. Example:
- *
- * <pre>
- * event                                              limit
- * CREATE TABLE with default_time_to_live = 3600      3,827 s
- * INSERT                                             3,827 s; the metadata ring is not asked
- * INSERT USING TTL 86400                             91,802 s
- * INSERT USING TTL 0                                 none, for ever
- * </pre>
- *
- * <p>Only tables that are created for expiring data have a limit. All writes to other tables work
- * without the metadata ring. A limit never decreases, so a coordinator with old metadata keeps it.
+ * <p>This release never relies on a limit. It needs the rules to replay old metadata logs. And
+ * until the upgrade is finalized, an old node may run. So a coordinator still raises the limit
+ * before it sends a longer-lived value. With {@code Feature.UNLIMITED_LIFETIMES}, no table has a
+ * limit.
  */
 public final class LifetimeLimits {
   /** A limit has room for timestamps that are this share of the lifetime in the past. */

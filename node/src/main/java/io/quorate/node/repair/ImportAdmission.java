@@ -22,7 +22,8 @@ import java.util.UUID;
 /**
  * Prepares the metadata for an import. Its tombstones may be older than the purge horizon, although
  * other replicas lack them. So its tables purge nothing until the replicas have been compared. It
- * also raises their lifetime limits, as a coordinator does for the writes of clients.
+ * also raises their lifetime limits for nodes of 0.3.0, as a coordinator does for the writes of
+ * clients.
  */
 public final class ImportAdmission {
   private ImportAdmission() {}

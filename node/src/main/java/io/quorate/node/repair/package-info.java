@@ -23,7 +23,7 @@
  *   <li>{@link io.quorate.node.repair.DamagedRows}: fetches the rows of damaged SSTables.
  *   <li>{@link io.quorate.node.repair.DamagedRegisters}: does the same for the registers of
  *       conditional updates. Both use {@code RefillFetch}.
- *   <li>{@link io.quorate.node.repair.ImportAdmission}: raises lifetime limits before an import.
+ *   <li>{@link io.quorate.node.repair.ImportAdmission}: holds the purge before an import.
  *   <li>{@link io.quorate.node.repair.RepairCounters}: statistics of the comparisons.
  * </ul>
  *

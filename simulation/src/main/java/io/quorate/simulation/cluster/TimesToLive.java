@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The times to live in one run of {@code DeletedRows}. Most values expire within seconds, so that
- * they are dropped while a node is away. In two of three runs, some values live longer from a
- * random time on. A dropped value must not uncover one of these on the node that was away.
+ * they expire while a node is away. In two of three runs, some values live longer from a random
+ * time on. A dropped value must not uncover one of these on the node that was away.
  */
 public final class TimesToLive {
   private static final int SHORT_SECONDS = 4;
@@ -32,7 +32,7 @@ public final class TimesToLive {
     this.otherFromNanos = world.nowNanos() + TimeUnit.SECONDS.toNanos(world.random().nextInt(90));
   }
 
-  /** Returns the options of a table with a lifetime limit: time windows, or a default TTL. */
+  /** Returns the options of a table for expiring values: time windows, or a default TTL. */
   public TableOptions options(boolean compactsByItself) {
     return KeyedTables.options(
         Map.of(

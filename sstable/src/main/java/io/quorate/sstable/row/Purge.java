@@ -17,23 +17,19 @@ public record Purge(long beforeSeconds, long belowTimestampMicros, long sinceMic
 
   /**
    * The state of a replica that may lack recent writes. It may still have the older values that a
-   * tombstone or an expired value covers. The replica does not need this data in two cases: it has
-   * received the data, or all these older values have expired.
+   * tombstone or an expired value covers.
    *
    * @param receivedSeconds the replica has the data whose write and timestamp are before this wall
    *     time
-   * @param expiredBelowMicros all values of the table with a lower timestamp have expired, on all
-   *     nodes
    */
-  public record Lag(long receivedSeconds, long expiredBelowMicros) {
+  public record Lag(long receivedSeconds) {
     /** No replica is absent. */
-    public static final Lag NONE = new Lag(Long.MAX_VALUE, Long.MAX_VALUE);
+    public static final Lag NONE = new Lag(Long.MAX_VALUE);
 
     /** Returns whether the replica needs a tombstone or an expired value. */
     public boolean needs(long timestampMicros, long writtenSeconds) {
-      return timestampMicros >= expiredBelowMicros
-          && (writtenSeconds >= receivedSeconds
-              || timestampMicros >= TimeUnit.SECONDS.toMicros(receivedSeconds));
+      return writtenSeconds >= receivedSeconds
+          || timestampMicros >= TimeUnit.SECONDS.toMicros(receivedSeconds);
     }
   }
 

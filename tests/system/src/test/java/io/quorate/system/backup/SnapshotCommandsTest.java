@@ -81,14 +81,6 @@ class SnapshotCommandsTest {
         }
         assertThat(second.tool(0, "import", backup.toString(), "one")).contains("1 table");
         assertThat(rows(session)).isEqualTo(model);
-
-        // The imported values do not expire, so other nodes must not rely on the TTL of the table.
-        session.execute("DROP TABLE app.t");
-        session.execute(
-            "CREATE TABLE app.t (k int PRIMARY KEY, z int, v text) WITH default_time_to_live = 3600");
-        assertThat(second.tool(0, "tablestats")).contains("app.t: lifetime limit 1h 03m");
-        second.tool(0, "import", backup.toString(), "one");
-        assertThat(second.tool(0, "tablestats")).doesNotContain("lifetime limit");
       }
 
       damage(first.directory().resolve("data/storage/snapshots/one"));
