@@ -262,8 +262,7 @@ public final class SimulatedReplicas {
               (table, reduction, nowSeconds) -> null,
               memory.open());
       hintDelivery =
-          new HintDelivery(
-              info.hostId(), environment.clock(), ring, internode, local, node -> true);
+          new HintDelivery(info.hostId(), environment, ring, internode, local, node -> true);
       ReplicaService requests = new ReplicaService(info.hostId(), ring, internode, local);
       CheckedClock checked = CheckedClock.trusting(environment.clock());
       ClusterClock clock =
@@ -444,7 +443,7 @@ public final class SimulatedReplicas {
     /** Returns the hint for a write that is planned with the present metadata. */
     public byte[] hint(int key) {
       ClusterMetadata now = ring.metadata();
-      return new HintedMutation(now.epoch(), Mutation.of(mutation(key))).encode();
+      return new HintedMutation(now.epoch(), Mutation.of(mutation(key)), false).encode();
     }
 
     /** Adopts metadata with a truncation. As in a node, the table is truncated first. */

@@ -76,6 +76,10 @@ final class UndoMistakes {
               test -> test.noWriteFailsOrIsLostBesideATruncation(ConsistencyLevel.ANY),
               new Edit("coordinator.write.WriteCoordination", "counts && isNewAtAny", "false")),
           story(
+              "HINTS_AT_ANY_ARE_DISCARDED",
+              test -> test.aWriteThatOnlyAHintHasIsRestored("DROP TABLE k.t"),
+              new Edit("coordinator.write.HintDelivery", "hint.isAcknowledgement()", "false")),
+          story(
               "READS_SEE_TRUNCATED_FILES",
               UndoTest::aTruncationShowsNoDeletedRow,
               new Edit("sstable.StorageEngine", "table.beginTruncation();", "")),

@@ -9,6 +9,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Restore;
+import io.quorate.node.data.HintedHandoff;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Murmur3;
@@ -183,6 +184,27 @@ class UndoTest {
     story.await(() -> story.cluster.hosts().stream().noneMatch(story.cluster::hasHints));
     undo(snapshots().getFirst());
     assertThat(story.values()).isEqualTo(ROWS + answers.size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TRUNCATE k.t", "DROP TABLE k.t"})
+  void aWriteThatOnlyAHintHasIsRestored(String mistake) {
+    story = new StoryCluster(3, cluster -> cluster.setHintWindow(3_600_000)).withTable(1, "");
+    HintedHandoff hints = story.cluster.node(story.first).parts().data().hints();
+    hints.setPaused(true, () -> {});
+    story.last.kill();
+    story.runFor(20);
+    IntStream.range(0, ROWS).forEach(k -> story.run(story.first, ConsistencyLevel.ANY, insert(k)));
+    story.start(story.last);
+    story.runFor(5);
+    assertThat(story.values()).isLessThan(ROWS);
+    story.run(mistake);
+    story.runFor(1);
+
+    assertThatThrownBy(() -> undo(snapshots().getFirst())).hasMessageContaining("hints");
+    story.world.after(1_000_000_000, () -> hints.setPaused(false, () -> {}));
+    undo(snapshots().getFirst());
+    assertThat(story.values()).isEqualTo(ROWS);
   }
 
   @Test

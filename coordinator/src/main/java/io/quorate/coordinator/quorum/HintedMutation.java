@@ -11,15 +11,19 @@ import java.util.Arrays;
  * so that it does not restore rows that were truncated since.
  *
  * <pre>
- *   hint := epoch i64 | mutation
+ *   hint := isAcknowledgement 1 bit | epoch 63 bits | mutation
  * </pre>
+ *
+ * @param isAcknowledgement whether the hint has counted for a write at {@code ANY}. Then it may be
+ *     the only copy. Always false before {@code Feature.SAFE_UNDO}
  */
-public record HintedMutation(long epoch, Mutation mutation) {
+public record HintedMutation(long epoch, Mutation mutation, boolean isAcknowledgement) {
   private static final int HEADER_BYTES = Long.BYTES;
 
   public byte[] encode() {
     byte[] bytes = mutation.bytes();
-    return ByteBuffer.allocate(HEADER_BYTES + bytes.length).putLong(epoch).put(bytes).array();
+    long header = isAcknowledgement ? epoch | Long.MIN_VALUE : epoch;
+    return ByteBuffer.allocate(HEADER_BYTES + bytes.length).putLong(header).put(bytes).array();
   }
 
   /**
@@ -32,8 +36,10 @@ public record HintedMutation(long epoch, Mutation mutation) {
   }
 
   public static HintedMutation decode(byte[] hint) {
+    long header = ByteBuffer.wrap(hint).getLong();
     return new HintedMutation(
-        ByteBuffer.wrap(hint).getLong(),
-        Mutation.of(Arrays.copyOfRange(hint, HEADER_BYTES, hint.length)));
+        header & Long.MAX_VALUE,
+        Mutation.of(Arrays.copyOfRange(hint, HEADER_BYTES, hint.length)),
+        header < 0);
   }
 }

@@ -242,7 +242,8 @@ public final class Replicas {
     if (stored != null) {
       awaitedHints.increment();
     }
-    HintedMutation hint = new HintedMutation(epoch, mutation);
+    boolean isMarked = stored != null && ring.metadata().features().contains(Feature.SAFE_UNDO);
+    HintedMutation hint = new HintedMutation(epoch, mutation, isMarked);
     hints.keep(replica.hostId(), hint.encode(), stored);
   }
 

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.Murmur3;
@@ -79,6 +80,16 @@ record BatchEntry(
               .partitionDeletion(micros, nowSeconds)
               .finish());
     }
+  }
+
+  /** Returns the entry of a late write. The calling shard owns its token. */
+  static BatchEntry ofLateWrite(Environment environment, byte[] mutation, long plannedEpoch) {
+    UUID id;
+    do {
+      id = environment.random().nextUuid();
+    } while (!environment.shards().owner(token(id)).isCurrent());
+    long micros = environment.clock().wallMicros();
+    return new BatchEntry(id, micros, plannedEpoch, encode(List.of(mutation)), false, null, micros);
   }
 
   /** Returns the entry for the log of this node. */

@@ -68,9 +68,9 @@ import org.slf4j.LoggerFactory;
  * entry stays until each mutation has reached a quorum.
  *
  * <p>The log also has the writes that an auto snapshot lacks, for as long as that exists. These are
- * incomplete batches, and <em>late writes</em>: a conditional update, a transaction or an increment
- * was decided before a {@code TRUNCATE} or {@code DROP}, and reached the rows too late. A late
- * write is never replayed. Only an undo sends it.
+ * incomplete batches, and <em>late writes</em>: a conditional update, a transaction, an increment
+ * or a write at {@code ANY} was decided before a {@code TRUNCATE} or {@code DROP}, and reached the
+ * rows too late. A late write is never replayed. Only an undo sends it.
  *
  * <p>Safe for use from every shard; replay runs on the shard that started it.
  */
@@ -314,15 +314,9 @@ public final class BatchLog {
 
   /** Returns the entry for a late write. The calling shard owns its token, and must apply it. */
   public Mutation lateWrite(byte[] mutation, long plannedEpoch) {
-    UUID id;
-    do {
-      id = environment.random().nextUuid();
-    } while (!environment.shards().owner(BatchEntry.token(id)).isCurrent());
-    replayNeed.stored(id);
-    long micros = environment.clock().wallMicros();
-    return new BatchEntry(
-            id, micros, plannedEpoch, BatchEntry.encode(List.of(mutation)), false, null, micros)
-        .mutation();
+    BatchEntry entry = BatchEntry.ofLateWrite(environment, mutation, plannedEpoch);
+    replayNeed.stored(entry.id());
+    return entry.mutation();
   }
 
   /** Stores a late write. {@code then} runs on the calling shard, also after a failure. */

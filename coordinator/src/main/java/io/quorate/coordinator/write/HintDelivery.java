@@ -16,6 +16,7 @@ import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
+import io.quorate.environment.Environment;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
@@ -29,7 +30,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -59,6 +59,7 @@ public final class HintDelivery {
   private static final long SLOW_BYTES_PER_SECOND = 32 << 10;
 
   private final UUID hostId;
+  private final Environment environment;
   private final Clock clock;
   private final MetadataRing ring;
   private final Internode internode;
@@ -79,14 +80,15 @@ public final class HintDelivery {
    */
   public HintDelivery(
       UUID hostId,
-      Clock clock,
+      Environment environment,
       MetadataRing ring,
       Internode internode,
       LocalReplica local,
       Predicate<UUID> alive) {
     this.alive = alive;
     this.hostId = hostId;
-    this.clock = clock;
+    this.environment = environment;
+    this.clock = environment.clock();
     this.ring = ring;
     this.internode = internode;
     this.local = local;
@@ -156,11 +158,11 @@ public final class HintDelivery {
     Mutation mutation = hint.mutation();
     TableMetadata table = metadata.table(mutation.tableId());
     if (table == null) {
-      whenCaughtUp(() -> ring.metadata().table(mutation.tableId()) == null, acknowledged);
+      discardIfDropped(hint, acknowledged);
       return;
     }
     if (hint.epoch() < metadata.truncatedAt(table)) {
-      acknowledged.accept(true);
+      discard(hint, acknowledged);
       return;
     }
     if (PurgeHorizon.isLate(metadata, hint.epoch())
@@ -258,11 +260,31 @@ public final class HintDelivery {
    * Decides after catching up with the metadata: a node that has just started may not know the
    * table yet.
    */
-  private void whenCaughtUp(BooleanSupplier isDropped, Consumer<Boolean> acknowledged) {
+  private void discardIfDropped(HintedMutation hint, Consumer<Boolean> acknowledged) {
     ring.catchUp(
         clock.nanos() + TIMEOUT_NANOS,
-        () -> acknowledged.accept(isDropped.getAsBoolean()),
+        () -> {
+          if (ring.metadata().table(hint.mutation().tableId()) == null) {
+            discard(hint, acknowledged);
+          } else {
+            acknowledged.accept(false);
+          }
+        },
         failure -> acknowledged.accept(false));
+  }
+
+  /**
+   * Ends a hint whose table was truncated or dropped. No snapshot may have a write at {@code ANY},
+   * so the {@link BatchLog} keeps it for an undo.
+   */
+  private void discard(HintedMutation hint, Consumer<Boolean> acknowledged) {
+    if (hint.isAcknowledgement()
+        && local.engine().autoSnapshots().includes(hint.mutation(), hint.epoch())) {
+      BatchEntry late = BatchEntry.ofLateWrite(environment, hint.mutation().bytes(), hint.epoch());
+      local.apply(late.mutation(), new AllOf(1, acknowledged));
+    } else {
+      acknowledged.accept(true);
+    }
   }
 
   /**

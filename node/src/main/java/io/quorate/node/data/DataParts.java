@@ -152,7 +152,7 @@ public record DataParts(
     HintDelivery delivery =
         new HintDelivery(
             node.hostId(),
-            node.checkedClock(),
+            node.environment().withClock(node.checkedClock()),
             node.ring(),
             node.internode(),
             local,

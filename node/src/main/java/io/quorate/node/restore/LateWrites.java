@@ -22,6 +22,8 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangePosition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +58,7 @@ final class LateWrites {
     RangePosition start = RangePosition.startOf(Long.MIN_VALUE);
     return source.removed().tables().isEmpty()
         ? NOTHING
-        : awaitDecisions().then(sendFrom(start)).then(completeFrom(start));
+        : awaitDecisions().then(awaitHints()).then(sendFrom(start)).then(completeFrom(start));
   }
 
   private Procedure awaitDecisions() {
@@ -71,6 +73,30 @@ final class LateWrites {
                             "a transaction from before the TRUNCATE has not ended; see 'nodetool transactions'")
                         : NOTHING);
     return isPartial ? NOTHING : attempt(check, MAX_ATTEMPTS);
+  }
+
+  /** The delivery of its hint moves a write at {@code ANY} to the batch log. */
+  private Procedure awaitHints() {
+    return isPartial
+        ? NOTHING
+        : steps()
+            .<Map<UUID, Long>>receive(
+                marked -> data.hints().mark(node.shard(), marked), this::awaitDelivery);
+  }
+
+  /** Waits for as long as the delivery makes progress. */
+  private Procedure awaitDelivery(Map<UUID, Long> files) {
+    long delivered = data.hints().stats().delivered();
+    Procedure check =
+        steps()
+            .then(() ->
+                data.hints().undelivered(files).isEmpty()
+                    ? NOTHING
+                    : fail(
+                        "undelivered hints may have writes at ANY; see 'nodetool listpendinghints', or add --partial"));
+    return attempt(check, MAX_ATTEMPTS)
+        .orElse(
+            why -> data.hints().stats().delivered() > delivered ? awaitDelivery(files) : fail(why));
   }
 
   private Procedure sendFrom(@Nullable RangePosition from) {
