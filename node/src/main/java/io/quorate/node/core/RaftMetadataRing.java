@@ -58,8 +58,11 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   /** An operation on the metadata may take as long as this many writes. */
   private static final int TIMEOUT_WRITES = 20;
 
-  /** The time limit of an attempt of {@link #awaitRecovery}, and the pause after it. */
+  /** The time limit of an attempt of {@link #awaitRecovery}. */
   private static final long RECOVERY_NANOS = 10_000_000_000L;
+
+  /** The first attempt usually fails at once, because the node has not heard the leader yet. */
+  private static final long RECOVERY_PAUSE_NANOS = 500_000_000;
 
   private final Environment environment;
   private final Shard shard;
@@ -425,7 +428,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     catchUp(
         environment.clock().nanos() + RECOVERY_NANOS,
         preparation::recovered,
-        _ -> shard.schedule(RECOVERY_NANOS, this::awaitRecovery));
+        _ -> shard.schedule(RECOVERY_PAUSE_NANOS, this::awaitRecovery));
   }
 
   /**
