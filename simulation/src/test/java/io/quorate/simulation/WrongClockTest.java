@@ -292,9 +292,9 @@ class WrongClockTest {
   void whileTwoClocksDifferNoLifetimeBeginsOrEnds(int direction) {
     StoryCluster nodes = new StoryCluster(2, _ -> {}).withTable(2, "");
     write(nodes, nodes.first);
-    nodes.last.kill();
+    nodes.cluster.hosts().forEach(SimulatedHost::kill); // so neither clock has agreed before
     nodes.last.jumpClock(direction * ERROR_MICROS);
-    nodes.start(nodes.last);
+    nodes.cluster.startAll();
     String insert =
         "INSERT INTO k.t (k, v) VALUES (1, 2) USING TTL 1800 AND TIMESTAMP "
             + nodes.cluster.clock(nodes.first).wallMicros();

@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * nodes differ. All nodes must follow the same clock even so. Therefore a clock that its sender has
  * <i>checked</i> against a full sample is followed up to 5 s above this node's limit.
  *
+ * <p>An even number of clocks has two in the middle. The earlier one is the median, unless only the
+ * later one is <i>steady</i>: it still shows the time on which most clocks have last agreed. So the
+ * clocks of one data centre do not outvote those of another one of the same size.
+ *
  * <p>A reading is as old as its message, whose delay is known only within bounds ({@link
  * LinkProbe}). So the median has bounds too. A clock is wrong only if it is ahead of the upper one.
  *
@@ -74,11 +78,17 @@ final class ClockLead {
    * The clock readings of a node, in microseconds since the Unix epoch.
    *
    * @param isSample true if the wall clock counts in the median of the receiver
+   * @param isSteady true if the wall clock is {@linkplain ClockLead#isSteady steady}
    * @param isChecked true if the sender has {@link #hasFullSample a full sample}
    * @param surplusMicros the least offer that the sender knows in the period of its cluster clock
    */
   record Clocks(
-      long clusterMicros, long wallMicros, boolean isSample, boolean isChecked, int surplusMicros) {
+      long clusterMicros,
+      long wallMicros,
+      boolean isSample,
+      boolean isSteady,
+      boolean isChecked,
+      int surplusMicros) {
     /** The year 2200. Later readings are invalid. */
     private static final long LATEST_MICROS = 7_258_118_400_000_000L;
 
@@ -94,11 +104,11 @@ final class ClockLead {
     }
 
     Clocks(long clusterMicros, long wallMicros, boolean isSample, boolean isChecked) {
-      this(clusterMicros, wallMicros, isSample, isChecked, 0);
+      this(clusterMicros, wallMicros, isSample, false, isChecked, 0);
     }
 
     Clocks offering(int micros) {
-      return new Clocks(clusterMicros, wallMicros, isSample, isChecked, micros);
+      return new Clocks(clusterMicros, wallMicros, isSample, isSteady, isChecked, micros);
     }
 
     long period() {
@@ -136,6 +146,12 @@ final class ClockLead {
 
   /** The number of other nodes whose wall clocks count in the median. */
   private int samples;
+
+  /** The last median that most clocks were near to. */
+  private long agreedLead = Long.MIN_VALUE / 2;
+
+  /** True if the median is the later one of two clocks, because only that one is steady. */
+  private boolean isTieBroken;
 
   private long wallLead;
   private long lead;
@@ -258,7 +274,7 @@ final class ClockLead {
   private void update() {
     long limit = limit();
     boolean isLeapUndone = lead > limit && Math.abs(median - leadBeforeLeap) <= MAX_AHEAD_MICROS;
-    if (lead > limit && (wallLead > limit || isLeapUndone)) {
+    if (lead > limit && ((wallLead > limit && !haveOthersGoneBack()) || isLeapUndone)) {
       // This node has followed a wrong clock: its own until it heard of the others, or most clocks
       // until they were corrected. Start over.
       leadBeforeLeap = NO_LEAP;
@@ -290,7 +306,7 @@ final class ClockLead {
     return reading.clusterLead() <= limit() + (reading.clocks.isChecked ? MAX_AHEAD_MICROS : 0);
   }
 
-  /** Finds the median of the samples and this node's wall clock; the lower one of two. */
+  /** Finds the median of the samples and this node's wall clock. */
   private void findMedian() {
     long[] low = new long[others.size() + 1];
     long[] high = new long[low.length];
@@ -302,14 +318,49 @@ final class ClockLead {
         high[samples++] = reading.wallLead() + delay.mostMicros();
       }
     }
-    median = medianWithOwn(low);
-    highMedian = medianWithOwn(high);
+    sortWithOwn(low);
+    sortWithOwn(high);
+    int earlier = samples / 2;
+    int later = (samples + 1) / 2;
+    boolean isTie = low[later] - high[earlier] > MAX_AHEAD_MICROS;
+    isTieBroken = isTie && hasSteadyClockAt(low[later]) && !hasSteadyClockAt(low[earlier]);
+    median = low[isTieBroken ? later : earlier];
+    highMedian = high[isTieBroken ? later : earlier];
+    if (samples > 0 && !isTie) {
+      agreedLead = medianLead();
+    }
   }
 
-  private long medianWithOwn(long[] leads) {
+  private boolean hasSteadyClockAt(long someLead) {
+    return (isSteady() && areNear(wallLead, someLead))
+        || others.values().stream()
+            .anyMatch(other -> other.clocks.isSteady && areNear(other.wallLead(), someLead));
+  }
+
+  private static boolean areNear(long oneLead, long otherLead) {
+    return Math.abs(oneLead - otherLead) <= MAX_AHEAD_MICROS;
+  }
+
+  /** Returns whether this node's wall clock shows the time on which most clocks last agreed. */
+  boolean isSteady() {
+    return areNear(wallLead, agreedLead);
+  }
+
+  /**
+   * Returns whether most wall clocks were set back. Their nodes keep the cluster clock, so this
+   * node has to keep it too.
+   */
+  private boolean haveOthersGoneBack() {
+    return others.values().stream()
+        .anyMatch(other ->
+            other.wallLead() <= limit()
+                && other.clusterLead() > limit() + MAX_AHEAD_MICROS
+                && areNear(other.clusterLead(), lead));
+  }
+
+  private void sortWithOwn(long[] leads) {
     leads[samples] = wallLead;
     Arrays.sort(leads, 0, samples + 1);
-    return leads[samples / 2];
   }
 
   /** Returns the lead of the cluster clock. */
@@ -334,7 +385,8 @@ final class ClockLead {
   boolean isMedianConfirmed() {
     // With one sample, the median is the earlier of two clocks. The later one must be near it.
     return samples > 1
-        || (!isWrong()
+        || isTieBroken
+        || (offsetMicros() <= MAX_AHEAD_MICROS
             && others.values().stream()
                 .filter(Reading::isSample)
                 .anyMatch(other -> other.wallLead() - wallLead <= MAX_AHEAD_MICROS));
@@ -342,7 +394,7 @@ final class ClockLead {
 
   /** Returns whether this node's wall clock is too far ahead to give timestamps. */
   boolean isWrong() {
-    return offsetMicros() > MAX_AHEAD_MICROS;
+    return offsetMicros() > MAX_AHEAD_MICROS && !haveOthersGoneBack();
   }
 
   /** Returns whether the cluster clock of another node is too far ahead to be followed. */

@@ -29,10 +29,11 @@ import org.slf4j.LoggerFactory;
  * selects the clock to follow. The same messages measure the links for {@link Peers}.
  *
  * <pre>
- *   CLOCK := cluster clock i64 | wall clock i64 | is sample u8 | is checked u8
+ *   CLOCK := cluster clock i64 | wall clock i64 | sample u8 | is checked u8
  *          | is only an echo u8 | sent i64 | echo i64 | held i64 | is new u8     see LinkProbe
  *          | sync u32 | nearest u32                                              see LinkWatch
  *          | surplus u32 | merge u32, unless both are 0                          see ClockLead
+ *   sample := 0 (no) | 1 (yes) | 2 (yes, of a steady clock; release 0.3.0 reads this as 1)
  * </pre>
  *
  * <p>Release 0.2.0 lacks the last line. So such a node offers no surplus, and no node slows down.
@@ -91,7 +92,11 @@ public final class ClusterClock {
     static final int BYTES = 2 * Long.BYTES + 3 + LinkProbe.Stamp.BYTES + 2 * Integer.BYTES;
 
     static Message read(ByteBuf in) {
-      Clocks clocks = new Clocks(in.readLong(), in.readLong(), in.readBoolean(), in.readBoolean());
+      long clusterMicros = in.readLong();
+      long wallMicros = in.readLong();
+      int sample = in.readByte();
+      Clocks clocks =
+          new Clocks(clusterMicros, wallMicros, sample != 0, sample == 2, in.readBoolean(), 0);
       boolean isOnlyEcho = in.readBoolean();
       LinkProbe.Stamp stamp =
           new LinkProbe.Stamp(in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
@@ -213,7 +218,7 @@ public final class ClusterClock {
         ByteBuffer.allocate(Message.BYTES + (hasMore ? 2 * Integer.BYTES : 0))
             .putLong(clusterMicros)
             .putLong(wallMicrosAt(nowMicros))
-            .put((byte) (isSample ? 1 : 0))
+            .put((byte) (!isSample ? 0 : lead.isSteady() ? 2 : 1))
             .put((byte) (lead.hasFullSample() ? 1 : 0))
             .put((byte) (isOnlyEcho ? 1 : 0));
     links.stamp(node, nowMicros).write(message);

@@ -247,7 +247,7 @@ class ClockLeadTest {
     ClockLead lead = new ClockLead(0, EPOCH - SECOND);
     lead.setAllUp(true);
     lead.tick(0, EPOCH - 4 * SECOND);
-    Clocks clocks = new Clocks(EPOCH, EPOCH - 3 * SECOND, true, false, offer);
+    Clocks clocks = new Clocks(EPOCH, EPOCH - 3 * SECOND, true, false, false, offer);
     lead.record(node(1), clocks, NO_DELAY, SECOND);
 
     assertThat(lead.pace().leadAt(20 * SECOND)).isEqualTo(EPOCH - SECOND - offer);
