@@ -48,6 +48,9 @@ final class PaxosRound extends TimeoutWheel.Entry {
   /** The least interval between the probes of a replica. Slow rounds lengthen it. */
   private static final long PROBE_NANOS = 1_000_000_000;
 
+  /** The least wait for the other replicas, after one has asked for a new ballot or a repair. */
+  private static final long GRACE_NANOS = 50_000_000;
+
   /** A request that probes keep overtaking is slow, and further copies would add to the load. */
   private static final int MAX_RESENDS = 2;
 
@@ -301,12 +304,12 @@ final class PaxosRound extends TimeoutWheel.Entry {
         case PaxosReply.Higher refusal -> {
           higher = Ballot.later(higher, refusal.ballot());
           refused(replica);
-          failIfSickIsNeeded();
+          failUnlessOthersAreQuick();
         }
         case PaxosReply.Differs differs -> {
           rowsDiffer = true;
           refused(replica);
-          failIfSickIsNeeded();
+          failUnlessOthersAreQuick();
         }
         case PaxosReply.Missing missing -> {
           if (predecessor == null) {
@@ -384,7 +387,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
   }
 
   /** A new ballot or a repair lets the healthy replicas decide, which is quicker than a wait. */
-  private void failIfSickIsNeeded() {
+  private void failUnlessOthersAreQuick() {
     List<NodeInfo> others = new ArrayList<>(quorum.targets());
     others.removeIf(each ->
         refusing.contains(each)
@@ -392,6 +395,12 @@ final class PaxosRound extends TimeoutWheel.Entry {
             || (!granted.containsKey(each) && replicas.internode().peers().isSick(each)));
     if (!quorum.isReachedBy(others)) {
       fail();
+    } else if (!ended) {
+      long endNanos = replicas.nowNanos() + Math.max(GRACE_NANOS, 2 * replicas.roundNanos(quorum));
+      if (endNanos - deadlineNanos < 0) {
+        deadlineNanos = endNanos;
+        replicas.internode().timeouts().enter(this, endNanos);
+      }
     }
   }
 
