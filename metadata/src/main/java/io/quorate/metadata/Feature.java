@@ -93,6 +93,9 @@ public final class Feature {
   /** The elements of a new list have identifiers that those of no other list have. */
   public static final String DISTINCT_LISTS = "distinct-lists";
 
+  /** A node fetches committed changes of the metadata from any node, also without a leader. */
+  public static final String PEER_CATCH_UP = "peer-catch-up";
+
   /** A backup schedule that is switched off keeps its other options. */
   public static final String PAUSED_SCHEDULES = "paused-schedules";
 
@@ -117,6 +120,7 @@ public final class Feature {
                   COUNTER_TERMS,
                   DISTINCT_LISTS,
                   PAUSED_SCHEDULES,
+                  PEER_CATCH_UP,
                   GRACE_PERIODS,
                   REPLICATION_CHECKS,
                   CONSTRAINTS,

@@ -137,7 +137,10 @@ public final class RunningNode {
     node.ring().onNodes(this::followNodes);
     node.ring()
         .onMetadata(metadata ->
-            node.membership().updateSelf(self -> self.withSchemaVersion(metadata.schemaVersion())));
+            node.membership()
+                .updateSelf(self ->
+                    self.withSchemaVersion(metadata.schemaVersion())
+                        .withMetadataEpoch(metadata.epoch())));
     node.ring().onMetadata(_ -> publishBuiltViews());
     parts.metadataRing().votingRight().follow();
 
@@ -171,15 +174,13 @@ public final class RunningNode {
 
   /** Publishes this node's load and metadata epoch by gossip, and looks for problems. */
   private void publishLoad() {
-    long epoch = node.metadata().epoch();
     parts
         .watch()
         .check(
             node.engine(),
             () -> {
               long load = parts.watch().metrics().tableBytes();
-              node.membership()
-                  .updateSelf(self -> self.withLoadBytes(load).withMetadataEpoch(epoch));
+              node.membership().updateSelf(self -> self.withLoadBytes(load));
             });
     publishBuiltViews();
     problemWatch.check();

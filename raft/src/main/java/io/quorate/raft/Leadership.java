@@ -8,11 +8,9 @@ import io.quorate.raft.Message.AppendRequest;
 import io.quorate.raft.Message.Heartbeat;
 import io.quorate.raft.Message.HeartbeatReply;
 import io.quorate.raft.Message.ReadIndexReply;
-import io.quorate.raft.Message.SnapshotChunk;
 import io.quorate.raft.Message.SnapshotChunkReply;
 import io.quorate.raft.Message.TimeoutNow;
 import io.quorate.raft.RaftCore.ProposeResult;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -306,18 +304,7 @@ final class Leadership {
     if (snapshot == null) {
       return;
     }
-    int offset = progress.snapshotOffset();
-    int end = (int) Math.min(snapshot.data().length, (long) offset + config.snapshotChunkBytes());
-    core.send(
-        to,
-        new SnapshotChunk(
-            term,
-            snapshot.index(),
-            snapshot.term(),
-            snapshot.configuration(),
-            offset,
-            snapshot.data().length,
-            Arrays.copyOfRange(snapshot.data(), offset, end)));
+    core.send(to, snapshot.chunk(term, progress.snapshotOffset(), config.snapshotChunkBytes()));
   }
 
   private void broadcastHeartbeats() {

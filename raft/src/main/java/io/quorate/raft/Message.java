@@ -118,6 +118,29 @@ public sealed interface Message {
   record Subscribe(long term, PeerId subscriber, long lastIndex) implements ToCore {}
 
   /**
+   * Asks any member for the committed entries after {@code commit}; see {@link CatchUp}.
+   *
+   * @param snapshotOffset the bytes of the receiver's snapshot that the sender has already
+   */
+  record CatchUpRequest(long term, long commit, int snapshotOffset) implements ToCore {}
+
+  /** An answer to a {@link CatchUpRequest}. Its sender need not be the leader. */
+  record CommittedEntries(AppendRequest append) implements ToCore {
+    @Override
+    public long term() {
+      return append.term();
+    }
+  }
+
+  /** The answer to a {@link CatchUpRequest} for entries that were compacted. */
+  record CommittedChunk(SnapshotChunk chunk) implements ToCore {
+    @Override
+    public long term() {
+      return chunk.term();
+    }
+  }
+
+  /**
    * The hash of a member's state after entry {@code index}, sent to the leader. With {@code
    * isVerdict}, the leader sends the hash of the majority to a member that has another one.
    * Exchanged between drivers; the core does not see it.

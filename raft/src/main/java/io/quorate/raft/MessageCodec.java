@@ -6,6 +6,9 @@ import io.netty.buffer.Unpooled;
 import io.quorate.raft.Message.AppendAccepted;
 import io.quorate.raft.Message.AppendRejected;
 import io.quorate.raft.Message.AppendRequest;
+import io.quorate.raft.Message.CatchUpRequest;
+import io.quorate.raft.Message.CommittedChunk;
+import io.quorate.raft.Message.CommittedEntries;
 import io.quorate.raft.Message.Forward;
 import io.quorate.raft.Message.Heartbeat;
 import io.quorate.raft.Message.HeartbeatReply;
@@ -67,25 +70,13 @@ final class MessageCodec {
       case VoteRequest m ->
           kind(out, 3, m.term(), m.lastIndex(), m.lastTerm()).writeBoolean(m.transfer());
       case VoteReply m -> kind(out, 4, m.term()).writeBoolean(m.granted());
-      case AppendRequest m -> {
-        kind(out, 5, m.term(), m.prevIndex(), m.prevTerm(), m.commit());
-        out.writeInt(m.entries().size());
-        for (Entry entry : m.entries()) {
-          out.writeByte(entry.kind().code()).writeLong(entry.term()).writeLong(entry.index());
-          writeBytes(out, entry.command());
-        }
-      }
+      case AppendRequest m -> writeAppend(out, 5, m);
       case AppendAccepted m -> kind(out, 6, m.term(), m.matchIndex());
       case AppendRejected m -> kind(out, 7, m.term(), m.prevIndex(), m.hintIndex(), m.hintTerm());
       case Heartbeat m ->
           kind(out, 8, m.term(), m.commit(), m.readSequence()).writeBoolean(m.isPaced());
       case HeartbeatReply m -> kind(out, 9, m.term(), m.readSequence());
-      case SnapshotChunk m -> {
-        kind(out, 10, m.term(), m.snapshotIndex(), m.snapshotTerm());
-        writeBytes(out, m.configuration().encode());
-        out.writeInt(m.offset()).writeInt(m.totalBytes());
-        writeBytes(out, m.bytes());
-      }
+      case SnapshotChunk m -> writeChunk(out, 10, m);
       case SnapshotChunkReply m ->
           kind(out, 11, m.term(), m.snapshotIndex()).writeInt(m.nextOffset());
       case TimeoutNow m -> kind(out, 12, m.term());
@@ -103,6 +94,9 @@ final class MessageCodec {
               .writeLong(m.hash().value())
               .writeBoolean(m.isVerdict());
       case Superseded m -> m.next().write(kind(out, 18));
+      case CatchUpRequest m -> kind(out, 19, m.term(), m.commit()).writeInt(m.snapshotOffset());
+      case CommittedEntries m -> writeAppend(out, 20, m.append());
+      case CommittedChunk m -> writeChunk(out, 21, m.chunk());
     }
     CRC32C crc = new CRC32C();
     crc.update(out.array(), out.arrayOffset(), out.writerIndex());
@@ -169,6 +163,12 @@ final class MessageCodec {
       case ReadIndexReply m -> checkNumber(m.index());
       case Subscribe m -> checkNumber(m.lastIndex());
       case StateReport m -> checkNumber(m.index());
+      case CatchUpRequest m -> {
+        checkNumber(m.commit());
+        checkNumber(m.snapshotOffset());
+      }
+      case CommittedEntries m -> checkNumbers(m.append());
+      case CommittedChunk m -> checkNumbers(m.chunk());
       case PreVoteReply _,
           VoteReply _,
           HeartbeatReply _,
@@ -205,22 +205,12 @@ final class MessageCodec {
       case 2 -> new PreVoteReply(in.readLong(), in.readBoolean());
       case 3 -> new VoteRequest(in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
       case 4 -> new VoteReply(in.readLong(), in.readBoolean());
-      case 5 ->
-          new AppendRequest(
-              in.readLong(), in.readLong(), in.readLong(), in.readLong(), readEntries(in));
+      case 5 -> readAppend(in);
       case 6 -> new AppendAccepted(in.readLong(), in.readLong());
       case 7 -> new AppendRejected(in.readLong(), in.readLong(), in.readLong(), in.readLong());
       case 8 -> new Heartbeat(in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
       case 9 -> new HeartbeatReply(in.readLong(), in.readLong());
-      case 10 ->
-          new SnapshotChunk(
-              in.readLong(),
-              in.readLong(),
-              in.readLong(),
-              Configuration.decode(readBytes(in)),
-              in.readInt(),
-              in.readInt(),
-              readBytes(in));
+      case 10 -> readChunk(in);
       case 11 -> new SnapshotChunkReply(in.readLong(), in.readLong(), in.readInt());
       case 12 -> new TimeoutNow(in.readLong());
       case 13 -> new ReadIndexRequest(in.readLong(), in.readLong());
@@ -240,8 +230,43 @@ final class MessageCodec {
         in.skipBytes(rest.position());
         yield new Superseded(next);
       }
+      case 19 -> new CatchUpRequest(in.readLong(), in.readLong(), in.readInt());
+      case 20 -> new CommittedEntries(readAppend(in));
+      case 21 -> new CommittedChunk(readChunk(in));
       default -> throw new MalformedRaftMessage("raft message kind " + kind + " is unknown");
     };
+  }
+
+  private static void writeAppend(ByteBuf out, int kind, AppendRequest m) {
+    kind(out, kind, m.term(), m.prevIndex(), m.prevTerm(), m.commit());
+    out.writeInt(m.entries().size());
+    for (Entry entry : m.entries()) {
+      out.writeByte(entry.kind().code()).writeLong(entry.term()).writeLong(entry.index());
+      writeBytes(out, entry.command());
+    }
+  }
+
+  private static AppendRequest readAppend(ByteBuf in) throws MalformedRaftMessage {
+    return new AppendRequest(
+        in.readLong(), in.readLong(), in.readLong(), in.readLong(), readEntries(in));
+  }
+
+  private static void writeChunk(ByteBuf out, int kind, SnapshotChunk m) {
+    kind(out, kind, m.term(), m.snapshotIndex(), m.snapshotTerm());
+    writeBytes(out, m.configuration().encode());
+    out.writeInt(m.offset()).writeInt(m.totalBytes());
+    writeBytes(out, m.bytes());
+  }
+
+  private static SnapshotChunk readChunk(ByteBuf in) throws MalformedRaftMessage {
+    return new SnapshotChunk(
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        Configuration.decode(readBytes(in)),
+        in.readInt(),
+        in.readInt(),
+        readBytes(in));
   }
 
   private static ByteBuf kind(ByteBuf out, int kind, long... fields) {

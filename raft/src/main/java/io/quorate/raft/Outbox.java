@@ -53,6 +53,9 @@ final class Outbox {
           case Message.ReadIndexRequest m -> false;
           case Message.ReadIndexReply m -> false;
           case Message.Subscribe m -> false;
+          case Message.CatchUpRequest m -> false;
+          case Message.CommittedEntries m -> false;
+          case Message.CommittedChunk m -> false;
         };
     boolean waits = promises || term != persisted.term();
     (waits ? afterPersist : atOnce).add(new Envelope(to, message));

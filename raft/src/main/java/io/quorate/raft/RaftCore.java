@@ -5,6 +5,9 @@ import io.quorate.environment.Randomness;
 import io.quorate.raft.Message.AppendAccepted;
 import io.quorate.raft.Message.AppendRejected;
 import io.quorate.raft.Message.AppendRequest;
+import io.quorate.raft.Message.CatchUpRequest;
+import io.quorate.raft.Message.CommittedChunk;
+import io.quorate.raft.Message.CommittedEntries;
 import io.quorate.raft.Message.Heartbeat;
 import io.quorate.raft.Message.HeartbeatReply;
 import io.quorate.raft.Message.PreVoteReply;
@@ -52,6 +55,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The leader sends entries before they are on its own disk, and counts itself only once they
  *       are (section 10.2.1).
  *   <li>Voters change by joint consensus (section 4.3). New voters have been learners before.
+ *   <li>Committed entries also spread without a leader ({@link CatchUp}).
  * </ul>
  *
  * <p>Owned by its driver's shard; not thread-safe.
@@ -134,6 +138,7 @@ public class RaftCore {
   private boolean withholdsVote;
 
   private final Outbox outbox;
+  private final CatchUp catchUp;
   private final List<ReadState> readStates = new ArrayList<>();
 
   /**
@@ -155,6 +160,7 @@ public class RaftCore {
     this.vote = hardState.vote();
     this.outbox = new Outbox(hardState, config.heartbeatTicks());
     this.log = new RaftLog(snapshot, tail, hardState.commit());
+    this.catchUp = new CatchUp(config, log, outbox, () -> term);
     if (hasLedAlone()) {
       log.commitTo(log.last());
     }
@@ -427,6 +433,7 @@ public class RaftCore {
   /** Advances the time by one {@link RaftConfig#tickNanos}. */
   public void tick() {
     outbox.tick(log.commit());
+    catchUp.tick();
     campaignTicks++;
     if (leader == null && role != RaftRole.LEARNER && !outbox.hasPersisted(term, vote)) {
       // This vote is sent only once it is on disk, and each voter may need two equally slow writes
@@ -493,6 +500,23 @@ public class RaftCore {
     }
   }
 
+  /**
+   * Fetches committed entries from one of the members that have more of them. A member with an
+   * empty log waits for a leader, because it does not know its ring yet.
+   */
+  void catchUpWith(List<PeerId> ahead) {
+    boolean getsSnapshot = incoming != null && leader != null;
+    if (log.commit() > 0 && log.applied() == log.commit() && !getsSnapshot) {
+      catchUp.askOneOf(ahead);
+    }
+  }
+
+  /** Returns whether no leader is known, or its heartbeat is overdue. */
+  boolean missesLeader() {
+    return leader == null
+        || (!isLeader() && !isPaced && electionElapsedTicks > config.heartbeatTicks());
+  }
+
   private Leadership leading() {
     return Objects.requireNonNull(leadership, "a leader leads");
   }
@@ -541,6 +565,9 @@ public class RaftCore {
         }
       }
       case ReadIndexReply m -> mayRead(m.context(), m.index());
+      case CatchUpRequest m -> catchUp.onRequest(from, m);
+      case CommittedEntries m -> learn(() -> catchUp.onEntries(from, m.append()));
+      case CommittedChunk m -> learn(() -> catchUp.onChunk(from, m.chunk()));
     }
   }
 
@@ -560,6 +587,7 @@ public class RaftCore {
     return switch (message) {
       // A pre-vote request does not start its term.
       case PreVoteRequest m -> true;
+      case CatchUpRequest m -> true;
       // A granted pre-vote carries the term of the election that this member would start.
       case PreVoteReply m when m.granted() -> true;
       // Section 4.2.3: a member that hears from a leader ignores elections, except in a transfer.
@@ -579,6 +607,8 @@ public class RaftCore {
           SnapshotChunkReply _,
           ReadIndexRequest _,
           ReadIndexReply _,
+          CommittedEntries _,
+          CommittedChunk _,
           Subscribe _ ->
           // A member that is no voter any more cannot depose the leader, however late its term is.
           (log.configuration().isVoter(from) || !hearsLeader())
@@ -627,6 +657,8 @@ public class RaftCore {
       }
       // A learner sends the last term that it knows, and asks for the current leader.
       case Subscribe m -> false;
+      // An entry that is committed stays so in each term.
+      case CatchUpRequest _, CommittedEntries _, CommittedChunk _ -> false;
       case PreVoteReply m -> true;
       case VoteReply m -> true;
       case AppendAccepted m -> true;
@@ -931,18 +963,17 @@ public class RaftCore {
       return;
     }
     incoming = null;
-    install(from, arriving.snapshot());
+    log.install(arriving.snapshot());
+    logChanged();
+    send(from, new AppendAccepted(term, m.snapshotIndex()));
   }
 
-  private void install(PeerId from, Snapshot snapshot) {
-    if (log.matches(snapshot.index(), snapshot.term())) {
-      // The log has all entries of the snapshot. Only the commit index is new.
-      log.commitTo(snapshot.index());
-    } else {
-      log.restore(snapshot);
+  /** A leader has all committed entries, unless their sender has a later term. */
+  private void learn(Runnable committed) {
+    if (!isLeader()) {
+      committed.run();
+      logChanged();
     }
-    logChanged();
-    send(from, new AppendAccepted(term, snapshot.index()));
   }
 
   // ---------------------------------------------------------------------------------------------

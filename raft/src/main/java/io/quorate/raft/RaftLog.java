@@ -239,8 +239,17 @@ final class RaftLog {
     return true;
   }
 
-  /** Replaces the whole log by a leader's snapshot. */
-  void restore(Snapshot from) {
+  /** Takes the snapshot of another member. */
+  void install(Snapshot sent) {
+    if (matches(sent.index(), sent.term())) {
+      // The log has all entries of the snapshot. Only the commit index is new.
+      commitTo(sent.index());
+    } else {
+      restore(sent);
+    }
+  }
+
+  private void restore(Snapshot from) {
     Invariant.check(from.index() > commit, "a snapshot goes forward", from.index(), commit);
     entries.clear();
     configurations.restart(from.index(), from.configuration());

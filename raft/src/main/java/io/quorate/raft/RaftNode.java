@@ -87,6 +87,7 @@ public final class RaftNode {
 
   private Supplier<Collection<PeerId>> sickMembers = List::of;
   private Supplier<Collection<PeerId>> liveMembers = List::of;
+  private Supplier<List<PeerId>> membersAhead = List::of;
 
   /** True if a majority of the voters was up at the last tick without a leader. */
   private boolean isMajorityUp;
@@ -188,6 +189,16 @@ public final class RaftNode {
    */
   public void liveMembers(Supplier<Collection<PeerId>> live) {
     liveMembers = live;
+  }
+
+  /**
+   * Sets the live members that have applied more than this one, the nearest first. This member
+   * fetches their committed entries. Call this before {@link #start}.
+   *
+   * @param ahead called on the shard
+   */
+  public void membersAhead(Supplier<List<PeerId>> ahead) {
+    membersAhead = ahead;
   }
 
   /** Reads the log and then joins the ring. The listener is told when it has. */
@@ -825,6 +836,9 @@ public final class RaftNode {
       leaderlessTicks = running.leader() == null ? leaderlessTicks + 1 : 0;
       if (leaderlessTicks % config.electionTicks() == config.electionTicks() - 1) {
         running.ask(contacts.get());
+      }
+      if (running.missesLeader() || tick % config.electionTicks() == 0) {
+        running.catchUpWith(membersAhead.get());
       }
       if (!expectsLeader()) {
         proposals.failAll(Refusal.NO_LEADER);

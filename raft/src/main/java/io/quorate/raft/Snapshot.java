@@ -22,6 +22,14 @@ public record Snapshot(long index, long term, Configuration configuration, byte[
     return index == 0;
   }
 
+  /** Returns the message with up to {@code maxBytes} of the data, from an offset on. */
+  Message.SnapshotChunk chunk(long senderTerm, int offset, int maxBytes) {
+    int end = (int) Math.min(data.length, (long) offset + maxBytes);
+    byte[] part = Arrays.copyOfRange(data, offset, end);
+    return new Message.SnapshotChunk(
+        senderTerm, index, term, configuration, offset, data.length, part);
+  }
+
   @Override
   public boolean equals(Object other) {
     return other instanceof Snapshot that

@@ -13,6 +13,7 @@
  *   <li>{@link io.quorate.raft.Configuration}: the voters, and the majority that a decision needs.
  *       It is an entry of the log and takes effect as soon as it is appended ({@code
  *       ConfigurationHistory}).
+ *   <li>{@code CatchUp}: fetches committed entries from any member, also without a leader.
  *   <li>{@code Outbox}: messages to send, state to persist, and messages that wait for the disk.
  *   <li>{@code RaftLog}: the entries in memory, and the indexes up to which they are persisted,
  *       committed and applied.

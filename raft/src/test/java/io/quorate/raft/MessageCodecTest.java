@@ -45,6 +45,11 @@ class MessageCodecTest {
           new Message.ReadIndexRequest(3, -1),
           new Message.ReadIndexReply(3, -1, 44),
           new Message.Subscribe(0, new PeerId("l1"), 0),
+          new Message.CatchUpRequest(3, 6, 4096),
+          new Message.CommittedEntries(
+              new Message.AppendRequest(3, 6, 2, 9, List.of(Entry.of(3, 7, JOINT)))),
+          new Message.CommittedChunk(
+              new Message.SnapshotChunk(3, 100, 2, JOINT, 0, 9, new byte[] {9})),
           new Message.Forward(new byte[] {5, 5, 5}),
           new Message.StateReport(300, new StateHash(2, -5), true),
           new Message.Superseded(ANEW));
@@ -109,6 +114,7 @@ class MessageCodecTest {
         List.of(
             new Message.VoteReply(Long.MAX_VALUE, true),
             new Message.Subscribe(3, new PeerId("l1"), -5),
+            new Message.CatchUpRequest(3, 6, -1),
             new Message.Heartbeat(3, Long.MAX_VALUE, 1, false),
             new Message.AppendRequest(3, -1, 2, 1, List.of()),
             new Message.AppendRequest(3, 9, 2, 1, List.of(entry)),

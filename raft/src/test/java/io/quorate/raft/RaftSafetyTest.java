@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this fails, two nodes can disagree on the schema or forget a change that was acknowledged. */
 class RaftSafetyTest {
@@ -24,6 +26,7 @@ class RaftSafetyTest {
     long committed = 0;
     long reads = 0;
     long exchanges = 0;
+    long catchUps = 0;
     for (long seed : SEEDS) {
       RandomRun run = new RandomRun(seed, seed % 2 == 0 ? 3 : 5, Flaw.NONE, 2 + (int) (seed % 5));
       try {
@@ -34,6 +37,7 @@ class RaftSafetyTest {
       committed += run.committed;
       reads += run.servedReads;
       exchanges += run.exchanges;
+      catchUps += run.catchUps;
     }
     System.out.printf(
         "Raft: %d seeds, %d commits, %d reads, %d changes of voters%n",
@@ -41,6 +45,7 @@ class RaftSafetyTest {
     // Checks that the run had enough events to be meaningful.
     assertThat(committed).isGreaterThan(SEEDS.size() * 10L);
     assertThat(reads).isGreaterThan(SEEDS.size());
+    assertThat(catchUps).isGreaterThan(SEEDS.size());
     assertThat(exchanges).isGreaterThan(SEEDS.size());
   }
 
@@ -91,6 +96,48 @@ class RaftSafetyTest {
     tick(ring, stranger, 60);
     assertThat(stranger.core().isLeader()).isFalse();
     new ExchangeChecker(checker).check(ring.members());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMinorityPassesOnOnlyCommittedEntries(boolean isCompacted) {
+    SafetyChecker checker = new SafetyChecker();
+    TestRing ring =
+        new TestRing(
+            5,
+            0,
+            new SplittableRandom(1),
+            Flaw.NONE,
+            config -> config.withMessages(1, 1, 7).withSnapshots(1 << 20, 0),
+            checker::onApply);
+    List<TestRing.Member> all = List.copyOf(ring.members());
+    TestRing.Member leader = all.get(0);
+    TestRing.Member ahead = all.get(1);
+    TestRing.Member behind = all.get(2);
+    tick(ring, leader, 30);
+    tick(ring, behind, 3); // stores its commit index
+    behind.crash();
+    for (byte command = 1; command <= 5; command++) {
+      leader.core().propose(new byte[] {command});
+      tick(ring, leader, 2);
+    }
+    all.subList(3, 5).forEach(TestRing.Member::crash);
+    leader.core().propose(new byte[] {6});
+    ring.settle();
+    leader.crash();
+    if (isCompacted) {
+      ahead.compact();
+    }
+    behind.start();
+    ring.settle();
+
+    behind.core().catchUpWith(List.of(ahead.id));
+    ring.settle();
+
+    assertThat(ahead.core().lastIndex()).isEqualTo(7);
+    assertThat(behind.core().appliedIndex()).isEqualTo(6);
+    assertThat(behind.core().leader()).isNull();
+    check(checker, ring);
   }
 
   private static void tick(TestRing ring, TestRing.Member member, int times) {

@@ -36,6 +36,7 @@ final class RandomRun {
 
   long servedReads;
   long exchanges;
+  long catchUps;
 
   RandomRun(long seed, int voters, Flaw flaw, int crashWeight) {
     this.random = new SplittableRandom(seed);
@@ -88,6 +89,9 @@ final class RandomRun {
     RaftCore core = member.core();
     if (choice < 800) {
       core.tick();
+      if (choice % 2 == 0) {
+        core.catchUpWith(ahead(member));
+      }
     } else if (choice < 900) {
       member.persist();
     } else if (choice < 940) {
@@ -102,6 +106,13 @@ final class RandomRun {
     } else {
       core.transferLeadership(members.get(random.nextInt(members.size())).id);
     }
+  }
+
+  private List<PeerId> ahead(Member of) {
+    return members.stream()
+        .filter(other -> other.isUp() && other.core().commitIndex() > of.core().commitIndex())
+        .map(other -> other.id)
+        .toList();
   }
 
   private Set<PeerId> someMembers() {
@@ -126,6 +137,7 @@ final class RandomRun {
     }
     if (random.nextInt(40) != 0) {
       ring.deliver(message);
+      catchUps += message.message() instanceof Message.CommittedEntries ? 1 : 0;
     }
   }
 

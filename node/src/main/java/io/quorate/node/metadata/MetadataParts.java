@@ -6,6 +6,8 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.gossip.Member;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
@@ -14,6 +16,7 @@ import io.quorate.node.state.NodeService;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.RaftNode;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -63,6 +66,7 @@ public record MetadataParts(
     Peers peers = node.internode().peers();
     node.ring().setRaft(raft, node::isAlive, peers::longestWriteNanos);
     raft.contacts(() -> contacts(node));
+    raft.membersAhead(() -> membersAhead(node));
     raft.liveMembers(() -> {
       Set<PeerId> live = liveMembers(node);
       live.add(raftConfig.self());
@@ -115,6 +119,20 @@ public record MetadataParts(
     Set<PeerId> contacts = liveMembers(node);
     node.config().seeds().forEach(seed -> contacts.add(new PeerId(seed.toString())));
     return contacts;
+  }
+
+  /** Returns the live nodes that gossip a later epoch, first those of this data centre. */
+  private static List<PeerId> membersAhead(NodeCore node) {
+    ClusterMetadata own = node.ring().ordered();
+    if (!own.features().contains(Feature.PEER_CATCH_UP)) {
+      return List.of();
+    }
+    return node.membership().members().stream()
+        .filter(member -> member.metadataEpoch() > own.epoch() && node.isAlive(member.hostId()))
+        .sorted(
+            Comparator.comparing(member -> !member.datacenter().equals(node.self().datacenter())))
+        .map(member -> new PeerId(member.endpoint().toString()))
+        .toList();
   }
 
   /** Returns the other nodes that are alive according to gossip. */
