@@ -87,7 +87,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -686,8 +685,8 @@ public final class SimulatedReplicas {
   }
 
   /** Enables a feature. No node knows it yet. */
-  public void enable(String feature) {
-    SortedSet<String> features = new TreeSet<>(List.of(feature));
+  public void enable(String... names) {
+    TreeSet<String> features = new TreeSet<>(List.of(names));
     for (NodeInfo node : metadata().nodes()) {
       change(
           new MetadataChange.RegisterNode(

@@ -69,8 +69,14 @@ public final class Feature {
   /** The options of a table tell whether it has named the default {@code gc_grace_seconds}. */
   public static final String GRACE_PERIODS = "grace-periods";
 
-  /** A node continues its parts of counters after a restart, and adds a mark to their values. */
+  /**
+   * A node of 0.3.0 continues its parts of counters after a restart, and adds a mark to their
+   * values.
+   */
   public static final String COUNTER_TERMS = "counter-terms";
+
+  /** The leader of an increment refuses it if it lacks the metadata, and may be asked again. */
+  public static final String COUNTER_LEADERS = "counter-leaders";
 
   /** Archived logs are marked as superseded, and not deleted, when a clock goes back. */
   public static final String SUPERSEDED_LOGS = "superseded-logs";
@@ -117,6 +123,7 @@ public final class Feature {
                   SAFE_UNDO,
                   BACKUP_CUTS,
                   BACKUP_RETENTION,
+                  COUNTER_LEADERS,
                   COUNTER_TERMS,
                   DISTINCT_LISTS,
                   PAUSED_SCHEDULES,

@@ -21,6 +21,7 @@ import io.quorate.protocol.WriteType;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +35,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the calling shard.
  */
 final class CounterCoordination extends TimeoutWheel.Entry {
+
   private final Replicas replicas;
   private final CoordinationTrace trace;
   private final CounterLeader self;
-  private final ForwardedIncrement increment;
+
+  /** Each attempt has a new number, because a leader ignores a number that it has seen. */
+  private final Supplier<ForwardedIncrement> attempts;
+
   private final RequestQuorum quorum;
   private final long deadlineNanos;
 
@@ -50,18 +55,24 @@ final class CounterCoordination extends TimeoutWheel.Entry {
   CounterCoordination(
       Replicas replicas,
       CounterLeader self,
-      ForwardedIncrement increment,
+      Supplier<ForwardedIncrement> attempts,
       RequestQuorum quorum,
       RequestContext context,
       Callback<Done, RequestFailure> answer) {
     this.replicas = replicas;
     this.self = self;
-    this.increment = increment;
+    this.attempts = attempts;
     this.quorum = quorum;
     this.deadlineNanos = context.deadlineNanos();
     this.trace = CoordinationTrace.of(context);
     this.leaders = ReplicaOrder.forRead(replicas, quorum);
     this.waiting = answer;
+    // Unlike a read, an increment must also avoid this node if it is sick.
+    if (!leaders.isEmpty()
+        && replicas.isLocal(leaders.getFirst())
+        && replicas.internode().peers().isSick(leaders.getFirst())) {
+      leaders.add(leaders.removeFirst());
+    }
   }
 
   void start() {
@@ -86,6 +97,7 @@ final class CounterCoordination extends TimeoutWheel.Entry {
       return;
     }
     NodeInfo leader = leaders.removeFirst();
+    ForwardedIncrement increment = attempts.get();
     trace.asksLeader(leader);
     if (replicas.isLocal(leader)) {
       self.add(
@@ -99,7 +111,7 @@ final class CounterCoordination extends TimeoutWheel.Entry {
             leader.internode(),
             Verb.INCREMENT,
             increment.sizeBytes(),
-            new RemoteLeader().about(increment.update().mutation().tableId()),
+            new RemoteLeader(leader).about(increment.update().mutation().tableId()),
             deadlineNanos,
             quorum.epoch());
     increment.write(request);
@@ -142,8 +154,18 @@ final class CounterCoordination extends TimeoutWheel.Entry {
   }
 
   private final class RemoteLeader extends Internode.Pending {
+    private final NodeInfo leader;
+
+    RemoteLeader(NodeInfo leader) {
+      this.leader = leader;
+    }
+
     @Override
     public void responded(Status status, ByteBuf payload) {
+      if (status == Status.STALE_EPOCH
+          && replicas.internode().newestRefusalEpoch() <= quorum.epoch()) {
+        leaders.add(leader); // the outdated metadata are its own, and it may catch up
+      }
       Outcome outcome = new Outcome();
       switch (status) {
         case OK -> {
@@ -178,6 +200,8 @@ final class CounterCoordination extends TimeoutWheel.Entry {
 
     /** The increment ends at the same deadline; see {@link CounterCoordination#timedOut}. */
     @Override
-    public void expired() {}
+    public void expired() {
+      replicas.internode().slowReplicas().overdue(leader, replicas.nowNanos(), sentNanos());
+    }
   }
 }

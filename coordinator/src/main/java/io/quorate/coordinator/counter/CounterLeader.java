@@ -35,9 +35,10 @@ import java.util.Map;
  * arrives twice, a hint, or a read repair changes nothing: the total with the greater timestamp
  * wins.
  *
- * <p>In a new {@link CounterTerm}, the node may have an older total than other replicas, because it
- * has lost or deleted rows. If it continued from there, its next total would replace a later one.
- * So it first reads the counter from all replicas. If that fails, it begins a new part.
+ * <p>In a new term ({@link CounterTerms}), the node may have an older total than other replicas,
+ * because it has lost or deleted rows. If it continued from there, its next total would replace a
+ * later one. That total may exist only in a hint, where no read finds it. So each term has new
+ * parts.
  *
  * <p>{@link CounterQueue} has the steps of an increment. Safe for use from every shard. The state
  * of a partition belongs to the shard that owns its token.

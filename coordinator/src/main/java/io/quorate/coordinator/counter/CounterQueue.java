@@ -7,8 +7,8 @@ import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.coordinator.read.ReadCoordination;
 import io.quorate.coordinator.replica.AwaitedUpdates;
+import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
@@ -17,18 +17,17 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.schema.RowCopies;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.WriteType;
+import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
@@ -38,8 +37,7 @@ import org.jspecify.annotations.Nullable;
  * The increments of one partition at its leader. They are written in batches, each in these steps:
  *
  * <ol>
- *   <li>Read the totals of this node's own parts. If they are from an earlier {@link CounterTerm},
- *       read them from all replicas.
+ *   <li>Read the totals of this node's own part.
  *   <li>Add the amounts of the waiting increments, and write the new totals. Now the next batch can
  *       begin.
  *   <li>When the totals are in the commit log, send them to the other replicas, as an ordinary
@@ -62,14 +60,8 @@ final class CounterQueue {
   private final ArrayDeque<Increment> waiting = new ArrayDeque<>();
   private boolean isBusy;
 
-  /** The number of batches between their write and their answer. */
-  private int unanswered;
-
-  /** The totals on their way to other replicas. Meanwhile a cleanup may remove them here. */
-  private final ArrayDeque<Mutation> replicating = new ArrayDeque<>();
-
   /**
-   * @param whenEmpty called when all increments are answered, and the queue is not needed any more
+   * @param whenEmpty called when all increments are written, and the queue is not needed any more
    */
   CounterQueue(Writer writer, Shard shard, UUID tableId, Runnable whenEmpty) {
     this.writer = writer;
@@ -100,8 +92,7 @@ final class CounterQueue {
       waiting.clear();
     }
     if (waiting.isEmpty() || table == null) {
-      isBusy = false;
-      endIfIdle();
+      whenEmpty.run();
       return;
     }
     ConsistencyLevel level = waiting.getFirst().level();
@@ -116,18 +107,12 @@ final class CounterQueue {
     batch.begin();
   }
 
-  private void endIfIdle() {
-    if (!isBusy && unanswered == 0) {
-      whenEmpty.run();
-    }
-  }
-
   /** Increments that are written together. */
   private final class Batch {
     private final ConsistencyLevel level;
     private final ClusterMetadata metadata;
     private final TableMetadata table;
-    private final CounterTerm term;
+    private final byte[] part;
     private final List<Increment> increments = new ArrayList<>();
 
     /** The amounts, and later the totals. */
@@ -140,7 +125,7 @@ final class CounterQueue {
       this.level = level;
       this.metadata = metadata;
       this.table = table;
-      this.term = writer.terms().of(metadata, table);
+      this.part = writer.terms().part(metadata, table);
     }
 
     void add(Increment increment) {
@@ -183,98 +168,66 @@ final class CounterQueue {
 
     /** Continues a read that has ended early. */
     private void readSome(CounterUpdate totals, ReadResult found) {
-      ReadLimits rest = addStored(totals, found);
-      if (rest != null) {
-        read(totals, rest);
-      } else if (totals.chooseParts(term, false)
-          && metadata.features().contains(Feature.COUNTER_TERMS)) {
-        for (Mutation sent : replicating) {
-          int start = sent.fragmentOffset();
-          totals.addStored(Arrays.copyOfRange(sent.bytes(), start, start + sent.fragmentLength()));
-        }
-        long now = replicas.nowNanos();
-        long leftNanos = increments.getFirst().deadlineNanos() - now;
-        readAllReplicas(totals, totals.rowsToRead(), now + leftNanos / 4);
-      } else {
+      totals.addStored(found, part);
+      byte[] reached = found.reached();
+      ReadLimits rest = reached == null ? null : totals.rowsAfter(reached);
+      if (rest == null) {
         write(totals);
+      } else {
+        read(totals, rest);
       }
     }
 
-    /** Returns the rows that the read has not reached; null if there are none. */
-    private @Nullable ReadLimits addStored(CounterUpdate totals, ReadResult found) {
-      totals.addStored(found.fragment());
-      byte[] reached = found.reached();
-      return reached == null ? null : totals.rowsAfter(reached);
+    private RequestQuorum quorum(ClusterMetadata current, long token) {
+      return RequestQuorum.ofWrite(
+          current, table.keyspace(), token, level, replicas.localDatacenter());
     }
 
-    /** Finds the latest totals of earlier terms. After a failure, the counters get new parts. */
-    private void readAllReplicas(CounterUpdate totals, ReadLimits rows, long deadlineNanos) {
-      long token = totals.mutation().token();
-      ConsistencyLevel all = ConsistencyLevel.ALL;
-      Replanning.<ReadResult>start(
-          replicas,
-          deadlineNanos,
-          Callback.of(
-              found -> {
-                ReadLimits rest = addStored(totals, found);
-                if (rest != null) {
-                  readAllReplicas(totals, rest, deadlineNanos);
-                } else {
-                  totals.chooseParts(term, true);
-                  write(totals);
-                }
-              },
-              _ -> {
-                totals.chooseParts(term, false);
-                write(totals);
-              }),
-          (current, planned) -> {
-            if (current.table(tableId) == null || replicas.isStale(metadata.epoch())) {
-              refuseAll(Replicas.STALE.why());
-              return;
-            }
-            ReadCoordination.start(
-                replicas,
-                new PartitionRead(table, token, totals.partitionKey(), rows),
-                RequestQuorum.ofExisting(
-                    current, table.keyspace(), token, all, replicas.localDatacenter()),
-                new RequestContext(all, deadlineNanos),
-                planned);
-          });
+    /** Returns the reason why another replica should lead; null if there is none. */
+    private @Nullable String obstacle(long token) {
+      StorageEngine engine = replicas.local().engine();
+      if (replicas.isStale(metadata.epoch())) {
+        // The rows that were read may be incomplete: nodes delete rows that they do not own.
+        return Replicas.STALE.why();
+      } else if (engine.writePacer().refusesClient(tableId, false)) {
+        return ReplicaRefusal.FAR_BEHIND.why();
+      } else if (WriteCoordination.unavailable(replicas, quorum(metadata, token)).isPresent()) {
+        return "the leader reaches too few replicas";
+      }
+      return engine.status().writeRefusal();
     }
 
     private void write(CounterUpdate sums) {
       long now = writer.clock().nextMicros();
-      if (now == QueryParameters.NO_TIMESTAMP) {
-        refuseAll(writer.clock().refusal());
+      String obstacle =
+          now == QueryParameters.NO_TIMESTAMP
+              ? writer.clock().refusal()
+              : obstacle(sums.mutation().token());
+      if (obstacle != null) {
+        refuseAll(obstacle);
         return;
       }
-      if (replicas.isStale(metadata.epoch())) {
-        // The rows that were read may be incomplete: nodes delete rows that they do not own.
-        refuseAll(Replicas.STALE.why());
-        return;
-      }
-      Mutation totals = sums.totals(term, now);
-      unanswered++;
-      // Refused if the table was truncated since the read.
+      Mutation totals = sums.totals(part, now);
+      // Refused if the table was truncated since the read. Urgent, because the level decides
+      // whether the client waits for the pace of this replica.
       replicas
           .local()
           .apply(
               totals,
               metadata.epoch(),
-              Callback.of(done -> replicate(totals), refusal -> failAll(totals, refusal)));
+              WriteClass.URGENT,
+              Callback.of(done -> replicate(totals), this::failAll));
       // Runs after the write, and reads what it has written.
       shard.execute(CounterQueue.this::beginNext);
     }
 
     private void replicate(Mutation totals) {
-      replicating.add(totals);
       long deadlineNanos =
           increments.stream().mapToLong(Increment::deadlineNanos).max().orElseThrow();
       Replanning.start(
           replicas,
           deadlineNanos,
-          new ToAll(totals),
+          new ToAll(),
           (current, planned) -> {
             TableMetadata now = current.table(tableId);
             if (now == null || metadata.epoch() < current.truncatedAt(now)) {
@@ -288,8 +241,7 @@ final class CounterQueue {
             new WriteCoordination(
                     replicas,
                     totals,
-                    RequestQuorum.ofWrite(
-                        current, now.keyspace(), totals.token(), level, replicas.localDatacenter()),
+                    quorum(current, totals.token()),
                     WriteType.COUNTER,
                     new RequestContext(level, deadlineNanos),
                     planned)
@@ -297,13 +249,12 @@ final class CounterQueue {
           });
     }
 
-    private void failAll(Mutation totals, ReplicaRefusal refusal) {
-      if (refusal.isStale()) {
-        answered(totals);
+    private void failAll(ReplicaRefusal refusal) {
+      if (refusal.isStale() || refusal.isOverload()) {
         increments.forEach(increment -> refuse(increment, refusal.why()));
       } else {
         // The disk may have failed after the write. The next total would include these amounts.
-        new ToAll(totals)
+        new ToAll()
             .failed(RequestFailure.writeFailure(level, 0, 1, 1, WriteType.COUNTER, refusal.why()));
       }
     }
@@ -313,29 +264,16 @@ final class CounterQueue {
       shard.execute(CounterQueue.this::beginNext);
     }
 
-    private void answered(Mutation totals) {
-      unanswered--;
-      replicating.remove(totals);
-      endIfIdle();
-    }
-
     /** Answers all increments of the batch. */
     private final class ToAll implements Callback<Done, RequestFailure> {
-      private final Mutation totals;
-
-      ToAll(Mutation totals) {
-        this.totals = totals;
-      }
 
       @Override
       public void succeeded(Done done) {
-        answered(totals);
         increments.forEach(increment -> increment.answer().succeeded(done));
       }
 
       @Override
       public void failed(RequestFailure failure) {
-        answered(totals);
         increments.forEach(increment -> increment.answer().failed(failure));
       }
     }

@@ -4,6 +4,7 @@ import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replanning;
+import io.quorate.coordinator.quorum.ReplicaWaits.Written;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.ReplicaService;
@@ -16,10 +17,12 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.Mutation;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +32,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * for the increments of other nodes. Safe for use from every shard.
  */
 public final class CounterService {
+  /** A leader waits this long for metadata. Then the coordinator asks the next one. */
+  private static final long METADATA_WAIT_NANOS = 20_000_000;
+
   private final Randomness random;
   private final Replicas replicas;
   private final CounterLeader leader;
@@ -69,10 +75,30 @@ public final class CounterService {
             ForwardedIncrement::read,
             (from, epoch, deadline, request, reply) -> {
               // A copy is not even refused: the coordinator would add the amounts elsewhere.
-              if (isFirst(from, request)) {
-                ifOwned.handle(from, epoch, deadline, request, reply);
+              if (!isFirst(from, request)) {
+                return;
+              }
+              Runnable serve =
+                  () -> {
+                    if (lacksMetadata(epoch, reply)) {
+                      reply.refused(
+                          Internode.Status.STALE_EPOCH, "the leader lacks epoch " + epoch);
+                    } else {
+                      ifOwned.handle(from, epoch, deadline, request, reply);
+                    }
+                  };
+              if (lacksMetadata(epoch, reply)) {
+                environment.shards().currentOrFirst().schedule(METADATA_WAIT_NANOS, serve);
+              } else {
+                serve.run();
               }
             });
+  }
+
+  private boolean lacksMetadata(long epoch, Internode.Reply reply) {
+    ClusterMetadata own = replicas.ring().metadata();
+    return epoch - reply.allowedLag() > own.epoch()
+        && own.features().contains(Feature.COUNTER_LEADERS);
   }
 
   /** Random, because a copy of the disk may repeat a generation. Those of 0.3.0 are positive. */
@@ -109,8 +135,15 @@ public final class CounterService {
       long deadlineNanos,
       ForwardedIncrement request,
       Internode.Reply reply) {
-    ForwardedIncrement.Answerer answer =
+    Callback<Done, RequestFailure> answer =
         new ForwardedIncrement.Answerer(reply, epoch, replicas.ring());
+    Mutation amounts = request.update().mutation();
+    TableMetadata table = replicas.ring().metadata().table(amounts.tableId());
+    if (table != null && !replicas.waits().isEmpty()) { // only the leader hears the waits
+      List<Written> partition = List.of(new Written(table, amounts.token()));
+      RequestContext context = new RequestContext(request.level(), deadlineNanos);
+      answer = replicas.waits().hold(partition, request.level(), context, answer);
+    }
     leader.addForwarded(
         new CounterLeader.Increment(
             request.update(), request.level(), epoch, deadlineNanos, answer));
@@ -131,11 +164,12 @@ public final class CounterService {
             new CounterCoordination(
                     replicas,
                     leader,
-                    new ForwardedIncrement(
-                        level,
-                        generation,
-                        increments.incrementAndGet(),
-                        new CounterUpdate(amounts)),
+                    () ->
+                        new ForwardedIncrement(
+                            level,
+                            generation,
+                            increments.incrementAndGet(),
+                            new CounterUpdate(amounts)),
                     RequestQuorum.ofWrite(
                         metadata,
                         table.keyspace(),

@@ -3,11 +3,23 @@ package io.quorate.coordinator.counter;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 
-/** Decides when a new {@link CounterTerm} begins on this node. Safe for concurrent use. */
+/**
+ * Decides when this node begins a new <em>term</em>, and with it new parts of counters. Within a
+ * term, the node has lost no rows, and so has the latest total of its part.
+ *
+ * <pre>
+ *   part := writer 16 bytes      stands for the node, the table and its last truncation
+ *         | generation i64       changes with each start, and after a damaged file
+ *         | epoch i64            since which the node has had the same ranges of the keyspace
+ * </pre>
+ *
+ * <p>Safe for concurrent use.
+ */
 final class CounterTerms {
   private final UUID hostId;
   private volatile long generation;
@@ -33,17 +45,20 @@ final class CounterTerms {
     generation = newGeneration;
   }
 
-  CounterTerm of(ClusterMetadata metadata, TableMetadata table) {
+  /** Returns the path of the cells that this node writes now. */
+  byte[] part(ClusterMetadata metadata, TableMetadata table) {
     if (metadata.epoch() > state.metadata.epoch()) {
       metadataChanged(metadata);
     }
-    UUID writer =
-        new UUID(
-            hostId.getMostSignificantBits() ^ table.id().getMostSignificantBits(),
+    return ByteBuffer.allocate(4 * Long.BYTES)
+        .putLong(hostId.getMostSignificantBits() ^ table.id().getMostSignificantBits())
+        .putLong(
             hostId.getLeastSignificantBits()
                 ^ table.id().getLeastSignificantBits()
-                ^ Long.reverse(metadata.truncatedAt(table)));
-    return new CounterTerm(writer, generation, state.epochOf(table.keyspace()));
+                ^ Long.reverse(metadata.truncatedAt(table)))
+        .putLong(generation)
+        .putLong(state.epochOf(table.keyspace()))
+        .array();
   }
 
   synchronized void metadataChanged(ClusterMetadata newer) {

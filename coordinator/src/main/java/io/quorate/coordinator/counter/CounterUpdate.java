@@ -1,22 +1,20 @@
 package io.quorate.coordinator.counter;
 
 import io.quorate.coordinator.internode.HybridClock;
-import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.FragmentOverlap;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -42,13 +40,7 @@ final class CounterUpdate {
   private final SortedMap<byte[], byte[]> originalKeys = new TreeMap<>(Arrays::compareUnsigned);
 
   private final List<byte[]> storedFragments = new ArrayList<>(1);
-  private final Map<Counter, Part> parts = new HashMap<>();
   private long newestMicros = Long.MIN_VALUE;
-
-  private record Counter(ByteBuffer row, int column) {}
-
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Part(byte[] path, long total, boolean isOfTerm) {}
 
   /**
    * @param mutation has one cell without a path for each counter, with the amount to add as an i64
@@ -149,26 +141,20 @@ final class CounterUpdate {
     return new ReadLimits(slices, hasStatic, false, Integer.MAX_VALUE, 0);
   }
 
-  /** Notes the totals that a replica has stored. The same rows may be added several times. */
-  void addStored(byte[] fragment) {
-    storedFragments.add(fragment);
+  /**
+   * Adds the totals that the leader has stored. Each row must be added once.
+   *
+   * @param part the path of the cells that this leader writes
+   */
+  void addStored(ReadResult stored, byte[] part) {
+    byte[] bytes = stored.fragment();
+    storedFragments.add(bytes);
     newestMicros =
         Math.max(
             newestMicros,
-            Mutation.of(mutation.tableId(), mutation.token(), partitionKey(), fragment)
+            Mutation.of(mutation.tableId(), mutation.token(), partitionKey(), bytes)
                 .newestMicros());
-  }
-
-  /**
-   * Chooses the stored part that each counter continues.
-   *
-   * @param hasAllReplicas whether the totals of all replicas were added. Only then a part of an
-   *     earlier term is chosen
-   * @return whether a counter would get a new part although it has one of an earlier term
-   */
-  boolean chooseParts(CounterTerm term, boolean hasAllReplicas) {
-    parts.clear();
-    FragmentReader fragment = new FragmentReader().reset(merged());
+    FragmentReader fragment = new FragmentReader().reset(bytes);
     RowReader row = new RowReader();
     for (var entry = fragment.next(); entry != FragmentReader.Entry.END; entry = fragment.next()) {
       SortedMap<Integer, Long> amounts =
@@ -176,27 +162,18 @@ final class CounterUpdate {
       if (amounts != null) {
         fragment.row(row);
         while (row.nextCell()) {
-          if (term.isOwn(row) && amounts.containsKey(row.columnId())) {
-            int start = row.pathOffset();
-            byte[] path = Arrays.copyOfRange(row.bytes(), start, start + row.pathLength());
-            parts.merge(
-                new Counter(ByteBuffer.wrap(rowKey(fragment)), row.columnId()),
-                new Part(path, value(row), term.hasWritten(row)),
-                (first, later) -> later.isOfTerm ? later : first);
+          if (row.hasPath() && !row.isTombstone() && isAt(row, part)) {
+            long total = value(row);
+            amounts.computeIfPresent(row.columnId(), (column, amount) -> amount + total);
           }
         }
       }
     }
-    return !hasAllReplicas && parts.values().removeIf(part -> !part.isOfTerm);
   }
 
-  private byte[] merged() {
-    if (storedFragments.size() == 1) {
-      return storedFragments.getFirst();
-    }
-    FragmentMerger merger = new FragmentMerger().begin();
-    storedFragments.forEach(merger::add);
-    return merger.merge();
+  private static boolean isAt(RowReader cell, byte[] part) {
+    int start = cell.pathOffset();
+    return Arrays.equals(cell.bytes(), start, start + cell.pathLength(), part, 0, part.length);
   }
 
   /**
@@ -224,26 +201,23 @@ final class CounterUpdate {
   }
 
   /** Returns the mutation that stores the totals. A timestamp in the future does not spread. */
-  Mutation totals(CounterTerm term, long clockMicros) {
-    Part newPart = new Part(term.newPath(), 0, true);
+  Mutation totals(byte[] part, long clockMicros) {
     boolean meetsFuture = newestMicros > clockMicros + HybridClock.MAX_LEAD_MICROS;
     long timestampMicros = meetsFuture ? clockMicros : Math.max(clockMicros, newestMicros + 1);
     FragmentWriter writer = new FragmentWriter();
     writer.begin(mutation.tableId(), mutation.token(), partitionKey());
-    rows.forEach((key, amounts) -> {
+    rows.forEach((key, totals) -> {
       writer.beginRow(key);
       byte[] originalKey = originalKeys.get(key);
       if (originalKey != null) {
         writer.originalKey(timestampMicros, originalKey);
       }
-      amounts.forEach((column, amount) -> {
-        Part part = parts.getOrDefault(new Counter(ByteBuffer.wrap(key), column), newPart);
-        writer.cell(
-            column,
-            part.path,
-            meetsFuture ? ownMicros(key, column, part.path, clockMicros) : timestampMicros,
-            term.value(part.path, part.total + amount));
-      });
+      totals.forEach((column, total) ->
+          writer.cell(
+              column,
+              part,
+              meetsFuture ? ownMicros(key, column, part, clockMicros) : timestampMicros,
+              ByteBuffer.allocate(Long.BYTES).putLong(total).array()));
       writer.endRow();
     });
     return Mutation.of(writer.finish());

@@ -8,8 +8,7 @@
  *       ForwardedIncrement}.
  *   <li>{@code CounterLeader}: adds to counters, in one {@code CounterQueue} for each partition.
  *       {@code CounterUpdate}: the amounts and the totals.
- *   <li>{@code CounterTerm}: a time in which a leader can trust its own totals. {@code
- *       CounterTerms} begins the next one.
+ *   <li>{@code CounterTerms}: begins new parts when a leader cannot trust its own totals.
  *   <li>{@code SeenNumbers}: recognises increments that arrive twice.
  * </ul>
  *

@@ -2,7 +2,10 @@ package io.quorate.coordinator.replica;
 
 /** The writer that waits for a mutation. It decides how a replica that is behind slows it down. */
 public enum WriteClass {
-  /** A read or a round of Paxos that repairs a replica. It never waits, and is never refused. */
+  /**
+   * A read or a round of Paxos that repairs a replica, or the leader of a counter. It never waits,
+   * and is never refused.
+   */
   URGENT,
   /** An ordinary client. */
   INTERACTIVE,

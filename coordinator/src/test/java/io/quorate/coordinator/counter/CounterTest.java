@@ -12,6 +12,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.Seeds;
+import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
@@ -21,10 +22,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.WriteType;
-import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
-import io.quorate.sstable.row.ReadResult;
-import io.quorate.sstable.row.RowReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +31,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, counters lose increments or count them twice. */
@@ -46,7 +43,7 @@ class CounterTest {
   }
 
   private static SimulatedReplicas finalized(SimulatedReplicas nodes) {
-    nodes.enable(Feature.COUNTER_TERMS);
+    nodes.enable(Feature.COUNTER_TERMS, Feature.COUNTER_LEADERS);
     nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
     return nodes;
   }
@@ -58,46 +55,73 @@ class CounterTest {
     answer.value();
   }
 
-  /** Node 1 goes back to an old total. Only node 2 has the latest one. */
-  @ParameterizedTest
-  @CsvSource({"up, 1", "down, 2", "paused, 2", "old, 2"})
-  void aPartIsContinuedOnlyFromTheTotalOfAllReplicas(String second, int parts) throws IOException {
-    SimulatedReplicas nodes =
-        second.equals("old")
-            ? new SimulatedReplicas(3, new Replication.Simple(3))
-            : threeReplicas();
-    nodes.dead.add(nodes.peer(3).info.hostId());
-    addAtFirst(nodes, 1);
-    byte[] oldTotal = nodes.peer(1).hints.getFirst();
-    addAtFirst(nodes, 100);
+  /** Node 1 goes back to an old total. Only a hint has the latest one. */
+  @Test
+  void anIncrementThatOnlyAHintHasIsNotOverwritten() throws IOException {
+    SimulatedReplicas nodes = threeReplicas();
+    List.of(2, 3).forEach(down -> nodes.dead.add(nodes.peer(down).info.hostId()));
+    for (long amount : List.of(1L, 100L)) {
+      nodes.peer(1).increment(KEY, amount, ConsistencyLevel.ONE);
+      nodes.run(MOMENT_NANOS);
+    }
+    List<byte[]> hints = List.copyOf(nodes.peer(1).hints);
     nodes.dead.clear();
     nodes.peer(1).loseTable();
     Peer restarted = nodes.peer(1).crashAndStart();
-    nodes.peer(3).deliver(oldTotal, restarted);
+    nodes.peer(3).deliver(hints.getFirst(), restarted);
     nodes.run(MOMENT_NANOS);
-    assertThat(restarted.counter(KEY, ConsistencyLevel.ONE)).isOne();
+    assertThat(restarted.counter(KEY, ConsistencyLevel.ALL)).isOne();
 
-    if (second.equals("down")) {
-      nodes.dead.add(nodes.peer(2).info.hostId());
-    } else if (second.equals("paused")) {
-      nodes.peer(2).host.pause(SimulatedReplicas.TIMEOUT_NANOS);
-    }
-    addAtFirst(nodes, 10);
-    // The next increment of the term needs no other total.
-    nodes.dead.add(nodes.peer(2).info.hostId());
-    addAtFirst(nodes, 1_000);
-    nodes.dead.clear();
-
-    assertThat(restarted.counter(KEY, ConsistencyLevel.ALL)).isEqualTo(1_111);
-    RecordingCallback<ReadResult, RequestFailure> read = restarted.read(KEY, ConsistencyLevel.ALL);
+    addAtFirst(nodes, 1);
+    restarted.deliver(hints.getLast(), nodes.peer(2));
     nodes.run(MOMENT_NANOS);
-    FragmentReader fragment = new FragmentReader().reset(read.value().fragment());
-    assertThat(fragment.next()).isEqualTo(FragmentReader.Entry.ROW);
-    int cells = 0;
-    for (RowReader row = fragment.row(new RowReader()); row.nextCell(); ) {
-      cells++;
-    }
-    assertThat(cells).isEqualTo(parts);
+
+    assertThat(restarted.counter(KEY, ConsistencyLevel.ALL)).isEqualTo(102);
+  }
+
+  @Test
+  void theFirstIncrementAfterARestartNeedsOnlyItsLevel() throws IOException {
+    SimulatedReplicas nodes = threeReplicas();
+    addAtFirst(nodes, 1);
+    Peer restarted = nodes.peer(1).crashAndStart();
+    nodes.run(MOMENT_NANOS);
+    nodes.peer(3).host.pause(SimulatedReplicas.TIMEOUT_NANOS);
+    RecordingCallback<Done, RequestFailure> answer =
+        restarted.increment(KEY, 1, ConsistencyLevel.QUORUM);
+    nodes.run(MOMENT_NANOS / 5);
+    answer.value();
+  }
+
+  @Test
+  void aLeaderWhoseLogHasFailedLeavesTheIncrementToAnother() throws IOException {
+    SimulatedReplicas nodes = threeReplicas();
+    nodes.peer(1).host.disk().fail(SimulatedFileSystem.Operation.SYNC, "");
+    nodes.peer(1).write(KEY + 1, ConsistencyLevel.QUORUM);
+    nodes.run(MOMENT_NANOS);
+    addAtFirst(nodes, 1);
+    assertThat(nodes.peer(2).counter(KEY, ConsistencyLevel.ONE)).isOne();
+  }
+
+  /** Both replicas lack the metadata at first, and only one of them ever gets them. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aLeaderWithOldMetadataLeavesTheIncrementToAnother(int informed) throws IOException {
+    SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(2));
+    List<NodeInfo> owners = nodes.metadata().replicas("ks", SimulatedReplicas.token(KEY));
+    Peer stranger =
+        nodes.peers.stream().filter(each -> !owners.contains(each.info)).findAny().orElseThrow();
+    Peer leader =
+        nodes.peers.stream().filter(each -> owners.contains(each.info)).toList().get(informed);
+    finalized(nodes);
+    nodes.change(new MetadataChange.TruncateTable(SimulatedReplicas.TABLE_ID));
+    stranger.adoptTruncation();
+    RecordingCallback<Done, RequestFailure> answer =
+        stranger.increment(KEY, 1, ConsistencyLevel.ONE);
+    nodes.run(MOMENT_NANOS);
+    leader.adoptTruncation();
+    nodes.run(MOMENT_NANOS / 4);
+    answer.value();
+    assertThat(leader.counter(KEY, ConsistencyLevel.ONE)).isOne();
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowKeys;
 import java.nio.ByteBuffer;
 import java.util.UUID;
@@ -18,8 +19,7 @@ class CounterUpdateTest {
   private static final byte[] KEY = {9};
   private static final byte[] ROW = {0x40, 1};
   private static final byte[] OTHER_ROW = {0x40, 2};
-  private static final CounterTerm TERM = new CounterTerm(new UUID(1, 1), 2, 3);
-  private static final byte[] OWN = TERM.newPath();
+  private static final byte[] OWN = {1, 1};
   private static final byte[] FOREIGN = {2, 2};
 
   private static byte[] i64(long value) {
@@ -53,8 +53,7 @@ class CounterUpdateTest {
             .cell(3, OWN, 60, i64(7))
             .endRow()
             .finish();
-    update.addStored(stored);
-    assertThat(update.chooseParts(TERM, false)).isFalse();
+    update.addStored(new ReadResult(stored, 2, null), OWN);
     assertThat(update.newestMicros()).isEqualTo(70);
     byte[] expected =
         new FragmentWriter()
@@ -67,7 +66,7 @@ class CounterUpdateTest {
             .cell(4, OWN, 80, i64(10))
             .endRow()
             .finish();
-    assertThat(update.totals(TERM, 80).bytes()).isEqualTo(expected);
+    assertThat(update.totals(OWN, 80).bytes()).isEqualTo(expected);
   }
 
   @Test
@@ -77,9 +76,8 @@ class CounterUpdateTest {
     update.add(adding(ROW, 4, 1));
     byte[] stored =
         new FragmentWriter().begin().beginRow(ROW).cell(3, OWN, future, i64(1)).endRow().finish();
-    update.addStored(stored);
-    assertThat(update.chooseParts(TERM, false)).isFalse();
-    assertThat(update.totals(TERM, 80).bytes())
+    update.addStored(new ReadResult(stored, 1, null), OWN);
+    assertThat(update.totals(OWN, 80).bytes())
         .isEqualTo(
             new FragmentWriter()
                 .begin(TABLE, 5, KEY)
@@ -95,8 +93,7 @@ class CounterUpdateTest {
   void theNewestTimestampIncludesDeletions() {
     CounterUpdate update = adding(ROW, 3, 1);
     byte[] deleted = new FragmentWriter().begin().partitionDeletion(90, 1).finish();
-    update.addStored(deleted);
-    assertThat(update.chooseParts(TERM, false)).isFalse();
+    update.addStored(new ReadResult(deleted, 0, null), OWN);
     assertThat(update.newestMicros()).isEqualTo(90);
   }
 

@@ -480,7 +480,7 @@ public final class RowSource {
      * Adds a part of a counter. Its value is the sum, and its timestamp that of the latest part.
      */
     private void part() {
-      // The total may be followed by a mark, which only its writer needs.
+      // Release 0.3.0 has put a mark behind some totals.
       if (body.valueLength() != Long.BYTES && body.valueLength() != 2 * Long.BYTES) {
         throw damaged(columns.get(slot));
       }
