@@ -73,6 +73,11 @@ final class RegionMistakes {
               new Edit("coordinator.internode.ClockLead", "delay.leastMicros()", "0"),
               new Edit("coordinator.internode.ClockLead", "delay.mostMicros()", "0")),
           mistake(
+              "ONLY_THE_LEADER_SPREADS_METADATA",
+              () -> new MinorityTest().aNodeGetsMissedMetadataWithoutALeader(10_000, "t"),
+              new Edit(
+                  "node.metadata.MetadataParts", "member.metadataEpoch() > own.epoch()", "false")),
+          mistake(
               "NO_NODE_IS_SICK",
               () ->
                   new SickReplicaTest()
