@@ -2,7 +2,6 @@ package io.quorate.coordinator;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.quorum.Replicas;
@@ -49,7 +48,7 @@ public final class TraceLookup implements Traces {
         Wire::readId,
         (from, epoch, deadline, id, reply) -> {
           TraceRecord found = tracing.find(id);
-          ByteBuf response = reply.begin(Status.OK, found == null ? 0 : 1_024);
+          ByteBuf response = reply.begin(found == null ? 0 : 1_024);
           if (found != null) {
             found.write(response);
           }

@@ -1,6 +1,7 @@
 package io.quorate.environment;
 
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Receives the result of an operation: a value or a failure. One of the two methods is called,
@@ -35,6 +36,21 @@ public interface Callback<T, F> {
     return of(
         value -> shard.execute(() -> succeeded(value)),
         failure -> shard.execute(() -> failed(failure)));
+  }
+
+  /** Returns a callback that converts its value, and passes the result on to this one. */
+  default <S> Callback<S, F> from(Function<? super S, ? extends T> conversion) {
+    return new Callback<>() {
+      @Override
+      public void succeeded(S value) {
+        Callback.this.succeeded(conversion.apply(value));
+      }
+
+      @Override
+      public void failed(F failure) {
+        Callback.this.failed(failure);
+      }
+    };
   }
 
   /** Returns a callback that runs a task in either case. */

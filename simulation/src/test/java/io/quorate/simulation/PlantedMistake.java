@@ -88,6 +88,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             DistantStreamingTest.mistakes(),
             SharedRegistersTest.mistakes(),
             FlushRulesTest.mistakes(),
+            UnequalReplicasTest.mistakes(),
             List.of(ReplicaScansTest.mistake()),
             QueryMistakes.ALL)
         .flatMap(List::stream)

@@ -66,7 +66,8 @@ final class RegionMistakes {
           mistake(
               "CONTROL_WAITS_BEHIND_ROWS",
               () -> new CongestedLinkTest().aBurstOfRowsMakesNoNodeSeemDown(),
-              new Edit("coordinator.internode.Verb", "Traffic.CONTROL", "Traffic.REQUESTS")),
+              new Edit(
+                  "coordinator.internode.Verb", "return traffic;", "return Traffic.REQUESTS;")),
           mistake(
               "A_CLOCK_READING_HAS_NO_DELAY",
               () -> new CongestedLinkTest().aLongDelayMakesNoClockSeemWrong(),

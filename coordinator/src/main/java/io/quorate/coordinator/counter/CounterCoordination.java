@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.counter.CounterLeader.Increment;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.MalformedPayload;
-import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.CoordinationTrace;
@@ -156,31 +156,34 @@ final class CounterCoordination extends TimeoutWheel.Entry {
   private final class RemoteLeader extends Internode.Pending {
     private final NodeInfo leader;
 
+    private final long sentNanos = replicas.nowNanos();
+
     RemoteLeader(NodeInfo leader) {
       this.leader = leader;
     }
 
     @Override
-    public void responded(Status status, ByteBuf payload) {
-      if (status == Status.STALE_EPOCH
-          && replicas.internode().newestRefusalEpoch() <= quorum.epoch()) {
+    public void answered(ByteBuf payload) {
+      if (payload.isReadable()) {
+        new Outcome().failed(failure(payload));
+      } else {
+        new Outcome().succeeded(Done.DONE);
+      }
+    }
+
+    @Override
+    public void failed(ReplicaRefusal refusal) {
+      if (refusal.isStale() && replicas.internode().newestRefusalEpoch() <= quorum.epoch()) {
         leaders.add(leader); // the outdated metadata are its own, and it may catch up
       }
-      Outcome outcome = new Outcome();
-      switch (status) {
-        case OK -> {
-          if (payload.isReadable()) {
-            outcome.failed(failure(payload));
-          } else {
-            outcome.succeeded(Done.DONE);
-          }
-        }
-        case FAILED, STALE_EPOCH, NOT_OWNER ->
-            outcome.failed(
-                RequestFailure.notIncremented(quorum.level(), 1, Internode.text(payload)));
+      switch (refusal.kind()) {
+        case FAILED, STALE ->
+            new Outcome().failed(RequestFailure.notIncremented(quorum.level(), 1, refusal.why()));
         // The network can deliver the request twice, and the leader may have accepted the other
         // one.
-        case OVERLOADED -> outcome.failed(unknown(Internode.text(payload)));
+        case OVERLOADED -> new Outcome().failed(unknown(refusal.why()));
+        case TIMEOUT -> // the increment ends at the same deadline
+            replicas.internode().slowReplicas().overdue(leader, replicas.nowNanos(), sentNanos);
       }
     }
 
@@ -196,12 +199,6 @@ final class CounterCoordination extends TimeoutWheel.Entry {
     private RequestFailure unknown(String why) {
       return RequestFailure.writeFailure(
           quorum.level(), 0, quorum.required(), 1, WriteType.COUNTER, why);
-    }
-
-    /** The increment ends at the same deadline; see {@link CounterCoordination#timedOut}. */
-    @Override
-    public void expired() {
-      replicas.internode().slowReplicas().overdue(leader, replicas.nowNanos(), sentNanos());
     }
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
+import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
@@ -190,7 +191,7 @@ final class CounterQueue {
         // The rows that were read may be incomplete: nodes delete rows that they do not own.
         return Replicas.STALE.why();
       } else if (engine.writePacer().refusesClient(tableId, false)) {
-        return ReplicaRefusal.FAR_BEHIND.why();
+        return LocalReplica.FAR_BEHIND.why();
       } else if (WriteCoordination.unavailable(replicas, quorum(metadata, token)).isPresent()) {
         return "the leader reaches too few replicas";
       }

@@ -2,6 +2,7 @@ package io.quorate.coordinator.counter;
 
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.ReplicaWaits.Written;
@@ -81,8 +82,7 @@ public final class CounterService {
               Runnable serve =
                   () -> {
                     if (lacksMetadata(epoch, reply)) {
-                      reply.refused(
-                          Internode.Status.STALE_EPOCH, "the leader lacks epoch " + epoch);
+                      reply.refuse(ReplicaRefusal.stale("the leader lacks epoch " + epoch));
                     } else {
                       ifOwned.handle(from, epoch, deadline, request, reply);
                     }

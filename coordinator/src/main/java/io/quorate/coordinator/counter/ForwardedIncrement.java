@@ -3,7 +3,7 @@ package io.quorate.coordinator.counter;
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.Reply;
-import io.quorate.coordinator.internode.Internode.Status;
+import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
@@ -76,10 +76,11 @@ record ForwardedIncrement(
     public void failed(RequestFailure failure) {
       if (failure.hasNoEffect()) {
         boolean isStale = epoch < ring.metadata().epoch();
-        reply.refused(isStale ? Status.STALE_EPOCH : Status.FAILED, failure.message());
+        String why = failure.message();
+        reply.refuse(isStale ? ReplicaRefusal.stale(why) : new ReplicaRefusal(why));
         return;
       }
-      ByteBuf response = reply.begin(Status.OK, 64);
+      ByteBuf response = reply.begin(64);
       switch (failure.details()) {
         case ErrorDetails.WriteTimeout timeout ->
             response.writeInt(timeout.received()).writeInt(timeout.required()).writeInt(0);

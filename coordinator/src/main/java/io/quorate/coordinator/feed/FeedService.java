@@ -2,7 +2,6 @@ package io.quorate.coordinator.feed;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode.Reply;
-import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
@@ -95,13 +94,11 @@ public final class FeedService {
     }
     Consumer<Tail> send =
         tail -> {
-          ByteBuf response = reply.begin(Status.OK, 64 + 64 * tail.entries().size());
+          ByteBuf response = reply.begin(64 + 64 * tail.entries().size());
           tail.write(response);
           reply.send(response);
         };
-    Consumer<ReplicaRefusal> refuse =
-        why -> reply.refused(why.isStale() ? Status.STALE_EPOCH : Status.FAILED, why.why());
-    new TailRead(this, request, epoch, Callback.of(send, refuse)).start(deadlineNanos);
+    new TailRead(this, request, epoch, Callback.of(send, reply::refuse)).start(deadlineNanos);
   }
 
   /** Asks a node for its tail. Answers by the deadline, and perhaps a second time afterwards. */

@@ -198,7 +198,7 @@ final class NamedRows {
           RequestQuorum quorum = any.including(awaitsNamers ? namers : List.of()).awaitingSync();
           Consumer<ReadResult> found =
               rows -> {
-                namers.removeAll(quorum.holders());
+                namers.removeIf(quorum::agreesWith);
                 planned.succeeded(new Found(rows, namers));
               };
           ReadCoordination.start(replicas, read, quorum, own, Callback.of(found, planned::failed));

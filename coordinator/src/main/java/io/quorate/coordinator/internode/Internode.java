@@ -53,6 +53,8 @@ import org.slf4j.LoggerFactory;
  *   address  := length u8 | host | port u16
  * </pre>
  *
+ * <p>A response with a status other than 0 is a {@link ReplicaRefusal}.
+ *
  * <p>The highest bit of the milliseconds says that a {@link WorkloadId} follows ({@link
  * Feature#WORKLOADS}). It is that of the task which sends the request. The receiver serves the
  * request in a turn of this workload. The next bit marks a write as {@linkplain #urgent urgent}.
@@ -87,6 +89,7 @@ public final class Internode {
   private static final int ONE_WAY = 3;
   private static final int TO_RELAY = 4;
   private static final int RELAYED = 5;
+  private static final int OK = 0;
   private static final int ONE_WAY_HEADER_BYTES = 2;
   private static final int REQUEST_HEADER_BYTES = 22;
   private static final int RESPONSE_HEADER_BYTES = 18;
@@ -123,27 +126,6 @@ public final class Internode {
   /** The decoder of a message without a payload. */
   public static final Decoder<Done> EMPTY = payload -> Done.DONE;
 
-  /** The result of a request. */
-  public enum Status {
-    OK(0),
-    /** The request failed; the payload has the reason. */
-    FAILED(1),
-    /** The node is overloaded; nothing was done. */
-    OVERLOADED(2),
-    /** The sender's metadata are outdated for this request; nothing was done. */
-    STALE_EPOCH(3),
-    /** The node does not own the requested range; nothing was done. */
-    NOT_OWNER(4);
-
-    private static final Status[] BY_CODE = values();
-
-    private final int code;
-
-    Status(int code) {
-      this.code = code;
-    }
-  }
-
   /** A request that waits for its response. */
   public abstract static class Pending extends TimeoutWheel.Entry {
     private @Nullable Lane lane;
@@ -165,21 +147,16 @@ public final class Internode {
       return lane != null && lane.waiting.containsKey(id);
     }
 
-    /** Returns when the request was sent, by the clock of this node. */
-    public final long sentNanos() {
-      return sentNanos;
-    }
-
     /**
-     * Handles the response. If it is malformed, the method is called again with a failure, so it
-     * must decode the payload before any other effect.
+     * Handles an answer. If it is malformed, {@link #failed} is called, so this method must decode
+     * the payload before any other effect.
      *
      * @param payload valid during the call only
      */
-    public abstract void responded(Status status, ByteBuf payload) throws MalformedPayload;
+    public abstract void answered(ByteBuf payload) throws MalformedPayload;
 
-    /** Called when there was no response before the deadline. */
-    public abstract void expired();
+    /** Handles a refusal, or {@link ReplicaRefusal#NO_ANSWER} at the deadline. */
+    public abstract void failed(ReplicaRefusal refusal);
 
     @Override
     public final void timedOut() {
@@ -187,7 +164,7 @@ public final class Internode {
         if (lane.peers.isReachable(Objects.requireNonNull(to))) { // otherwise it was lost, not slow
           Objects.requireNonNull(times).expired(sentNanos, lane.clock.nanos());
         }
-        expired();
+        failed(ReplicaRefusal.NO_ANSWER);
       }
     }
   }
@@ -247,7 +224,8 @@ public final class Internode {
     final TimeoutWheel timeouts;
     final TimeoutWheel speculations;
     final ResponseTimes readTimes = new ResponseTimes();
-    final SlowReplicas slowReplicas = new SlowReplicas();
+    final SlowReplicas slowReplicas = new SlowReplicas(false);
+    final SlowReplicas slowScanners = new SlowReplicas(true);
     final LongObjectHashMap<Pending> waiting = new LongObjectHashMap<>();
     final int shard;
     final Clock clock;
@@ -379,6 +357,11 @@ public final class Internode {
     return lane().slowReplicas;
   }
 
+  /** The same for scans and lookups, whose times cannot be compared with those of reads by key. */
+  public SlowReplicas slowScanners() {
+    return lane().slowScanners;
+  }
+
   public TableEpochs tableEpochs() {
     return tableEpochs;
   }
@@ -490,7 +473,8 @@ public final class Internode {
     return request(to, verb, payloadBytes, pending, deadlineNanos, plannedEpoch, false);
   }
 
-  private ByteBuf request(
+  /** The same for a request that may be background work, which is sent as {@link Traffic#BULK}. */
+  public ByteBuf request(
       Endpoint to,
       Verb verb,
       int payloadBytes,
@@ -576,7 +560,7 @@ public final class Internode {
     send(to, Traffic.REQUESTS, message);
   }
 
-  private void send(Endpoint to, Traffic traffic, ByteBuf message) {
+  public void send(Endpoint to, Traffic traffic, ByteBuf message) {
     boolean packs =
         message.readableBytes() >= PackedMessages.LEAST_BYTES
             && traffic != Traffic.CONTROL
@@ -765,22 +749,13 @@ public final class Internode {
     }
 
     @Override
-    public void responded(Status status, ByteBuf payload) throws MalformedPayload {
-      switch (status) {
-        case OK -> answer.succeeded(Internode.decode(payload, decoder));
-        case FAILED -> refused(ReplicaRefusal.Kind.FAILED, payload);
-        case OVERLOADED -> refused(ReplicaRefusal.Kind.OVERLOADED, payload);
-        case STALE_EPOCH, NOT_OWNER -> refused(ReplicaRefusal.Kind.STALE, payload);
-      }
-    }
-
-    private void refused(ReplicaRefusal.Kind kind, ByteBuf payload) {
-      answer.failed(new ReplicaRefusal(kind, text(payload)));
+    public void answered(ByteBuf payload) throws MalformedPayload {
+      answer.succeeded(Internode.decode(payload, decoder));
     }
 
     @Override
-    public void expired() {
-      answer.failed(ReplicaRefusal.NO_ANSWER);
+    public void failed(ReplicaRefusal refusal) {
+      answer.failed(refusal);
     }
   }
 
@@ -951,9 +926,8 @@ public final class Internode {
     int code = message.readByte();
     long id = message.readLong();
     long responderEpoch = message.readLong();
-    Status status =
-        code >= 0 && code < Status.BY_CODE.length ? Status.BY_CODE[code] : Status.FAILED;
-    if (status == Status.STALE_EPOCH || status == Status.NOT_OWNER) {
+    ReplicaRefusal refusal = code == OK ? null : ReplicaRefusal.read(code, responderEpoch, message);
+    if (refusal != null && refusal.isStale()) {
       refusedAsStale(responderEpoch);
     }
     int index = (int) (id & ((1 << SHARD_BITS) - 1));
@@ -962,12 +936,12 @@ public final class Internode {
     }
     Shard waitingShard = shards.get(index);
     if (waitingShard.isCurrent()) {
-      respond(lanes.get(index), from, id, status, message);
+      respond(lanes.get(index), from, id, refusal, message);
     } else {
       ByteBuf kept = message.retain();
       waitingShard.execute(() -> {
         try {
-          respond(lanes.get(index), from, id, status, kept);
+          respond(lanes.get(index), from, id, refusal, kept);
         } finally {
           kept.release();
         }
@@ -975,7 +949,8 @@ public final class Internode {
     }
   }
 
-  private void respond(Lane lane, Endpoint from, long id, Status status, ByteBuf payload) {
+  private void respond(
+      Lane lane, Endpoint from, long id, @Nullable ReplicaRefusal refusal, ByteBuf payload) {
     Pending pending = lane.waiting.remove(id);
     if (pending != null && isFromAnother(from, pending)) {
       // It may have done what was asked. So this is not a refusal: the request has no answer yet.
@@ -985,14 +960,16 @@ public final class Internode {
       }
     } else if (pending != null) {
       pending.leaveWheel();
-      if (status == Status.OK) { // a refusal is quick, however slow the work is
-        Objects.requireNonNull(pending.times).answered(pending.sentNanos, clock.nanos());
-      }
       WorkloadId outer = lane.turns.switchTo(pending.workload);
       try {
-        pending.responded(status, payload);
+        if (refusal == null) {
+          Objects.requireNonNull(pending.times).answered(pending.sentNanos, clock.nanos());
+          pending.answered(payload);
+        } else {
+          pending.failed(refusal); // not timed: a refusal is quick, however slow the work is
+        }
       } catch (MalformedPayload e) {
-        refuse(pending, String.valueOf(e.getMessage()));
+        pending.failed(new ReplicaRefusal(String.valueOf(e.getMessage())));
       } finally {
         lane.turns.switchTo(outer);
       }
@@ -1012,16 +989,6 @@ public final class Internode {
    */
   private boolean isFromAnother(Endpoint from, Pending pending) {
     return !from.equals(pending.to) && nodes.test(from);
-  }
-
-  /** Reports a malformed response as a failure. */
-  private static void refuse(Pending pending, String why) {
-    try {
-      pending.responded(
-          Status.FAILED, Unpooled.wrappedBuffer(why.getBytes(StandardCharsets.UTF_8)));
-    } catch (MalformedPayload e) {
-      throw new IllegalStateException("the text of a refusal is not decoded", e);
-    }
   }
 
   /** Sends the response to a request. Can be used once, from any shard. */
@@ -1065,11 +1032,15 @@ public final class Internode {
     /**
      * Returns a buffer with the header of a response. Append the payload, then call {@link #send}.
      */
-    public ByteBuf begin(Status status, int payloadBytes) {
+    public ByteBuf begin(int payloadBytes) {
+      return begin(OK, payloadBytes);
+    }
+
+    private ByteBuf begin(int status, int payloadBytes) {
       return PooledByteBufAllocator.DEFAULT
           .ioBuffer(RESPONSE_HEADER_BYTES + payloadBytes)
           .writeByte(RESPONSE)
-          .writeByte(status.code)
+          .writeByte(status)
           .writeLong(id)
           .writeLong(epoch());
     }
@@ -1084,20 +1055,20 @@ public final class Internode {
     }
 
     public void ok() {
-      send(begin(Status.OK, 0));
+      send(begin(0));
     }
 
-    public void refused(Status status, String why) {
-      byte[] text = why.getBytes(StandardCharsets.UTF_8);
-      send(begin(status, text.length).writeBytes(text));
+    public void refuse(ReplicaRefusal refusal) {
+      byte[] text = refusal.why().getBytes(StandardCharsets.UTF_8);
+      send(begin(refusal.status(), text.length).writeBytes(text));
     }
 
     public void failed(String why) {
-      refused(Status.FAILED, why);
+      refuse(new ReplicaRefusal(why));
     }
   }
 
-  /** Returns the reason of a refusal. */
+  /** Decodes a payload that is a text. */
   public static String text(ByteBuf payload) {
     return payload.toString(StandardCharsets.UTF_8);
   }

@@ -1,18 +1,16 @@
 package io.quorate.coordinator.internode;
 
+import io.netty.buffer.ByteBuf;
+
 /**
  * The reason why a replica refused a request, or did not answer it.
  *
- * @param why one line, which becomes part of the error message to the client
- * @param neededEpoch if this node has refused a request that was planned with outdated metadata:
- *     the epoch from which on the request may succeed; otherwise 0
+ * @param why one line for people, which becomes part of the error message. No decision reads it
+ * @param neededEpoch for a stale request, the epoch from which on it may succeed; otherwise 0
  */
 public record ReplicaRefusal(Kind kind, String why, long neededEpoch) {
   public static final ReplicaRefusal NO_ANSWER =
       new ReplicaRefusal(Kind.TIMEOUT, "no answer in time");
-
-  public static final ReplicaRefusal FAR_BEHIND =
-      new ReplicaRefusal(Kind.OVERLOADED, "its disk is far behind the writes to this table");
 
   /** The kinds of refusals. The later ones give less hope for another attempt. */
   public enum Kind {
@@ -34,6 +32,14 @@ public record ReplicaRefusal(Kind kind, String why, long neededEpoch) {
     this(Kind.FAILED, why);
   }
 
+  public static ReplicaRefusal overloaded(String why) {
+    return new ReplicaRefusal(Kind.OVERLOADED, why);
+  }
+
+  public static ReplicaRefusal stale(String why) {
+    return new ReplicaRefusal(Kind.STALE, why);
+  }
+
   public boolean isStale() {
     return kind == Kind.STALE;
   }
@@ -42,8 +48,26 @@ public record ReplicaRefusal(Kind kind, String why, long neededEpoch) {
     return kind == Kind.OVERLOADED;
   }
 
-  /** Returns whether this refusal is the reason in a response, or in the message of a failure. */
-  public boolean isReasonOf(String message) {
-    return message.endsWith(why);
+  public boolean isTimeout() {
+    return kind == Kind.TIMEOUT;
+  }
+
+  /** Returns the status of a response with this refusal. A new status needs a {@code Feature}. */
+  int status() {
+    return switch (kind) {
+      case FAILED, TIMEOUT -> 1;
+      case OVERLOADED -> 2;
+      case STALE -> 3;
+    };
+  }
+
+  /** Decodes a response. Version 0.3.0 sends the status 4 for tokens that it does not own. */
+  static ReplicaRefusal read(int status, long epoch, ByteBuf payload) {
+    String why = Internode.text(payload);
+    return switch (status) {
+      case 2 -> overloaded(why);
+      case 3, 4 -> new ReplicaRefusal(Kind.STALE, why, epoch);
+      default -> new ReplicaRefusal(why);
+    };
   }
 }

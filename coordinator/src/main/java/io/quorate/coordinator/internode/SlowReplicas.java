@@ -31,6 +31,11 @@ public final class SlowReplicas {
   /** A replica that has not answered for so long is forgotten. */
   private static final long FORGOTTEN_AFTER_NANOS = 60_000_000_000L;
 
+  /** A smaller difference shows nothing. Scans differ more in their work than reads by key. */
+  private static final long MARGIN_NANOS = 1_000_000;
+
+  private static final long SCAN_MARGIN_NANOS = 10_000_000;
+
   /** The response times of one replica. */
   private static final class Times {
     private final String datacenter;
@@ -67,8 +72,9 @@ public final class SlowReplicas {
       }
     }
 
-    void compareWith(long fastestNanos) {
-      long limitNanos = isSlow ? 2 * fastestNanos + 500_000 : 3 * fastestNanos + 1_000_000;
+    void compareWith(long fastestNanos, long marginNanos) {
+      long limitNanos =
+          isSlow ? 2 * fastestNanos + marginNanos / 2 : 3 * fastestNanos + marginNanos;
       isSlow = meanNanos > limitNanos;
     }
 
@@ -78,7 +84,12 @@ public final class SlowReplicas {
   }
 
   private final Map<UUID, Times> known = new HashMap<>();
+  private final boolean isOfScans;
   private long intervalBeganNanos;
+
+  SlowReplicas(boolean isOfScans) {
+    this.isOfScans = isOfScans;
+  }
 
   private Times times(NodeInfo replica, long heardNanos) {
     Times times = known.get(replica.hostId());
@@ -90,7 +101,7 @@ public final class SlowReplicas {
   }
 
   /**
-   * Adds the answer of another node to a read of one partition.
+   * Adds the answer of another node to a read.
    *
    * @param now current time, by this node's clock
    * @param tookNanos time since the request was sent
@@ -100,6 +111,9 @@ public final class SlowReplicas {
       endInterval(now);
     }
     Times times = times(replica, now);
+    if (now - times.checkedNanos >= VALID_NANOS) {
+      times.meanNanos = 0; // outdated, and a few answers would hardly change it
+    }
     times.heardNanos = now;
     times.checkedNanos = now;
     times.isSilent = false;
@@ -120,14 +134,19 @@ public final class SlowReplicas {
     intervalBeganNanos = now;
     known.values().removeIf(times -> now - times.heardNanos > FORGOTTEN_AFTER_NANOS);
     Map<String, Long> fastest = new HashMap<>();
+    Map<String, Integer> measured = new HashMap<>();
     for (Times times : known.values()) {
       times.endInterval();
       if (times.meanNanos > 0) {
         fastest.merge(times.datacenter, times.meanNanos, Long::min);
+        measured.merge(times.datacenter, 1, Integer::sum);
       }
     }
     for (Times times : known.values()) {
-      times.compareWith(fastest.getOrDefault(times.datacenter, 0L));
+      // Scans are seldom overdue. A second replica is measured only if the first one is avoided.
+      boolean isAlone = isOfScans && measured.getOrDefault(times.datacenter, 0) == 1;
+      long fastestNanos = isAlone ? 0 : fastest.getOrDefault(times.datacenter, 0L);
+      times.compareWith(fastestNanos, isOfScans ? SCAN_MARGIN_NANOS : MARGIN_NANOS);
     }
   }
 

@@ -1,41 +1,42 @@
 package io.quorate.coordinator.internode;
 
 import io.quorate.environment.Messaging.Traffic;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The type of a message between nodes. The code is part of the protocol: never reuse one. */
 public enum Verb {
-  MUTATION(1),
-  READ(2),
-  READ_DIGEST(3),
-  READ_RANGE(4),
-  BATCH_STORE(6),
-  BATCH_REMOVE(7),
-  HINT(8),
-  PAXOS(9),
-  SERIAL_STATEMENT(10),
-  INCREMENT(11),
-  TRACE(12),
-  SUM_RANGE(13),
-  READ_REGISTERS(14),
-  GOSSIP(16),
-  RAFT(17),
-  METADATA_CHANGE(18),
-  RECOVERY(19),
-  ADOPTED(20),
-  CLOCK(21),
-  CANARY(23),
-  SEARCH_INDEX(25),
-  SCAN(26),
-  SEARCH_VECTORS(28),
-  READ_VIEW(30),
-  TRANSACTION_STEP(31),
-  OFFER_FILES(32),
-  READ_FILES(33),
-  RELEASE_FILES(34),
-  FETCHED_RANGES(39),
-  ADMIN_QUESTION(40),
-  READ_FEED(41);
+  MUTATION(1, Traffic.REQUESTS, Trait.SERVES_CLIENTS, Trait.TAKES_TURNS, Trait.RELAYED),
+  READ(2, Traffic.REQUESTS, Trait.SERVES_CLIENTS, Trait.TAKES_TURNS),
+  READ_DIGEST(3, Traffic.REQUESTS, Trait.SERVES_CLIENTS, Trait.TAKES_TURNS),
+  READ_RANGE(4, Traffic.REQUESTS, Trait.TAKES_TURNS),
+  BATCH_STORE(6, Traffic.REQUESTS),
+  BATCH_REMOVE(7, Traffic.REQUESTS),
+  HINT(8, Traffic.REQUESTS),
+  PAXOS(9, Traffic.REQUESTS, Trait.SERVES_CLIENTS, Trait.RELAYED),
+  SERIAL_STATEMENT(10, Traffic.REQUESTS),
+  INCREMENT(11, Traffic.REQUESTS),
+  TRACE(12, Traffic.REQUESTS),
+  SUM_RANGE(13, Traffic.REQUESTS),
+  READ_REGISTERS(14, Traffic.REQUESTS),
+  GOSSIP(16, Traffic.CONTROL),
+  RAFT(17, Traffic.CONTROL),
+  METADATA_CHANGE(18, Traffic.REQUESTS),
+  RECOVERY(19, Traffic.CONTROL),
+  ADOPTED(20, Traffic.CONTROL),
+  CLOCK(21, Traffic.CONTROL),
+  CANARY(23, Traffic.REQUESTS),
+  SEARCH_INDEX(25, Traffic.REQUESTS, Trait.SERVES_CLIENTS, Trait.TAKES_TURNS),
+  SCAN(26, Traffic.REQUESTS, Trait.SERVES_CLIENTS, Trait.TAKES_TURNS),
+  SEARCH_VECTORS(28, Traffic.REQUESTS, Trait.SERVES_CLIENTS, Trait.TAKES_TURNS),
+  READ_VIEW(30, Traffic.REQUESTS, Trait.SERVES_CLIENTS, Trait.TAKES_TURNS),
+  TRANSACTION_STEP(31, Traffic.REQUESTS),
+  OFFER_FILES(32, Traffic.REQUESTS),
+  READ_FILES(33, Traffic.REQUESTS),
+  RELEASE_FILES(34, Traffic.REQUESTS),
+  FETCHED_RANGES(39, Traffic.REQUESTS),
+  ADMIN_QUESTION(40, Traffic.REQUESTS),
+  READ_FEED(41, Traffic.REQUESTS, Trait.TAKES_TURNS);
 
   private static final @Nullable Verb[] BY_CODE = new Verb[64];
 
@@ -45,49 +46,44 @@ public enum Verb {
     }
   }
 
-  private final int code;
+  private enum Trait {
+    SERVES_CLIENTS,
+    TAKES_TURNS,
+    RELAYED
+  }
 
-  Verb(int code) {
+  private final int code;
+  private final Traffic traffic;
+  private final boolean servesClients;
+  private final boolean takesTurns;
+  private final boolean isRelayed;
+
+  Verb(int code, Traffic traffic, Trait... traits) {
     this.code = code;
+    this.traffic = traffic;
+    this.servesClients = List.of(traits).contains(Trait.SERVES_CLIENTS);
+    this.takesTurns = List.of(traits).contains(Trait.TAKES_TURNS);
+    this.isRelayed = List.of(traits).contains(Trait.RELAYED);
   }
 
   /** Returns the class of its messages, unless they are part of background work. */
   Traffic traffic() {
-    return switch (this) {
-      case GOSSIP, RAFT, RECOVERY, ADOPTED, CLOCK -> Traffic.CONTROL;
-      default -> Traffic.REQUESTS;
-    };
+    return traffic;
   }
 
   /** Returns whether clients cause such requests. Repairs and operators cause the others. */
   boolean servesClients() {
-    return switch (this) {
-      case MUTATION, READ, READ_DIGEST, PAXOS, SCAN, SEARCH_INDEX, SEARCH_VECTORS, READ_VIEW ->
-          true;
-      default -> false;
-    };
+    return servesClients;
   }
 
   /** Returns whether a node passes such a request on to other nodes, if it is asked to. */
   boolean isRelayed() {
-    return this == MUTATION || this == PAXOS;
+    return isRelayed;
   }
 
   /** Returns whether such a request names its workload, and may wait for a turn of it. */
   boolean takesTurns() {
-    return switch (this) {
-      case MUTATION,
-          READ,
-          READ_DIGEST,
-          READ_RANGE,
-          SCAN,
-          SEARCH_INDEX,
-          SEARCH_VECTORS,
-          READ_VIEW,
-          READ_FEED ->
-          true;
-      default -> false;
-    };
+    return takesTurns;
   }
 
   int code() {

@@ -1037,8 +1037,7 @@ public final class Acceptor {
 
     private void read(
         ReadCommand command, Callback<?, ReplicaRefusal> answer, Consumer<ReadResult> then) {
-      local.read(
-          command, Callback.of(then, refusal -> answer.failed(new ReplicaRefusal(refusal.why()))));
+      local.read(command, Callback.of(then, answer::failed));
     }
 
     private void load(Partition partition, Callback<PaxosRegister, ReplicaRefusal> answer) {

@@ -2,7 +2,6 @@ package io.quorate.coordinator.paxos;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode.Reply;
-import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.ReplicaWaits;
@@ -168,7 +167,7 @@ public final class ForwardedStatements {
 
     void redirected(Submission.Redirect redirect) {
       release();
-      ByteBuf message = reply.begin(Status.OK, 32);
+      ByteBuf message = reply.begin(32);
       SerialCodec.writeRedirect(message, redirect);
       reply.send(message);
     }
@@ -181,7 +180,7 @@ public final class ForwardedStatements {
     @Override
     public void succeeded(Outcome outcome) {
       release();
-      ByteBuf message = reply.begin(Status.OK, SerialCodec.sizeBytes(outcome));
+      ByteBuf message = reply.begin(SerialCodec.sizeBytes(outcome));
       SerialCodec.writeOutcome(message, outcome, isTransaction);
       reply.send(message);
     }
@@ -189,7 +188,7 @@ public final class ForwardedStatements {
     @Override
     public void failed(RequestFailure failure) {
       release();
-      ByteBuf message = reply.begin(Status.OK, 128);
+      ByteBuf message = reply.begin(128);
       SerialCodec.writeFailure(message, failure);
       reply.send(message);
     }

@@ -137,7 +137,7 @@ public final class ForwardedSteps {
 
   private static void send(Internode.Reply reply, StepReply result) {
     int rowBytes = result instanceof StepReply.Locked locked ? locked.fragment().length : 0;
-    ByteBuf message = reply.begin(Internode.Status.OK, 64 + rowBytes);
+    ByteBuf message = reply.begin(64 + rowBytes);
     StepCodec.write(message, result);
     reply.send(message);
   }

@@ -3,7 +3,6 @@ package io.quorate.coordinator.paxos;
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode.Reply;
-import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.lock.HeldIntent;
@@ -13,7 +12,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.GainGuard;
-import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.replica.RangeRequest;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.replica.ReplicaService.Target;
 import io.quorate.coordinator.request.MetadataRing;
@@ -34,7 +33,6 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Murmur3;
-import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.snapshot.RemovedWrites;
@@ -158,9 +156,9 @@ public final class SerialService {
    * @param table the table whose rows the registers describe. Registers belong to the owners of
    *     these rows
    */
-  private record RegisterRead(UUID table, ReadCodec.Received<RangeCommand> range) {
+  private record RegisterRead(UUID table, RangeRequest range) {
     static RegisterRead read(ByteBuf payload) {
-      ReadCodec.Received<RangeCommand> range = ReadCodec.readRange(payload);
+      RangeRequest range = RangeRequest.read(payload);
       if (InternalTable.of(range.command().tableId()) != InternalTable.REGISTERS) {
         throw new IllegalArgumentException(
             "table " + range.command().tableId() + " has no registers");
@@ -170,7 +168,7 @@ public final class SerialService {
 
     void answer(
         ReplicaService requests, boolean isDropped, long epoch, long deadlineNanos, Reply reply) {
-      Runnable read = () -> requests.readRange(range, reply);
+      Runnable read = () -> requests.readRegisters(range, deadlineNanos, reply);
       if (isDropped || table.equals(RegisterRows.FLOOR_TABLE)) {
         requests.whenApplied(epoch, deadlineNanos, 0, reply, read); // neither has owners
       } else {
@@ -420,7 +418,7 @@ public final class SerialService {
       implements Callback<PaxosReply, ReplicaRefusal> {
     @Override
     public void succeeded(PaxosReply answer) {
-      ByteBuf message = reply.begin(Status.OK, answer.sizeBytes());
+      ByteBuf message = reply.begin(answer.sizeBytes());
       answer.write(message);
       if (isAwaited) {
         reply.send(message);
@@ -431,7 +429,7 @@ public final class SerialService {
 
     @Override
     public void failed(ReplicaRefusal refusal) {
-      reply.failed(refusal.why());
+      reply.refuse(refusal);
     }
   }
 }

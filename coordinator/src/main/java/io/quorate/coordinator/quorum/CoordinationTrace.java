@@ -2,11 +2,13 @@ package io.quorate.coordinator.quorum;
 
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.Neighbours;
+import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.sstable.IndexCommand;
+import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.ReadObserver;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.ReadResult;
@@ -32,9 +34,10 @@ public final class CoordinationTrace implements ReadObserver {
     return request.trace() == null ? NONE : new CoordinationTrace(request.trace());
   }
 
-  /** Returns the receiver for the work of local reads; null without a trace. */
-  @Nullable ReadObserver readObserver() {
-    return trace == null ? null : this;
+  /** Returns the command for a read. Its work on this node is added to the trace. */
+  public ReadCommand command(PartitionRead read) {
+    return new ReadCommand(
+        read.table().id(), read.token(), read.key(), read.limits(), trace == null ? null : this);
   }
 
   // ---- reads

@@ -12,10 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Sorts the live replicas of a request by their health and their distance ({@link Peers}). */
 public final class ReplicaOrder {
-  private static final int SLOW = 2;
-  private static final int PER_DISTANCE = 4;
-  private static final int SICK = 1 << 10;
-  private static final int IN_ONE_SET = 1 << 11;
+  private static final int SLOW_AT_SCANS = 2;
+  private static final int SLOW = 4;
+  private static final int PER_DISTANCE = 8;
+  private static final int SICK = 1 << 11;
+  private static final int IN_ONE_SET = 1 << 12;
 
   private ReplicaOrder() {}
 
@@ -26,6 +27,11 @@ public final class ReplicaOrder {
    * While ownership changes, these are both old and new owners.
    */
   public static List<NodeInfo> forRead(Replicas replicas, RequestQuorum quorum) {
+    return forRead(replicas, quorum, false);
+  }
+
+  /** The same, but a scan or a lookup also avoids the replicas that are slow only at such work. */
+  public static List<NodeInfo> forRead(Replicas replicas, RequestQuorum quorum, boolean isScan) {
     Peers peers = replicas.internode().peers();
     SlowReplicas slow = replicas.internode().slowReplicas();
     long now = replicas.nowNanos();
@@ -39,9 +45,14 @@ public final class ReplicaOrder {
             rank += PER_DISTANCE * Math.max(distance, Peers.IN_DATACENTER);
             rank += distance == Peers.IN_RACK ? 0 : 1;
             rank += slow.contains(replica, now) || peers.isSpared(replica, now) ? SLOW : 0;
+            rank +=
+                isScan && replicas.internode().slowScanners().contains(replica, now)
+                    ? SLOW_AT_SCANS
+                    : 0;
             rank += peers.isSick(replica) ? SICK : 0;
           }
-          boolean isFastInSeveralSets = quorum.weight(replica) > 1 && (rank & (SLOW | SICK)) == 0;
+          boolean isFastInSeveralSets =
+              quorum.weight(replica) > 1 && (rank & (SLOW_AT_SCANS | SLOW | SICK)) == 0;
           return isFastInSeveralSets ? rank : rank + IN_ONE_SET;
         });
   }

@@ -8,25 +8,22 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.replica.ScanAnswer;
-import io.quorate.coordinator.replica.ScanRequest;
+import io.quorate.coordinator.replica.ReplicaRequest;
 import io.quorate.coordinator.replica.WriteClass;
-import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.replica.WriteRequest;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.PartitionRead;
-import io.quorate.coordinator.request.RangeRead;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.Messaging.Traffic;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.RowCopies;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.sstable.RangeCommand;
-import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
@@ -42,16 +39,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicas as this node reaches them: its own copy without a message, other nodes by messages,
- * and nodes that are down by hints. {@code WriteCoordination}, {@code ReadCoordination} and {@code
- * RangeCoordination} decide which replicas they need, and ask them through this class.
+ * and nodes that are down by hints. Reads, repairs and writes decide which replicas they need, and
+ * reach each of them through {@link #ask}.
  *
  * <p>Safe for use from every shard.
  */
 public final class Replicas {
   /** The reason for which this node refuses its own part of a request that it coordinates. */
   public static final ReplicaRefusal STALE =
-      new ReplicaRefusal(
-          ReplicaRefusal.Kind.STALE, "ownership has changed since the request was planned");
+      ReplicaRefusal.stale("ownership has changed since the request was planned");
 
   private static final ReplicaRefusal UNCONFIRMED_TIME =
       new ReplicaRefusal(
@@ -279,42 +275,57 @@ public final class Replicas {
     return known != null && epoch < metadata.truncatedAt(known);
   }
 
+  /**
+   * Sends a request to a replica, which may be this node.
+   *
+   * @param epoch of the metadata with which the request was planned
+   * @param answer called on this shard, perhaps before this method returns. If another node is
+   *     silent, it gets {@link ReplicaRefusal#NO_ANSWER} at the deadline
+   */
+  public <A> void ask(
+      NodeInfo replica,
+      ReplicaRequest<A> request,
+      long epoch,
+      long deadlineNanos,
+      Callback<A, ReplicaRefusal> answer) {
+    if (!isLocal(replica)) {
+      send(replica.internode(), request, epoch, deadlineNanos, pending(request, answer));
+    } else if (isStale(epoch) && !(request instanceof WriteRequest)) {
+      answer.failed(STALE); // not a write: that of a committed transaction cannot be planned again
+
+    } else {
+      request.serve(local, ring.metadata(), deadlineNanos, answer);
+    }
+  }
+
+  /** Returns the receiver for the response of another node. A {@link Fanout} needs it, too. */
+  public static <A> Internode.Pending pending(
+      ReplicaRequest<A> request, Callback<A, ReplicaRefusal> answer) {
+    return Internode.pending(request, answer).about(request.table());
+  }
+
+  private void send(
+      Endpoint to,
+      ReplicaRequest<?> request,
+      long epoch,
+      long deadlineNanos,
+      Internode.Pending pending) {
+    WriteClass writer = request instanceof WriteRequest write ? write.writer() : null;
+    int bytes = request instanceof WriteRequest write ? write.mutation().sizeBytes() : 128;
+    boolean isBackground = writer == WriteClass.BACKGROUND;
+    ByteBuf message =
+        internode.request(to, request.verb(), bytes, pending, deadlineNanos, epoch, isBackground);
+    request.write(writer == WriteClass.URGENT ? internode.urgent(message) : message);
+    internode.send(to, isBackground ? Traffic.BULK : Traffic.REQUESTS, message);
+  }
+
+  /** Reads this node's rows, without a plan that could be stale. */
   public void readLocally(
       PartitionRead read,
       AwaitedUpdates updates,
       CoordinationTrace trace,
       Callback<ReadResult, ReplicaRefusal> answer) {
-    local.read(
-        new ReadCommand(
-            read.table().id(), read.token(), read.key(), read.limits(), trace.readObserver()),
-        updates,
-        answer);
-  }
-
-  public void readRangeLocally(
-      RangeRead read, AwaitedUpdates updates, Callback<RangeRows, ReplicaRefusal> answer) {
-    local.readRange(command(read), updates, answer);
-  }
-
-  public void scanLocally(
-      RangeRead read,
-      AwaitedUpdates updates,
-      boolean wantsDigest,
-      Callback<ScanAnswer, ReplicaRefusal> answer) {
-    local.scan(
-        read.table(),
-        new ScanRequest(command(read), updates, wantsDigest, read.reduction()),
-        answer);
-  }
-
-  private static RangeCommand command(RangeRead read) {
-    return LocalReplica.rangeCommand(
-        read.table().id(),
-        read.from(),
-        read.lastToken(),
-        read.limits(),
-        read.rowLimit(),
-        read.sinceMicros());
+    local.read(trace.command(read), updates, answer);
   }
 
   /**
@@ -362,33 +373,16 @@ public final class Replicas {
       long epoch,
       long deadlineNanos,
       WriteClass writer,
-      Callback<Done, ReplicaRefusal> last) {
-    Mutation mutation = parts.next();
-    Callback<Done, ReplicaRefusal> answer =
-        parts.hasNext()
-            ? Callback.of(
-                done -> repair(replica, parts, epoch, deadlineNanos, writer, last), last::failed)
-            : last;
-    if (isStale(epoch)) { // this node's rows may be from after the cut of a backup
+      Callback<Done, ReplicaRefusal> answer) {
+    if (!parts.hasNext()) {
+      answer.succeeded(Done.DONE);
+    } else if (isStale(epoch)) { // this node's rows may be from after the cut of a backup
       answer.failed(STALE);
-      return;
-    }
-    if (isLocal(replica)) {
-      local.write(mutation, epoch, writer, answer);
-      return;
-    }
-    Endpoint to = replica.internode();
-    byte[] bytes = mutation.bytes();
-    Internode.Pending pending = Internode.pending(Internode.EMPTY, answer);
-    if (writer == WriteClass.BACKGROUND) {
-      internode.relay(
-          List.of(to),
-          new Internode.SharedRequest(Verb.MUTATION, bytes, epoch, deadlineNanos, true),
-          List.of(pending));
     } else {
-      ByteBuf request =
-          internode.request(to, Verb.MUTATION, bytes.length, pending, deadlineNanos, epoch);
-      internode.send(to, internode.urgent(request).writeBytes(bytes));
+      Callback<Long, ReplicaRefusal> next =
+          Callback.of(
+              _ -> repair(replica, parts, epoch, deadlineNanos, writer, answer), answer::failed);
+      ask(replica, new WriteRequest(parts.next(), epoch, writer), epoch, deadlineNanos, next);
     }
   }
 

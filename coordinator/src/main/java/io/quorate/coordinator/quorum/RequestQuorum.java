@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Two answers of one replica are no quorum. So each replica counts once, which is checked in
  * production too.
  *
- * <p>A write goes to all {@link #targets} and counts who has {@link #answered}; a read asks as few
- * replicas as it needs, one {@link #next} after the other.
+ * <p>A write goes to all {@link #targets} and counts who has {@link #answered}; a read asks only
+ * the replicas that it {@link #wants}.
  */
 public final class RequestQuorum {
   private final long epoch;
@@ -535,22 +535,8 @@ public final class RequestQuorum {
     }
   }
 
-  /**
-   * Removes and returns the first replica of {@code spare} whose answer is needed in addition to
-   * the ones in {@code counted}.
-   *
-   * @return null when no further answer is needed, or none of them helps
-   */
-  public @Nullable NodeInfo next(List<NodeInfo> counted, List<NodeInfo> spare) {
-    for (int i = 0; i < spare.size(); i++) {
-      if (wants(counted, spare.get(i))) {
-        return spare.remove(i);
-      }
-    }
-    return null;
-  }
-
-  private boolean wants(List<NodeInfo> counted, NodeInfo target) {
+  /** Returns whether the answer of a replica is needed in addition to those of some others. */
+  public boolean wants(List<NodeInfo> counted, NodeInfo target) {
     if (isOfOneSet()) {
       return tracker.wants(counted, target);
     }
@@ -571,10 +557,24 @@ public final class RequestQuorum {
     return intersection;
   }
 
+  /** Records the replicas whose answers make the result of a read. */
+  public void noteSources(List<NodeInfo> answered) {
+    if (seen != null) {
+      seen.mergedFrom(List.copyOf(answered));
+    }
+  }
+
+  /**
+   * Returns whether a replica has the result, and the result has its rows. See {@link #including}.
+   */
+  public boolean agreesWith(UUID replica) {
+    return seen != null && contains(seen.sources(), replica) && holders().contains(replica);
+  }
+
   /** Records the replicas that have the result of a read, for the causal context of the client. */
   public void noteHolders(List<NodeInfo> answered) {
     if (seen != null) {
-      seen.heldBy(answered);
+      seen.heldBy(List.copyOf(answered));
     }
   }
 

@@ -32,6 +32,9 @@ final class SeenReplicas {
   /** The replicas that have the result of the request. */
   private List<NodeInfo> holders = new ArrayList<>();
 
+  /** The replicas whose answers make the result of a read. A later answer may have newer rows. */
+  private List<NodeInfo> sources = List.of();
+
   private SeenReplicas(List<List<NodeInfo>> groups) {
     this.groups = groups;
     this.members = groups.stream().flatMap(List::stream).distinct().toList();
@@ -131,6 +134,14 @@ final class SeenReplicas {
     refusing.add(replica);
     return groups.stream()
         .anyMatch(group -> group.stream().allMatch(member -> contains(refusing, member)));
+  }
+
+  void mergedFrom(List<NodeInfo> replicas) {
+    sources = replicas;
+  }
+
+  List<NodeInfo> sources() {
+    return sources;
   }
 
   /** Records the replicas that have the result of a read. */

@@ -61,10 +61,7 @@ public final class CandidateLookup {
     IndexLookup.start(
         replicas,
         new IndexLookup.Search(
-            range.table().keyspace(),
-            command,
-            Math.min(range.rowLimit(), command.limit()),
-            context),
+            range.table(), command, Math.min(range.rowLimit(), command.limit()), context),
         Callback.of(
             candidates -> {
               lists.add(candidates, condition.index().isOfPartitions());

@@ -1,6 +1,5 @@
 package io.quorate.coordinator.read;
 
-import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.AwaitedUpdates;
@@ -9,6 +8,8 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.IndexCommand;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.RangePosition;
@@ -62,7 +63,7 @@ final class IndexLookup extends RingLookup<Candidates, Candidates> {
    *
    * @param wanted the number of candidates after which no further round trip begins
    */
-  record Search(String keyspace, IndexCommand command, int wanted, RequestContext context) {}
+  record Search(TableMetadata table, IndexCommand command, int wanted, RequestContext context) {}
 
   private IndexLookup(
       Replicas replicas,
@@ -86,7 +87,7 @@ final class IndexLookup extends RingLookup<Candidates, Candidates> {
   /** Ends before a piece with too few live replicas. The client may want no rows from there on. */
   private void start(int mostPieces) {
     TokenRange tokens = new TokenRange(command.from().token(), command.lastToken());
-    Optional<RequestFailure> unavailable = split(search.keyspace, tokens, mostPieces);
+    Optional<RequestFailure> unavailable = split(search.table, tokens, mostPieces);
     if (pieces.isEmpty()) {
       answer.failed(unavailable.orElseThrow());
       return;
@@ -100,48 +101,41 @@ final class IndexLookup extends RingLookup<Candidates, Candidates> {
   }
 
   @Override
-  void send(NodeRequest request, AwaitedUpdates updates) {
-    List<TokenRange> tokens = request.tokens();
+  IndexRequest request(NodeInfo node, List<TokenRange> tokens, AwaitedUpdates updates) {
     // The node also searches the tokens between its pieces. Further candidates do no harm.
     long first = tokens.getFirst().first();
     RangePosition from =
         first == command.from().token() ? command.from() : RangePosition.startOf(first);
-    IndexRequest ofNode =
-        new IndexRequest(
-            command.within(from, tokens.getLast().last(), command.limit()), tokens, updates);
-    trace.asksIndex(request.node(), ofNode.command());
-    deliver(
-        request,
-        Verb.SEARCH_INDEX,
-        command.tableId(),
-        ofNode::write,
-        IndexRequest::readCandidates,
-        taker -> replicas.local().search(metadata, ofNode, taker));
+    IndexCommand ofNode = command.within(from, tokens.getLast().last(), command.limit());
+    trace.asksIndex(node, ofNode);
+    return new IndexRequest(ofNode, tokens, updates);
   }
 
   @Override
-  void addAnswer(NodeRequest request, Candidates candidates) {
-    trace.sentCandidates(request.node(), candidates);
-    if (isDone()) {
-      return;
-    }
+  void addAnswer(NodeInfo node, Candidates candidates) {
+    trace.sentCandidates(node, candidates);
     found.addAll(candidates.positions());
     endAt(candidates.reached());
     while (found.size() > KEPT_ANSWERS * command.limit()) {
       found.pollLast();
       endAt(found.last());
     }
-    request.countAnswer();
-    Piece open = firstOpen();
-    if (open == null || (reached != null && open.tokens().first() > reached.token())) {
+  }
+
+  @Override
+  boolean needs(long firstToken) {
+    return reached == null || firstToken <= reached.token();
+  }
+
+  @Override
+  void conclude() {
+    Candidates all = new Candidates(List.of(), reached);
+    found.removeIf(position -> !all.covers(position));
+    if (rest != null && found.size() < search.wanted) {
       finish();
-      Candidates all = new Candidates(List.of(), reached);
-      found.removeIf(position -> !all.covers(position));
-      if (rest != null && found.size() < search.wanted) {
-        searchOn(rest);
-      } else {
-        answer.succeeded(new Candidates(List.copyOf(found), reached));
-      }
+      searchOn(rest);
+    } else {
+      complete(new Candidates(List.copyOf(found), reached));
     }
   }
 

@@ -1,12 +1,10 @@
 package io.quorate.coordinator.read;
 
-import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.MemoryHold;
-import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.replica.RangeRequest;
 import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.replica.ScanAnswer;
 import io.quorate.coordinator.replica.ScanRequest;
@@ -20,14 +18,17 @@ import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.sstable.row.FragmentDiff;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
-import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -36,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One read of partitions in token order. The range is split into pieces that have the same
- * replicas. The pieces are read one after the other, each by a {@link RingLookup}, in one of two
- * ways:
+ * replicas. The pieces are read one after the other, each with a {@link ReadProgress}, in one of
+ * two ways:
  *
  * <ul>
  *   <li>One replica filters, projects and aggregates its rows, and all send a digest of their whole
@@ -67,6 +68,12 @@ public final class RangeCoordination {
    * timing out.
    */
   private static final int MAX_TRUNCATED_PIECES = 4;
+
+  private static final byte[] NO_ROWS = {0};
+
+  private static final Comparator<PartitionRows> RING_ORDER =
+      (one, other) ->
+          RangePosition.comparePartitions(one.token(), one.key(), other.token(), other.key());
 
   private final Replicas replicas;
   private final ClusterMetadata metadata;
@@ -193,8 +200,7 @@ public final class RangeCoordination {
     long last =
         metadata.lastWithSameReplicas(read.table().keyspace(), from.token(), read.lastToken());
     RangeRead piece = read.within(from, last, rowsLeft);
-    PieceRead<?> lookup = reduces ? new ReducedRead(piece, quorum) : new MergedRead(piece, quorum);
-    lookup.begin();
+    new PieceRead(piece, quorum).begin();
   }
 
   private RequestQuorum quorum(long token) {
@@ -240,320 +246,185 @@ public final class RangeCoordination {
     answer.failed(failure);
   }
 
-  /** The read of one piece. It collects the answers of the replicas until the level is reached. */
-  private abstract class PieceRead<T> extends RingLookup<T, RangeRows> {
-    final RangeRead piece;
-    final RequestQuorum quorum;
+  /** The read of one piece. Its steps are those of a {@link ReadCoordination}. */
+  private final class PieceRead extends ReadRound<RangeRows> implements ReadProgress.Steps {
+    private final RangeRead piece;
+    private final RequestQuorum quorum;
+    private final RangeRequest request;
+    private final ReadProgress progress;
+    private final Map<NodeInfo, ScanAnswer> reduced = new LinkedHashMap<>();
+    private final Map<NodeInfo, RangeRows> whole = new LinkedHashMap<>();
 
-    /** The answers, in the order of {@link #answered}. */
-    final List<T> answers = new ArrayList<>();
+    /** The partitions that each replica should have. */
+    private final Map<PartitionRows, Reconciliation> merged = new TreeMap<>(RING_ORDER);
 
-    boolean isMerged;
+    private boolean hasAsked;
+    private @Nullable RangeRows result;
 
     PieceRead(RangeRead piece, RequestQuorum quorum) {
       super(
           RangeCoordination.this.replicas,
-          RangeCoordination.this.metadata,
+          quorum.epoch(),
+          true,
           RangeCoordination.this.context,
           Callback.of(found -> addRows(piece, found), RangeCoordination.this::fail));
       this.piece = piece;
       this.quorum = quorum;
-      addPiece(new TokenRange(piece.from().token(), piece.lastToken()), quorum);
+      this.request =
+          RangeRequest.of(
+              piece, quorum.awaitedUpdates(context.deadlineNanos() - replicas.nowNanos()));
+      this.progress = progress(read.table(), quorum, this);
     }
 
-    abstract long sizeBytes(T answer);
-
-    abstract void traceAnswer(NodeInfo replica, T answer);
-
-    /** Called when the level is reached. */
-    abstract void merge();
-
-    final List<NodeInfo> answered() {
-      return pieces.getFirst().answered();
+    void begin() {
+      begin(List.of(progress));
     }
 
     @Override
-    final void addAnswer(NodeRequest request, T value) {
-      traceAnswer(request.node(), value);
-      if (isDone()) {
-        return;
-      }
-      if (!held.takeAnswer(sizeBytes(value))) {
-        fail(RequestFailure.noMemory());
-        return;
-      }
-      request.countAnswer();
-      answers.add(value);
-      mergeIfEnough();
-    }
-
-    final void mergeIfEnough() {
-      if (!isDone() && !isMerged && firstOpen() == null) {
-        isMerged = true;
-        trace.reached(quorum);
-        merge();
-      }
-    }
-  }
-
-  /** A piece that one replica reduces, and the others confirm. */
-  private final class ReducedRead extends PieceRead<ScanAnswer> {
-    private boolean hasAsked;
-
-    ReducedRead(RangeRead piece, RequestQuorum quorum) {
-      super(piece, quorum);
-    }
-
-    @Override
-    void send(NodeRequest request, AwaitedUpdates updates) {
-      NodeInfo replica = request.node();
+    public void ask(NodeInfo replica) {
       // A replacement is asked for rows too, because it may replace the first replica.
-      boolean wantsRows = !hasAsked || isReplacing();
+      boolean wantsRows = !reduces || !hasAsked || isReplacing();
       hasAsked = true;
       if (wantsRows) {
         trace.asksForRange(replica, piece);
       } else {
         trace.asksForDigest(replica);
       }
-      RangeRead wanted = wantsRows ? piece : piece.reducedBy(null);
-      boolean wantsDigest = !quorum.isReachedBy(List.of(replica));
-      deliver(
-          request,
-          Verb.SCAN,
-          piece.table().id(),
-          out -> ScanRequest.write(out, wanted, updates, wantsDigest),
-          ScanAnswer::read,
-          taker -> replicas.scanLocally(wanted, updates, wantsDigest, taker));
+      if (reduces) {
+        boolean wantsDigest = !quorum.isReachedBy(List.of(replica));
+        ScanRequest scan =
+            new ScanRequest(request, wantsDigest, wantsRows ? piece.reduction() : null);
+        send(replica, scan, found -> addReduced(replica, found));
+      } else {
+        send(replica, request, found -> addWhole(replica, found));
+      }
     }
 
-    @Override
-    long sizeBytes(ScanAnswer answer) {
-      return answer.sizeBytes();
-    }
-
-    @Override
-    void traceAnswer(NodeInfo replica, ScanAnswer answer) {
-      if (answer.hasRows()) {
-        trace.sentRange(replica, answer.rows());
+    private void addReduced(NodeInfo replica, ScanAnswer found) {
+      if (found.hasRows()) {
+        trace.sentRange(replica, found.rows());
       } else {
         trace.sentDigest(replica);
       }
+      if (!reduces && !isDone()) {
+        progress.askAgain(replica);
+      } else if (hold(held, found.sizeBytes())) {
+        reduced.put(replica, found);
+      }
+    }
+
+    private void addWhole(NodeInfo replica, RangeRows found) {
+      trace.sentRange(replica, found);
+      if (hold(held, found.sizeBytes())) {
+        whole.put(replica, found);
+      }
     }
 
     @Override
-    void merge() {
-      finish();
-      if (answers.stream().allMatch(answers.getFirst()::agreesWith)) {
-        for (ScanAnswer each : answers) {
-          if (each.hasRows()) {
-            answer.succeeded(each.rows());
-            return;
-          }
-        }
-      } else {
-        trace.foundMismatch();
+    public boolean hasRows() {
+      return !whole.isEmpty() || reduced.values().stream().anyMatch(ScanAnswer::hasRows);
+    }
+
+    @Override
+    public boolean merge() {
+      trace.reached(quorum);
+      result = reduces ? confirmedRows() : mergedRows();
+      if (result != null) {
+        return true;
       }
       reduces = false;
-      readPiece(piece.from());
-    }
-  }
-
-  /** A piece of which all replicas return their whole rows. */
-  private final class MergedRead extends PieceRead<RangeRows> {
-    MergedRead(RangeRead piece, RequestQuorum quorum) {
-      super(piece, quorum);
+      reduced.keySet().forEach(progress::askAgain);
+      return false;
     }
 
-    @Override
-    void send(NodeRequest request, AwaitedUpdates updates) {
-      trace.asksForRange(request.node(), piece);
-      deliver(
-          request,
-          Verb.READ_RANGE,
-          piece.table().id(),
-          out -> ReadCodec.writeRange(out, piece, updates),
-          ReadCodec::readRows,
-          taker -> replicas.readRangeLocally(piece, updates, taker));
+    /** Returns the reduced rows; null if the replicas differ, or none could reduce its rows. */
+    private @Nullable RangeRows confirmedRows() {
+      List<ScanAnswer> answers = List.copyOf(reduced.values());
+      if (!answers.stream().allMatch(answers.getFirst()::agreesWith)) {
+        trace.foundMismatch();
+        return null;
+      }
+      return answers.stream()
+          .filter(ScanAnswer::hasRows)
+          .map(ScanAnswer::rows)
+          .findFirst()
+          .orElse(null);
     }
 
-    @Override
-    long sizeBytes(RangeRows answer) {
-      return answer.sizeBytes();
-    }
-
-    @Override
-    void traceAnswer(NodeInfo replica, RangeRows answer) {
-      trace.sentRange(replica, answer);
-    }
-
-    @Override
-    void merge() {
-      RangePosition end = earliestNext();
-      TreeMap<Position, List<@Nullable PartitionRows>> byPosition = new TreeMap<>();
-      for (int i = 0; i < answers.size(); i++) {
-        for (PartitionRows partition : answers.get(i).partitions()) {
-          Position position = new Position(partition.token(), partition.key());
-          if (end == null || position.isNotBehind(end)) {
-            List<@Nullable PartitionRows> versions =
-                byPosition.computeIfAbsent(position, p -> none(answers.size()));
-            versions.set(i, partition);
+    private RangeRows mergedRows() {
+      RangePosition end =
+          whole.values().stream()
+              .map(RangeRows::next)
+              .filter(Objects::nonNull)
+              .min(Comparator.naturalOrder())
+              .orElse(null);
+      ReadLimits limits = piece.limits();
+      List<PartitionRows> found = new ArrayList<>();
+      int countedRows = 0;
+      RangePosition cutAt = null;
+      for (var entry : versionsBefore(end).entrySet()) {
+        PartitionRows partition = entry.getKey();
+        byte[] boundary = end != null && compare(partition, end) == 0 ? end.afterRow() : null;
+        byte[] cut = whole.size() > 1 ? Reconciliation.cut(entry.getValue(), limits) : null;
+        if (cut != null && boundary != null && Arrays.compareUnsigned(boundary, cut) <= 0) {
+          cut = null;
+        }
+        Reconciliation versions =
+            Reconciliation.upTo(cut == null ? boundary : cut, entry.getValue(), limits);
+        // Partitions behind a cut are read again. They are repaired now, so that this happens once.
+        merged.put(partition, versions);
+        if (cutAt == null) {
+          ReadResult wanted = versions.result();
+          found.add(new PartitionRows(partition.token(), partition.key(), wanted.fragment()));
+          countedRows += Reconciliation.countedRows(wanted, limits);
+          if (cut != null && wanted.liveRows() < limits.liveRows()) {
+            cutAt = new RangePosition(partition.token(), partition.key(), cut);
           }
         }
       }
-      Merged merged = new Merged(end);
-      ReadRepairs<NodeInfo> repairs =
-          new ReadRepairs<>(Callback.of(done -> repaired(merged), this::replaceRefusing));
-      // Partitions behind a cut are read again. They are repaired now, so that this happens once.
-      for (var entry : byPosition.entrySet()) {
-        mergePartition(entry.getKey(), entry.getValue(), merged, repairs);
-      }
-      repairs.allSent();
+      return new RangeRows(found, cutAt == null ? end : cutAt, countedRows, List.of());
     }
 
-    private void repaired(Merged merged) {
-      if (!isDone()) {
-        finish();
-        answer.succeeded(new RangeRows(merged.found, merged.next, merged.countedRows, List.of()));
-      }
-    }
-
-    private static List<@Nullable PartitionRows> none(int count) {
-      List<@Nullable PartitionRows> none = new ArrayList<>(count);
-      for (int i = 0; i < count; i++) {
-        none.add(null);
-      }
-      return none;
-    }
-
-    /** Merges the versions of one partition, and sends repairs to replicas that lack rows. */
-    private void mergePartition(
-        Position position,
-        List<@Nullable PartitionRows> versions,
-        Merged merged,
-        ReadRepairs<NodeInfo> repairs) {
-      RangePosition end = merged.end;
-      byte[] boundary =
-          end != null && position.isAt(end.token(), end.key()) ? end.afterRow() : null;
-      List<byte[]> fragments = new ArrayList<>();
-      for (PartitionRows version : versions) {
-        fragments.add(version == null ? EMPTY : version.fragment());
-      }
-      byte[] cut = answers.size() > 1 ? Reconciliation.cut(fragments, read.limits()) : null;
-      if (cut != null && boundary != null && Arrays.compareUnsigned(boundary, cut) <= 0) {
-        cut = null;
-      }
-      byte[] everything =
-          Reconciliation.mergeUpTo(fragments, read.limits(), cut == null ? boundary : cut);
-      ReadResult wanted = Reconciliation.limited(everything, read.limits());
-      for (int i = 0; sendsRepairs && answers.size() > 1 && i < versions.size(); i++) {
-        byte[] missing = FragmentDiff.missing(everything, fragments.get(i));
-        if (missing != null && !replicas.isFromTheFuture(read.limits(), missing)) {
-          PartitionRead repaired =
-              new PartitionRead(read.table(), position.token, position.key, read.limits());
-          NodeInfo replica = answered().get(i);
-          trace.repairs(replica, missing);
-          replicas.repair(
-              replica,
-              repaired,
-              missing,
-              metadata.epoch(),
-              context.deadlineNanos(),
-              repairer,
-              repairs.of(replica));
+    /** Returns the fragments of each partition that begins before a position, if there is one. */
+    private Map<PartitionRows, List<byte[]>> versionsBefore(@Nullable RangePosition end) {
+      Map<PartitionRows, List<byte[]>> versions = new TreeMap<>(RING_ORDER);
+      for (RangeRows ofReplica : whole.values()) {
+        for (PartitionRows partition : ofReplica.partitions()) {
+          if (end == null
+              || compare(partition, end) < 0
+              || (compare(partition, end) == 0 && end.afterRow().length > 0)) {
+            versions.computeIfAbsent(partition, _ -> new ArrayList<>()).add(partition.fragment());
+          }
         }
       }
-      boolean hasEnough = wanted.liveRows() >= read.limits().liveRows();
-      merged.add(
-          new PartitionRows(position.token, position.key, wanted.fragment()),
-          Reconciliation.countedRows(wanted, read.limits()),
-          cut == null || hasEnough ? null : new RangePosition(position.token, position.key, cut));
+      return versions;
     }
 
-    private @Nullable RangePosition earliestNext() {
-      RangePosition earliest = null;
-      for (RangeRows rows : answers) {
-        if (rows.next() != null && (earliest == null || rows.next().compareTo(earliest) < 0)) {
-          earliest = rows.next();
-        }
+    @Override
+    public boolean repair(NodeInfo replica) {
+      if (!sendsRepairs || whole.size() < 2) {
+        return false;
       }
-      return earliest;
+      Map<PartitionRows, byte[]> has = new TreeMap<>(RING_ORDER);
+      Objects.requireNonNull(whole.get(replica))
+          .partitions()
+          .forEach(each -> has.put(each, each.fragment()));
+      Repair repair = new Repair(replica, repairer);
+      merged.forEach((partition, versions) ->
+          repair.send(
+              new PartitionRead(piece.table(), partition.token(), partition.key(), piece.limits()),
+              versions.missingIn(has.getOrDefault(partition, NO_ROWS))));
+      return repair.isNeeded();
     }
 
-    /** Uses another replica instead of one that refused its repair. */
-    private void replaceRefusing(ReadRepairs.Refused<NodeInfo> refused) {
-      if (isDone()) {
-        return;
-      }
-      answers.remove(answered().indexOf(refused.replica()));
-      isMerged = false;
-      handleRefusal(new NodeRequest(refused.replica(), pieces), refused.why());
-      mergeIfEnough();
+    @Override
+    public void succeed() {
+      complete(Objects.requireNonNull(result));
     }
   }
 
-  private static final byte[] EMPTY = {0};
-
-  /** The merged partitions of a piece. */
-  private static final class Merged {
-    /** The position up to which all replicas have answered; null for the end of the piece. */
-    final @Nullable RangePosition end;
-
-    final List<PartitionRows> found = new ArrayList<>();
-
-    /** The start of the next piece. */
-    @Nullable RangePosition next;
-
-    int countedRows;
-    private boolean isCut;
-
-    Merged(@Nullable RangePosition end) {
-      this.end = end;
-      this.next = end;
-    }
-
-    /**
-     * Adds the next partition, unless the piece ends before it.
-     *
-     * @param cut the position in this partition at which the piece ends; null if it goes on
-     */
-    void add(PartitionRows partition, int rows, @Nullable RangePosition cut) {
-      if (isCut) {
-        return;
-      }
-      found.add(partition);
-      countedRows += rows;
-      if (cut != null) {
-        isCut = true;
-        next = cut;
-      }
-    }
-  }
-
-  /** The position of a partition on the ring. */
-  private record Position(long token, byte[] key) implements Comparable<Position> {
-    @Override
-    public int compareTo(Position other) {
-      return RangePosition.comparePartitions(token, key, other.token, other.key);
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Position position && compareTo(position) == 0;
-    }
-
-    @Override
-    public int hashCode() {
-      return Long.hashCode(token);
-    }
-
-    boolean isAt(long otherToken, byte[] otherKey) {
-      return token == otherToken && Arrays.equals(key, otherKey);
-    }
-
-    /** Returns whether this partition, or a part of it, comes before {@code next}. */
-    boolean isNotBehind(RangePosition next) {
-      int order = RangePosition.comparePartitions(token, key, next.token(), next.key());
-      return order < 0 || (order == 0 && next.afterRow().length > 0);
-    }
+  private static int compare(PartitionRows partition, RangePosition position) {
+    return RangePosition.comparePartitions(
+        partition.token(), partition.key(), position.token(), position.key());
   }
 }

@@ -1,100 +1,117 @@
 package io.quorate.coordinator.read;
 
-import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.internode.Internode.MalformedPayload;
-import io.quorate.coordinator.internode.Internode.Status;
-import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.internode.TimeoutWheel;
-import io.quorate.coordinator.internode.Verb;
-import io.quorate.coordinator.quorum.CoordinationTrace;
-import io.quorate.coordinator.quorum.ReplicaOrder;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.AwaitedUpdates;
+import io.quorate.coordinator.replica.ReplicaRequest;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * One round trip to enough replicas of a range of tokens, for a scan or a search. The tokens are
- * split into <em>pieces</em> that have the same replicas, and each piece needs as many answers as
- * the level says. A node gets one request for all its pieces.
+ * One round trip of a search in a range of tokens. The tokens are split into <em>pieces</em> that
+ * have the same replicas, and each piece has its own {@link ReadProgress}. A node gets one request
+ * for all its pieces.
  *
- * <p>The rules are those of {@link ReadCoordination}. If a replica refuses, another one is asked at
- * once. If a replica is late, another one is asked too, and the first answers count. The new
- * replica may be late in its turn, and is then replaced as well.
+ * <p>A lookup repairs nothing. Its caller reads each doubtful row by its key, which repairs it.
  *
- * <p>A subclass writes the requests and merges the answers. Owned by the calling shard.
+ * <p>A subclass creates the requests and merges the answers. Owned by the calling shard.
  *
  * @param <A> the answer of one node
  * @param <R> the result of the lookup
  */
-abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
-  final Replicas replicas;
+abstract class RingLookup<A, R> extends ReadRound<R> {
   final ClusterMetadata metadata;
-  final RequestContext context;
-  final CoordinationTrace trace;
-  final Callback<R, RequestFailure> answer;
 
   /** The pieces in the order of their tokens. */
   final List<Piece> pieces = new ArrayList<>();
 
   private final long timeoutNanos;
 
-  /** The number of first pieces that are known to have enough answers. */
+  /** The requests that the pieces want, by node. */
+  private final LinkedHashMap<UUID, NodeRequest> unsent = new LinkedHashMap<>();
+
+  /** The number of first pieces that have enough answers. */
   private int completePieces;
 
-  private boolean hasLateReplicas;
-  private int refusals;
-  private boolean isDone;
+  /** Tokens with the same replicas. */
+  final class Piece implements ReadProgress.Steps {
+    final TokenRange tokens;
+    private final RequestQuorum quorum;
+    private final ReadProgress progress;
+    int answers;
 
-  private final TimeoutWheel.Entry speculation =
-      new TimeoutWheel.Entry() {
-        @Override
-        public void timedOut() {
-          replaceLate();
-        }
-      };
-
-  /**
-   * Tokens with the same replicas.
-   *
-   * @param spare live replicas that were not asked for this piece, by preference
-   * @param asked replicas that were asked and have not refused
-   * @param awaited asked replicas that have not answered, and are not late
-   * @param answered in the order of their answers
-   */
-  record Piece(
-      TokenRange tokens,
-      RequestQuorum quorum,
-      List<NodeInfo> spare,
-      List<NodeInfo> asked,
-      List<NodeInfo> awaited,
-      List<NodeInfo> answered) {}
-
-  /** The request to one node, and the pieces for which its answer counts. */
-  record NodeRequest(NodeInfo node, List<Piece> pieces) {
-    List<TokenRange> tokens() {
-      return pieces.stream().map(Piece::tokens).toList();
+    Piece(TableMetadata table, TokenRange tokens, RequestQuorum quorum) {
+      this.tokens = tokens;
+      this.quorum = quorum;
+      this.progress = progress(table, quorum, this);
     }
 
-    void countAnswer() {
-      for (Piece piece : pieces) {
-        piece.awaited.remove(node);
-        piece.answered.add(node);
+    @Override
+    public void ask(NodeInfo replica) {
+      unsent.computeIfAbsent(replica.hostId(), _ -> new NodeRequest(replica)).asked.add(this);
+    }
+
+    @Override
+    public boolean hasRows() {
+      return answers > 0;
+    }
+
+    @Override
+    public boolean merge() {
+      return true; // each answer was added when it arrived
+    }
+
+    @Override
+    public boolean repair(NodeInfo replica) {
+      return false;
+    }
+
+    @Override
+    public void succeed() {
+      while (completePieces < pieces.size() && pieces.get(completePieces).progress.isEnded()) {
+        completePieces++;
       }
+    }
+
+    @Override
+    public void fail(RequestFailure failure) {
+      RingLookup.this.fail(failure);
+    }
+  }
+
+  /** The request to one node, and the pieces for which its answer counts. */
+  private final class NodeRequest {
+    private final NodeInfo node;
+    private final List<Piece> asked = new ArrayList<>();
+
+    NodeRequest(NodeInfo node) {
+      this.node = node;
+    }
+
+    void start() {
+      AwaitedUpdates updates = AwaitedUpdates.NONE;
+      for (Piece piece : asked) {
+        updates = updates.or(piece.quorum.awaitedUpdates(timeoutNanos));
+      }
+      asked.sort(Comparator.comparingLong(piece -> piece.tokens.first()));
+      List<TokenRange> tokens = asked.stream().map(piece -> piece.tokens).toList();
+      send(node, request(node, tokens, updates), progressOf(asked), this::take);
+    }
+
+    private void take(A ofNode) {
+      asked.forEach(piece -> piece.answers++);
+      addAnswer(node, ofNode);
     }
   }
 
@@ -103,25 +120,31 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
       ClusterMetadata metadata,
       RequestContext context,
       Callback<R, RequestFailure> answer) {
-    this.replicas = replicas;
+    super(replicas, metadata.epoch(), true, context, answer);
     this.metadata = metadata;
-    this.context = context;
-    this.trace = CoordinationTrace.of(context);
     this.timeoutNanos = Math.max(0, context.deadlineNanos() - replicas.nowNanos());
-    this.answer = answer;
   }
 
-  /** Writes a request, and passes it to {@link #deliver}. */
-  abstract void send(NodeRequest request, AwaitedUpdates updates);
+  abstract ReplicaRequest<A> request(
+      NodeInfo node, List<TokenRange> tokens, AwaitedUpdates updates);
 
   /** Takes the answer of a node, which may arrive after the end. */
-  abstract void addAnswer(NodeRequest request, A ofNode);
+  abstract void addAnswer(NodeInfo node, A ofNode);
+
+  /** Returns whether the result depends on the tokens from one on. */
+  boolean needs(long firstToken) {
+    return true;
+  }
+
+  /** Ends the lookup, when all needed pieces have enough answers. */
+  abstract void conclude();
 
   /**
    * Splits tokens into at most {@code mostPieces} pieces. Stops before a piece with too few live
    * replicas, and returns the failure for it.
    */
-  final Optional<RequestFailure> split(String keyspace, TokenRange tokens, int mostPieces) {
+  final Optional<RequestFailure> split(TableMetadata table, TokenRange tokens, int mostPieces) {
+    String keyspace = table.keyspace();
     for (TokenRange range :
         tokens.split(first -> metadata.lastWithSameReplicas(keyspace, first, tokens.last()))) {
       long first = range.first();
@@ -132,16 +155,9 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
       if (unavailable.isPresent() || pieces.size() == mostPieces) {
         return unavailable;
       }
-      addPiece(range, quorum);
+      pieces.add(new Piece(table, range, quorum));
     }
     return Optional.empty();
-  }
-
-  /** Adds the next piece, which has enough live replicas. */
-  final void addPiece(TokenRange tokens, RequestQuorum quorum) {
-    List<NodeInfo> spare = ReplicaOrder.forRead(replicas, quorum);
-    pieces.add(
-        new Piece(tokens, quorum, spare, new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
   }
 
   /** Returns the last token of the pieces. */
@@ -151,197 +167,20 @@ abstract class RingLookup<A, R> extends TimeoutWheel.Entry {
 
   /** Sends the requests for the pieces, of which there is at least one. */
   final void begin() {
-    replicas.internode().timeouts().enter(this, context.deadlineNanos());
-    ask();
+    begin(progressOf(pieces));
   }
 
-  /** Asks further replicas until each piece can reach the level by those that should answer. */
-  private void ask() {
-    Map<UUID, NodeRequest> requests = new LinkedHashMap<>();
-    for (Piece piece : pieces) {
-      List<NodeInfo> counted = new ArrayList<>(piece.answered);
-      counted.addAll(piece.awaited);
-      for (NodeInfo next; (next = piece.quorum.next(counted, piece.spare)) != null; ) {
-        NodeInfo node = next;
-        counted.add(node);
-        piece.asked.add(node);
-        piece.awaited.add(node);
-        requests
-            .computeIfAbsent(node.hostId(), hostId -> new NodeRequest(node, new ArrayList<>()))
-            .pieces
-            .add(piece);
-      }
-    }
-    if (!requests.isEmpty()) {
-      awaitAnswers();
-    }
-    for (NodeRequest request : requests.values()) {
-      AwaitedUpdates updates = AwaitedUpdates.NONE;
-      for (Piece piece : request.pieces) {
-        updates = updates.or(piece.quorum.awaitedUpdates(timeoutNanos));
-      }
-      if (!isDone) {
-        send(request, updates);
-      }
-    }
-  }
-
-  /** Begins the wait again, so that every replica has the same time to answer. */
-  private void awaitAnswers() {
-    speculation.leaveWheel();
-    if (pieces.stream().anyMatch(piece -> !piece.spare.isEmpty())) {
-      long overdueNanos = replicas.nowNanos() + replicas.bulkOverdueAfterNanos(awaited());
-      replicas.internode().timeouts().enter(speculation, overdueNanos);
-    }
-  }
-
-  private List<NodeInfo> awaited() {
-    return pieces.stream().flatMap(piece -> piece.awaited.stream()).toList();
-  }
-
-  private void replaceLate() {
-    hasLateReplicas = true;
-    awaited().stream().distinct().forEach(trace::isLate);
-    pieces.forEach(piece -> piece.awaited.clear());
-    ask();
-  }
-
-  /** Returns whether a replica has refused or was late. */
-  final boolean isReplacing() {
-    return hasLateReplicas || refusals > 0;
-  }
-
-  /**
-   * Sends a request to its node.
-   *
-   * @param writer writes it for another node
-   * @param locally executes it on this node
-   */
-  final void deliver(
-      NodeRequest request,
-      Verb verb,
-      UUID table,
-      Consumer<ByteBuf> writer,
-      Internode.Decoder<A> decoder,
-      Consumer<Callback<A, ReplicaRefusal>> locally) {
-    NodeInfo node = request.node;
-    if (!replicas.isLocal(node)) {
-      Internode internode = replicas.internode();
-      ByteBuf message =
-          internode.request(
-              node.internode(),
-              verb,
-              256,
-              new Response(request, decoder).about(table),
-              context.deadlineNanos(),
-              metadata.epoch());
-      writer.accept(message);
-      internode.send(node.internode(), message);
-    } else if (replicas.isStale(metadata.epoch())) {
-      handleRefusal(request, Replicas.STALE.why());
-    } else {
-      locally.accept(
-          Callback.of(
-              ofNode -> addAnswer(request, ofNode),
-              refusal -> handleRefusal(request, refusal.why())));
-    }
-  }
-
-  /** Receives the response of another node. */
-  private final class Response extends Internode.Pending {
-    private final NodeRequest request;
-    private final Internode.Decoder<A> decoder;
-
-    Response(NodeRequest request, Internode.Decoder<A> decoder) {
-      this.request = request;
-      this.decoder = decoder;
-    }
-
-    @Override
-    public void responded(Status status, ByteBuf payload) throws MalformedPayload {
-      if (status == Status.OK) {
-        addAnswer(request, Internode.decode(payload, decoder));
-      } else {
-        handleRefusal(request, Internode.text(payload));
-      }
-    }
-
-    @Override
-    public void expired() {
-      // The round trip has the same deadline, and handles it.
-      trace.isSilent(request.node);
-    }
-  }
-
-  /** Returns the first piece that needs more answers; null if there is none. */
-  final @Nullable Piece firstOpen() {
-    for (; completePieces < pieces.size(); completePieces++) {
-      Piece piece = pieces.get(completePieces);
-      if (!piece.quorum.isReachedBy(piece.answered)) {
-        return piece;
-      }
-    }
-    return null;
-  }
-
-  /** Replaces a node that has refused. If it had answered before, that answer no longer counts. */
-  final void handleRefusal(NodeRequest request, String why) {
-    trace.refused(request.node, why);
-    if (isDone) {
-      return;
-    }
-    refusals++;
-    for (Piece piece : request.pieces) {
-      piece.asked.remove(request.node);
-      piece.awaited.remove(request.node);
-      piece.answered.remove(request.node);
-    }
-    completePieces = 0;
-    ask();
-    for (Piece piece : request.pieces) {
-      if (!piece.quorum.isReachedBy(piece.asked)) {
-        failAt(piece, why);
-      }
-    }
-    if (!isDone) {
-      replicas.whenStale(
-          metadata.epoch(), context.deadlineNanos(), () -> failAt(request.pieces.getFirst(), why));
-    }
-  }
-
-  private void failAt(Piece piece, String why) {
-    if (!isDone) {
-      int received = piece.answered.size();
-      fail(
-          RequestFailure.readFailure(
-              context.level(), received, piece.quorum.required(), refusals, received > 0, why));
-    }
+  private List<ReadProgress> progressOf(List<Piece> some) {
+    return some.stream().map(piece -> piece.progress).toList();
   }
 
   @Override
-  public final void timedOut() {
-    Piece open = firstOpen();
-    int required = (open == null ? pieces.getFirst() : open).quorum.required();
-    // If enough replicas have answered, a repair is late. Cassandra reports one answer too few.
-    int received = open == null ? required - 1 : open.answered.size();
-    fail(
-        RequestFailure.readTimeout(
-            context.level(), received, required, open == null || received > 0));
-  }
-
-  final boolean isDone() {
-    return isDone;
-  }
-
-  final void fail(RequestFailure failure) {
-    finish();
-    answer.failed(failure);
-  }
-
-  /** Ends the round trip. Called once, before the result is given. */
-  void finish() {
-    isDone = true;
-    leaveWheel();
-    speculation.leaveWheel();
+  final void afterSteps() {
+    if (completePieces == pieces.size() || !needs(pieces.get(completePieces).tokens.first())) {
+      conclude();
+    }
+    while (!isDone() && !unsent.isEmpty()) {
+      unsent.pollFirstEntry().getValue().start();
+    }
   }
 }

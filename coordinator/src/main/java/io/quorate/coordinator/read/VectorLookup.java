@@ -1,6 +1,5 @@
 package io.quorate.coordinator.read;
 
-import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.AwaitedUpdates;
@@ -12,8 +11,10 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.sstable.VectorCommand;
 import io.quorate.sstable.index.WantedRows;
+import io.quorate.sstable.row.TokenRange;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -54,37 +55,25 @@ public final class VectorLookup extends RingLookup<Neighbours, Neighbours> {
   }
 
   private void start() {
-    split(read.table().keyspace(), read.tokens(), Integer.MAX_VALUE)
+    split(read.table(), read.tokens(), Integer.MAX_VALUE)
         .ifPresentOrElse(answer::failed, this::begin);
   }
 
   @Override
-  void send(NodeRequest request, AwaitedUpdates updates) {
-    WantedRows wanted = new WantedRows(request.tokens(), read.filter());
-    VectorRequest ofNode =
-        new VectorRequest(
-            new VectorCommand(read.table().id(), read.space(), read.vector(), wanted, read.count()),
-            read.nowSeconds(),
-            updates);
-    trace.asksVectors(request.node(), read.count());
-    deliver(
-        request,
-        Verb.SEARCH_VECTORS,
-        read.table().id(),
-        ofNode::write,
-        VectorRequest::readNeighbours,
-        taker -> replicas.local().search(ofNode, context.deadlineNanos(), taker));
+  VectorRequest request(NodeInfo node, List<TokenRange> tokens, AwaitedUpdates updates) {
+    trace.asksVectors(node, read.count());
+    WantedRows wanted = new WantedRows(tokens, read.filter());
+    return new VectorRequest(
+        new VectorCommand(read.table().id(), read.space(), read.vector(), wanted, read.count()),
+        read.nowSeconds(),
+        updates);
   }
 
   @Override
-  void addAnswer(NodeRequest request, Neighbours neighbours) {
-    trace.sentNeighbours(request.node(), neighbours);
-    if (isDone()) {
-      return;
-    }
+  void addAnswer(NodeInfo node, Neighbours neighbours) {
+    trace.sentNeighbours(node, neighbours);
     if (neighbours.isAbandoned()) {
-      finish();
-      answer.succeeded(neighbours);
+      complete(neighbours);
       return;
     }
     found.addAll(neighbours.rows());
@@ -94,11 +83,11 @@ public final class VectorLookup extends RingLookup<Neighbours, Neighbours> {
     while (found.size() > 2 * read.count()) { // the memory must not grow with the cluster
       raiseFloor(found.removeLast().score());
     }
-    request.countAnswer();
-    if (firstOpen() == null) {
-      finish();
-      answer.succeeded(new Neighbours(List.copyOf(found), floor, false));
-    }
+  }
+
+  @Override
+  void conclude() {
+    complete(new Neighbours(List.copyOf(found), floor, false));
   }
 
   private void raiseFloor(float score) {

@@ -1,10 +1,8 @@
 package io.quorate.coordinator.read;
 
-import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.AwaitedUpdates;
-import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.coordinator.replica.ViewAnswer;
 import io.quorate.coordinator.replica.ViewRequest;
 import io.quorate.coordinator.replica.ViewRow;
@@ -12,6 +10,7 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.index.KeyRange;
 import io.quorate.sstable.row.PartitionRows;
@@ -38,7 +37,6 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
   private static final int LEAST_BYTES = 16 << 10;
 
   private final Search search;
-  private final MemoryHold held;
 
   /** The rows by their keys in the table. */
   private final Map<ByteBuffer, Versions> rows = new LinkedHashMap<>();
@@ -81,7 +79,6 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
       Callback<Found, RequestFailure> answer) {
     super(replicas, metadata, context, answer);
     this.search = search;
-    this.held = new MemoryHold(replicas.memory());
   }
 
   static void start(
@@ -98,11 +95,12 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
   }
 
   private void start() {
-    split(search.view.keyspace(), search.tokens, MAX_PIECES)
-        .ifPresentOrElse(answer::failed, this::begin);
+    split(search.view, search.tokens, MAX_PIECES).ifPresentOrElse(answer::failed, this::begin);
   }
 
-  private ViewRequest message(List<TokenRange> tokens, AwaitedUpdates updates) {
+  @Override
+  ViewRequest request(NodeInfo node, List<TokenRange> tokens, AwaitedUpdates updates) {
+    trace.asksForView(node, tokens.size());
     double share = Math.min(1, search.skew * ViewRequest.share(tokens));
     ReadLimits limits = search.limits;
     return new ViewRequest(
@@ -117,39 +115,11 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
   }
 
   @Override
-  void send(NodeRequest request, AwaitedUpdates updates) {
-    ViewRequest wanted = message(request.tokens(), updates);
-    trace.asksForView(request.node(), wanted.owned().size());
-    deliver(
-        request,
-        Verb.READ_VIEW,
-        wanted.table(),
-        wanted::write,
-        ViewAnswer::read,
-        taker ->
-            replicas.local().readView(search.view.keys(), wanted, context.deadlineNanos(), taker));
-  }
-
-  @Override
-  void addAnswer(NodeRequest request, ViewAnswer found) {
-    trace.sentOfView(request.node(), found.rows().size());
-    if (isDone()) {
-      return;
-    }
-    if (!held.takeAnswer(found.sizeBytes())) {
-      fail(RequestFailure.noMemory());
-      return;
-    }
-    if (found.reached() != null && !search.range.spans(found.reached())) {
-      handleRefusal(request, "its answer ends outside the range");
-      return;
-    }
-    reached = search.range.nearer(reached, found.reached());
-    found.rows().forEach(this::addRow);
-    request.countAnswer();
-    if (firstOpen() == null) {
-      finish();
-      answer.succeeded(result());
+  void addAnswer(NodeInfo node, ViewAnswer found) {
+    trace.sentOfView(node, found.rows().size());
+    if (hold(found.sizeBytes())) {
+      reached = search.range.nearer(reached, found.reached());
+      found.rows().forEach(this::addRow);
     }
   }
 
@@ -170,7 +140,8 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
     versions.answers++;
   }
 
-  private Found result() {
+  @Override
+  void conclude() {
     List<ViewRow> agreed = new ArrayList<>(rows.size());
     List<byte[]> disputed = new ArrayList<>();
     for (Versions versions : rows.values()) {
@@ -189,7 +160,7 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
         }
       }
     }
-    return new Found(agreed, disputed, reached, lastToken());
+    complete(new Found(agreed, disputed, reached, lastToken()));
   }
 
   /** Returns the number of nodes that have answered for a token; -1 if it was not searched. */
@@ -197,18 +168,12 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
     int low = 0;
     for (int high = pieces.size(); low < high; ) {
       int middle = (low + high) >>> 1;
-      if (pieces.get(middle).tokens().last() < token) {
+      if (pieces.get(middle).tokens.last() < token) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
-    return low == pieces.size() ? -1 : pieces.get(low).answered().size();
-  }
-
-  @Override
-  void finish() {
-    super.finish();
-    held.release();
+    return low == pieces.size() ? -1 : pieces.get(low).answers;
   }
 }

@@ -2,6 +2,7 @@
  * Reads, with speculative retries and read repair.
  *
  * <ul>
+ *   <li>{@code ReadProgress}: the rules of all reads and their repairs, without I/O. Begin here.
  *   <li>{@code ReadCoordination}: one read of one partition. {@code LocalRead}: the answer of this
  *       node, when it is enough.
  *   <li>{@code RangeCoordination}: one read of partitions in token order.
@@ -10,10 +11,10 @@
  *   <li>{@code IndexedRead}: one read through secondary indexes. An {@code IndexLookup} asks the
  *       replicas for candidates, and {@code CandidateLists} intersects the answers for several
  *       conditions.
- *   <li>{@code ReadRepairs}: the repairs that the answer of a read waits for.
- *   <li>{@code CandidateLookup}: the first step of such a read, which finds only keys.
+ *   <li>{@code ReadRound}: the messages and timers of all reads.
+ *   <li>{@code CandidateLookup}: the first step of an indexed read, which finds only keys.
  *   <li>{@code VectorLookup}: asks the replicas for their rows that are nearest to a vector.
- *   <li>{@code RingLookup}: asks enough replicas of a range, for scans and for all lookups.
+ *   <li>{@code RingLookup}: asks enough replicas of a range, for all lookups.
  * </ul>
  *
  * <p>Invariant: a read at QUORUM is answered after the rows that it returns are on a quorum, unless

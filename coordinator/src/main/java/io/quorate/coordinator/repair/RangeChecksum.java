@@ -199,6 +199,6 @@ final class RangeChecksum implements Callback<RangeRows, ReplicaRefusal> {
 
   @Override
   public void failed(ReplicaRefusal refusal) {
-    answer.failed(new ReplicaRefusal(ReplicaRefusal.Kind.FAILED, refusal.why()));
+    answer.failed(refusal);
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.coordinator.repair;
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.Reply;
-import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replicas;
@@ -82,7 +81,8 @@ public final class RepairService {
     int most = MAX_REPAIRS * environment.parallelism().rangesAt(throttle.bytesPerSecond());
     if (running.incrementAndGet() > most) {
       running.decrementAndGet();
-      reply.refused(Status.OVERLOADED, "it already reads rows for " + most + " other repairs");
+      reply.refuse(
+          ReplicaRefusal.overloaded("it already reads rows for " + most + " other repairs"));
       return;
     }
     sum(
@@ -91,15 +91,15 @@ public final class RepairService {
         Callback.of(
             result -> {
               running.decrementAndGet();
-              ByteBuf response = reply.begin(Status.OK, Result.SIZE_BYTES);
+              ByteBuf response = reply.begin(Result.SIZE_BYTES);
               result.write(response);
               reply.send(response);
             },
             refusal -> {
               running.decrementAndGet();
               // A late answer is no refusal. The other node notices the timeout by itself.
-              if (refusal.kind() != ReplicaRefusal.Kind.TIMEOUT) {
-                reply.failed(refusal.why());
+              if (!refusal.isTimeout()) {
+                reply.refuse(refusal);
               }
             }));
   }

@@ -22,6 +22,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.ErrorCode;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RangePosition;
@@ -606,8 +607,7 @@ public final class TableRepair {
                     following);
               },
               failure -> {
-                if (ReplicaRefusal.FAR_BEHIND.isReasonOf(failure.message())
-                    && ++timesBusy < MAX_BUSY) {
+                if (failure.code() == ErrorCode.OVERLOADED && ++timesBusy < MAX_BUSY) {
                   shard.schedule(backoff.nextNanos(), () -> read(from, last, then));
                 } else {
                   leaveOut(refusal == null ? failure.message() : refusal.why());

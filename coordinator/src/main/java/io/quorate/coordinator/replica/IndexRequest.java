@@ -1,7 +1,12 @@
 package io.quorate.coordinator.replica;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.internode.Wire;
+import io.quorate.coordinator.replica.ReplicaService.Target;
+import io.quorate.environment.Callback;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.IndexCommand;
 import io.quorate.sstable.index.Candidates;
@@ -24,8 +29,33 @@ import java.util.UUID;
  *
  * @param owned the tokens for which the answer counts. The node must own them
  */
-public record IndexRequest(IndexCommand command, List<TokenRange> owned, AwaitedUpdates updates) {
+public record IndexRequest(IndexCommand command, List<TokenRange> owned, AwaitedUpdates updates)
+    implements ReplicaRequest<Candidates> {
+  @Override
+  public Verb verb() {
+    return Verb.SEARCH_INDEX;
+  }
 
+  @Override
+  public UUID table() {
+    return command.tableId();
+  }
+
+  @Override
+  public List<Target> targets() {
+    return Target.of(table(), owned);
+  }
+
+  @Override
+  public void serve(
+      LocalReplica local,
+      ClusterMetadata metadata,
+      long deadlineNanos,
+      Callback<Candidates, ReplicaRefusal> answer) {
+    local.search(metadata, this, answer);
+  }
+
+  @Override
   public void write(ByteBuf out) {
     Wire.writeId(out, command.tableId());
     Wire.writeText(out, command.signature());
@@ -58,7 +88,8 @@ public record IndexRequest(IndexCommand command, List<TokenRange> owned, Awaited
     return new IndexRequest(command, owned, updates);
   }
 
-  static void writeCandidates(ByteBuf out, Candidates candidates) {
+  @Override
+  public void writeAnswer(ByteBuf out, Candidates candidates) {
     out.writeBoolean(candidates.reached() != null);
     if (candidates.reached() != null) {
       ReadCodec.writePosition(out, candidates.reached());
@@ -66,7 +97,8 @@ public record IndexRequest(IndexCommand command, List<TokenRange> owned, Awaited
     Wire.writeList(out, candidates.positions(), ReadCodec::writePosition);
   }
 
-  public static Candidates readCandidates(ByteBuf in) {
+  @Override
+  public Candidates decode(ByteBuf in) {
     RangePosition reached = in.readBoolean() ? ReadCodec.readPosition(in) : null;
     return new Candidates(Wire.readList(in, IndexRequest::readCandidate), reached);
   }

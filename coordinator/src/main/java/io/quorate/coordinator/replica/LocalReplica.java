@@ -58,9 +58,11 @@ public final class LocalReplica {
   private static final ReplicaRefusal NOT_CAUGHT_UP =
       new ReplicaRefusal("it gains this row, and cannot keep old data before it has caught up");
 
+  public static final ReplicaRefusal FAR_BEHIND =
+      ReplicaRefusal.overloaded("its disk is far behind the writes to this table");
+
   private static final ReplicaRefusal TOO_MANY_LARGE_READS =
-      new ReplicaRefusal(
-          ReplicaRefusal.Kind.OVERLOADED, "this partition gets too many large reads at once");
+      ReplicaRefusal.overloaded("this partition gets too many large reads at once");
 
   private final Clock clock;
   private final Shards shards;
@@ -128,7 +130,7 @@ public final class LocalReplica {
     if (guard.wouldLose(mutation)) {
       shards.currentOrFirst().execute(() -> answer.failed(NOT_CAUGHT_UP));
     } else if (isFarBehind(mutation.tableId(), writer)) {
-      shards.currentOrFirst().execute(() -> answer.failed(ReplicaRefusal.FAR_BEHIND));
+      shards.currentOrFirst().execute(() -> answer.failed(FAR_BEHIND));
     } else {
       apply(mutation, epoch, writer, answer);
     }
@@ -269,7 +271,7 @@ public final class LocalReplica {
                       + " bytes is larger than "
                       + large.limitBytes()));
       case ApplyOutcome.Overloaded overloaded ->
-          answer.failed(new ReplicaRefusal(ReplicaRefusal.Kind.OVERLOADED, overloaded.reason()));
+          answer.failed(ReplicaRefusal.overloaded(overloaded.reason()));
       case ApplyOutcome.Unavailable unavailable ->
           answer.failed(new ReplicaRefusal(unavailable.reason()));
     }
@@ -498,7 +500,7 @@ public final class LocalReplica {
   /** Like {@link #readRange}, but the rows are reduced and digested while they are read. */
   public void scan(
       TableMetadata table, ScanRequest request, Callback<ScanAnswer, ReplicaRefusal> answer) {
-    RangeCommand command = request.command();
+    RangeCommand command = request.range().command();
     byte[] reduction = request.reduction();
     ScanReducer reducer =
         reduction == null ? null : reducers.open(table, reduction, command.limits().nowSeconds());
@@ -509,7 +511,7 @@ public final class LocalReplica {
             new Back<>(shards.currentOrFirst(), answer, ScanAnswer::sizeBytes));
     new RangeWalk(
             command.mappedBy(scan),
-            request.updates(),
+            request.range().updates(),
             Callback.of(rows -> back.succeeded(scan.answer(rows)), back::failed))
         .read();
   }

@@ -4,10 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
-import io.quorate.coordinator.request.RangeRead;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.RangeCommand;
-import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.FragmentValidator;
@@ -58,38 +56,7 @@ public final class ReadCodec {
   private static final int SELECTED_CELLS = 2;
   private static final int IN_PARTS = 3;
 
-  /** A read that another node has sent. */
-  public record Received<T>(T command, AwaitedUpdates updates) {}
-
   private ReadCodec() {}
-
-  public static void write(
-      ByteBuf out, UUID table, long token, byte[] key, ReadLimits limits, AwaitedUpdates updates) {
-    Wire.writeId(out, table);
-    out.writeLong(token);
-    Wire.writeBytes16(out, key);
-    writeUpdates(out, updates);
-    writeLimits(out, limits);
-  }
-
-  static Received<ReadCommand> readCommand(ByteBuf in) {
-    UUID table = Wire.readId(in);
-    long token = in.readLong();
-    byte[] key = Wire.readKey(in);
-    AwaitedUpdates updates = readUpdates(in);
-    return new Received<>(new ReadCommand(table, token, key, readLimits(in)), updates);
-  }
-
-  public static void writeRange(ByteBuf out, RangeRead read, AwaitedUpdates updates) {
-    Wire.writeId(out, read.table().id());
-    writePosition(out, read.from());
-    out.writeLong(read.lastToken());
-    out.writeInt(read.rowLimit());
-    writeUpdates(out, updates);
-    writeLimits(out, read.limits());
-    out.writeLong(read.sinceMicros());
-    out.writeBoolean(false); // accepts damage: only a RangeFetch does
-  }
 
   /** Writes a range read of the stored rows, which waits for no update. */
   public static void writeFetch(
@@ -100,29 +67,9 @@ public final class ReadCodec {
       int pageRows,
       ReadLimits limits,
       boolean acceptsDamage) {
-    Wire.writeId(out, table);
-    writePosition(out, from);
-    out.writeLong(lastToken).writeInt(pageRows);
-    writeUpdates(out, AwaitedUpdates.NONE);
-    writeLimits(out, limits);
-    out.writeLong(Long.MIN_VALUE).writeBoolean(acceptsDamage);
-  }
-
-  /** Decodes the output of {@link #writeRange} as a command for the storage engine. */
-  public static Received<RangeCommand> readRange(ByteBuf in) {
-    UUID table = Wire.readId(in);
-    RangePosition from = readPosition(in);
-    long lastToken = in.readLong();
-    int rowLimit = in.readInt();
-    AwaitedUpdates updates = readUpdates(in);
-    ReadLimits limits = readLimits(in);
-    if (limits.reversed()) {
-      throw new IllegalArgumentException("a range is not read backwards");
-    }
-    RangeCommand command =
-        LocalReplica.rangeCommand(table, from, lastToken, limits, rowLimit, in.readLong());
-    boolean acceptsDamage = in.readBoolean();
-    return new Received<>(acceptsDamage ? command.acceptingDamage() : command, updates);
+    RangeCommand command = LocalReplica.rangeCommand(table, from, lastToken, limits, pageRows);
+    new RangeRequest(acceptsDamage ? command.acceptingDamage() : command, AwaitedUpdates.NONE)
+        .write(out);
   }
 
   /** Decodes a mutation that extends to the end of the buffer, and checks its token. */

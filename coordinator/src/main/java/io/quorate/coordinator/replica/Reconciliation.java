@@ -1,5 +1,6 @@
 package io.quorate.coordinator.replica;
 
+import io.quorate.sstable.row.FragmentDiff;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
@@ -15,27 +16,43 @@ import org.jspecify.annotations.Nullable;
  * requested remain, because many rows were deleted, the result tells how far it got, and the caller
  * continues from there.
  *
+ * @param fragments the answers
  * @param everything all rows and tombstones up to that position, which every replica should have
  * @param result the requested rows
  */
-public record Reconciliation(byte[] everything, ReadResult result) {
-
+public record Reconciliation(List<byte[]> fragments, byte[] everything, ReadResult result) {
   public static Reconciliation of(List<ReadResult> answers, ReadLimits limits) {
     byte[] boundary = null;
-    FragmentMerger merger = new FragmentMerger().begin();
     for (ReadResult answer : answers) {
-      merger.add(answer.fragment());
       byte[] reached = answer.reached();
       if (reached != null) {
         boundary = boundary == null ? reached : nearer(boundary, reached, limits.reversed());
       }
     }
+    return upTo(boundary, answers.stream().map(ReadResult::fragment).toList(), limits);
+  }
+
+  /** Merges fragments of one partition, up to and including a row if there is one. */
+  public static Reconciliation upTo(
+      byte @Nullable [] boundary, List<byte[]> fragments, ReadLimits limits) {
+    FragmentMerger merger = new FragmentMerger().begin();
+    fragments.forEach(merger::add);
     ReadLimits believed = boundary == null ? limits : limits.upTo(boundary);
     byte[] everything = merger.merge(withLiveRows(believed, Integer.MAX_VALUE)).fragment();
-    ReadResult result = new FragmentMerger().begin().add(everything).merge(believed);
+    ReadResult result = limited(everything, believed);
     byte[] reached = result.reached() != null ? result.reached() : boundary;
     return new Reconciliation(
-        everything, new ReadResult(result.fragment(), result.liveRows(), reached));
+        fragments, everything, new ReadResult(result.fragment(), result.liveRows(), reached));
+  }
+
+  /**
+   * Returns the repair for the replica that has sent a fragment; null if it needs none. It has a
+   * deleted range as far as any answer knows it. Otherwise each further read would repair one
+   * piece.
+   */
+  public byte @Nullable [] missingIn(byte[] fragment) {
+    byte[] missing = FragmentDiff.missing(everything, fragment);
+    return missing == null ? null : FragmentDiff.withWholeRanges(missing, fragments);
   }
 
   /** Returns the rows of a fragment that are within {@code limits}. */
@@ -60,18 +77,6 @@ public record Reconciliation(byte[] everything, ReadResult result) {
       }
     }
     return cut;
-  }
-
-  /**
-   * Merges fragments of one partition within the slices of {@code limits}, up to and including row
-   * {@code boundary} if there is one. Ignores the limit of live rows.
-   */
-  public static byte[] mergeUpTo(
-      List<byte[]> fragments, ReadLimits limits, byte @Nullable [] boundary) {
-    FragmentMerger merger = new FragmentMerger().begin();
-    fragments.forEach(merger::add);
-    ReadLimits believed = boundary == null ? limits : limits.upTo(boundary);
-    return merger.merge(withLiveRows(believed, Integer.MAX_VALUE)).fragment();
   }
 
   /**

@@ -38,7 +38,7 @@ final class ReplicaScan implements PartitionMapper {
     byte[] fragment = rows.fragment();
     hasOutdatedRows |=
         isOutdated != null && isOutdated.test(new PartitionRows(token, key, fragment));
-    countedRows += Reconciliation.countedRows(rows, request.command().limits());
+    countedRows += Reconciliation.countedRows(rows, request.range().command().limits());
     if (request.wantsDigest()) {
       digest = digest.followedBy(key).followedBy(fragment);
     }

@@ -3,29 +3,22 @@ package io.quorate.coordinator.replica;
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.Reply;
-import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.coordinator.replica.ReadCodec.Received;
-import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Callback;
-import io.quorate.environment.Done;
 import io.quorate.metadata.CanaryTable;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.ReadCommand;
-import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.TokenRange;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +71,12 @@ public final class ReplicaService {
           table, read.from().token(), read.endToken(), read.limits().slices().size(), false);
     }
 
+    public static List<Target> of(UUID table, List<TokenRange> ranges) {
+      return ranges.stream()
+          .map(each -> new Target(table, each.first(), each.last(), 1, false))
+          .toList();
+    }
+
     static Target of(ReadCommand read) {
       return new Target(
           read.tableId(), read.token(), read.token(), read.limits().slices().size(), false);
@@ -118,67 +117,18 @@ public final class ReplicaService {
   }
 
   private void handleRequests() {
-    onOwned(
+    internode.onRequest(
         Verb.MUTATION,
         ReadCodec::readMutation,
-        Target::of,
-        (from, epoch, deadline, mutation, reply) -> {
-          WriteClass writer = writerOf(reply);
-          local.write(
-              mutation, epoch, writer, new Written(mutation.tableId(), writer, reply, deadline));
-        });
-    for (Verb verb : List.of(Verb.READ, Verb.READ_DIGEST)) {
-      onOwned(
-          verb,
-          ReadCodec::readCommand,
-          read -> Target.of(read.command()),
-          (from, epoch, deadline, read, reply) ->
-              local.read(
-                  read.command(),
-                  read.updates(),
-                  new Rows(this, epoch, reply, verb == Verb.READ_DIGEST)));
-    }
-    onOwned(
-        Verb.READ_RANGE,
-        ReadCodec::readRange,
-        read -> Target.of(read.command().tableId(), read.command()),
-        (from, epoch, deadline, read, reply) -> {
-          Encoded<RangeRows> encoded = new Encoded<>(reply, ReadCodec::writeRows);
-          local.readRange(
-              read.command(),
-              read.updates(),
-              Callback.of(
-                  rows -> {
-                    if (isBeforeCutElseRefuse(epoch, reply)) {
-                      encoded.succeeded(rows);
-                    }
-                  },
-                  encoded::failed));
-        });
-    onOwned(
-        Verb.SCAN,
-        ScanRequest::read,
-        scan -> Target.of(scan.command().tableId(), scan.command()),
-        (from, epoch, deadline, scan, reply) -> scan(scan, reply));
-    internode.onRequest(
-        Verb.SEARCH_INDEX,
-        IndexRequest::read,
-        (from, epoch, deadline, request, reply) -> search(epoch, deadline, request, reply));
-    internode.onRequest(
-        Verb.SEARCH_VECTORS,
-        VectorRequest::read,
-        (from, epoch, deadline, request, reply) -> search(epoch, deadline, request, reply));
-    internode.onRequest(
-        Verb.READ_VIEW,
-        ViewRequest::read,
-        (from, epoch, deadline, request, reply) ->
-            runWhenOwned(
-                request.table(),
-                request.owned(),
-                epoch,
-                deadline,
-                reply,
-                () -> readView(request, deadline, reply)));
+        (from, epoch, deadline, mutation, reply) ->
+            receive(new WriteRequest(mutation, epoch, writerOf(reply)), epoch, deadline, reply));
+    onRead(Verb.READ, RowsRequest::read);
+    onRead(Verb.READ_DIGEST, in -> new DigestRequest(RowsRequest.read(in)));
+    onRead(Verb.READ_RANGE, RangeRequest::read);
+    onRead(Verb.SCAN, ScanRequest::read);
+    onRead(Verb.SEARCH_INDEX, IndexRequest::read);
+    onRead(Verb.SEARCH_VECTORS, VectorRequest::read);
+    onRead(Verb.READ_VIEW, ViewRequest::read);
     // Applying an epoch includes its effects, such as truncating tables.
     internode.onRequest(
         Verb.ADOPTED,
@@ -187,72 +137,40 @@ public final class ReplicaService {
             whenApplied(epoch, deadline, 0, reply, () -> ring.whenDurable(reply::ok)));
   }
 
-  /** Answers a read of a range whose ownership was checked. */
-  public void readRange(Received<RangeCommand> read, Reply reply) {
-    local.readRange(read.command(), read.updates(), new Encoded<>(reply, ReadCodec::writeRows));
+  private <A> void onRead(Verb verb, Internode.Decoder<ReplicaRequest<A>> decoder) {
+    internode.onRequest(
+        verb,
+        decoder,
+        (from, epoch, deadline, read, reply) -> receive(read, epoch, deadline, reply));
   }
 
-  private void scan(ScanRequest request, Reply reply) {
-    TableMetadata table = ring.metadata().table(request.command().tableId());
-    if (table == null) {
-      reply.failed("table " + request.command().tableId() + " is unknown");
-    } else {
-      local.scan(table, request, new Encoded<>(reply, ScanAnswer::write));
-    }
+  private <A> void receive(ReplicaRequest<A> request, long epoch, long deadlineNanos, Reply reply) {
+    Served<A> served = new Served<>(request, epoch, deadlineNanos, reply);
+    // With the same metadata, the coordinator has found the right owners.
+    List<Target> targets = epoch == ring.metadata().epoch() ? List.of() : request.targets();
+    runWhenOwned(request.table(), targets, epoch, deadlineNanos, reply, served);
   }
 
-  private void search(long epoch, long deadline, IndexRequest request, Reply reply) {
-    Runnable search =
-        () ->
-            local.search(
-                ring.metadata(), request, new Encoded<>(reply, IndexRequest::writeCandidates));
-    runWhenOwned(request.command().tableId(), request.owned(), epoch, deadline, reply, search);
-  }
-
-  private void search(long epoch, long deadline, VectorRequest request, Reply reply) {
-    Runnable search =
-        () -> local.search(request, deadline, new Encoded<>(reply, VectorRequest::writeNeighbours));
-    List<TokenRange> owned = request.command().wanted().ranges();
-    runWhenOwned(request.command().tableId(), owned, epoch, deadline, reply, search);
-  }
-
-  private void readView(ViewRequest request, long deadline, Reply reply) {
-    TableMetadata table = ring.metadata().table(request.table());
-    for (TableMetadata view : table == null ? List.<TableMetadata>of() : table.views()) {
-      if (view.id().equals(request.view())) {
-        local.readView(view.keys(), request, deadline, new Encoded<>(reply, ViewAnswer::write));
-        return;
-      }
-    }
-    reply.failed("view " + request.view() + " is unknown");
-  }
-
-  /** Runs a request if this node owns some ranges of a table that is in the schema. */
-  public void runWhenOwned(
-      UUID table,
-      List<TokenRange> ranges,
-      long epoch,
-      long deadlineNanos,
-      Reply reply,
-      Runnable request) {
-    Runnable checked =
-        () -> {
-          boolean isCurrent = epoch == ring.metadata().epoch();
-          for (TokenRange range : isCurrent ? List.<TokenRange>of() : ranges) {
-            if (!isOwnedElseRefuse(
-                new Target(table, range.first(), range.last(), 0, false), epoch, reply)) {
-              return;
-            }
-          }
-          request.run();
-        };
-    whenApplied(epoch, deadlineNanos, ranges.size(), reply, checked);
+  /** Answers a read of registers, whose ownership was checked. No fence applies to it. */
+  public void readRegisters(RangeRequest read, long deadlineNanos, Reply reply) {
+    new Served<>(read, Long.MAX_VALUE, deadlineNanos, reply).run();
   }
 
   /** Runs a request if this node owns all its tokens. */
   public void runWhenOwned(
       Target asked, long epoch, long deadlineNanos, Reply reply, Runnable request) {
-    InternalTable internal = InternalTable.of(asked.table());
+    runWhenOwned(asked.table(), List.of(asked), epoch, deadlineNanos, reply, request);
+  }
+
+  /** The same for several ranges of a table. */
+  public void runWhenOwned(
+      UUID table,
+      List<Target> asked,
+      long epoch,
+      long deadlineNanos,
+      Reply reply,
+      Runnable request) {
+    InternalTable internal = InternalTable.of(table);
     if (internal != null && internal.placement() != InternalTable.Placement.REPLICATED) {
       reply.failed("this table can only be accessed by its own node");
     } else if (epoch == ring.metadata().epoch()) {
@@ -260,11 +178,12 @@ public final class ReplicaService {
     } else {
       Runnable checked =
           () -> {
-            if (isOwnedElseRefuse(asked, epoch, reply)) {
+            if (asked.stream().allMatch(each -> isOwnedElseRefuse(each, epoch, reply))) {
               request.run();
             }
           };
-      whenApplied(epoch, deadlineNanos, asked.slices(), reply, checked);
+      whenApplied(
+          epoch, deadlineNanos, asked.stream().mapToInt(Target::slices).sum(), reply, checked);
     }
   }
 
@@ -274,7 +193,7 @@ public final class ReplicaService {
    */
   public boolean isBeforeCutElseRefuse(long epoch, Reply reply) {
     if (epoch < ring.metadata().transactions().fence()) {
-      reply.refused(Status.STALE_EPOCH, "the fence has risen during the read");
+      reply.refuse(ReplicaRefusal.stale("the fence has risen during the read"));
       return false;
     }
     return true;
@@ -286,24 +205,19 @@ public final class ReplicaService {
         asked.table().equals(CanaryTable.TABLE.id())
             ? CanaryTable.TABLE
             : metadata.table(asked.table());
+    String why;
     if (table == null) {
-      reply.refused(Status.STALE_EPOCH, "table " + asked.table() + " no longer exists");
+      why = "table " + asked.table() + " no longer exists";
     } else if (epoch < metadata.fence()) {
-      reply.refused(
-          Status.STALE_EPOCH,
-          "requests from before epoch " + metadata.fence() + " are refused; asked at " + epoch);
+      why = "requests from before epoch " + metadata.fence() + " are refused";
     } else if (!metadata.ownsAll(hostId, table.keyspace(), asked.first(), asked.last())) {
-      reply.refused(
-          Status.NOT_OWNER,
-          "this node does not own the requested range at epoch "
-              + metadata.epoch()
-              + "; asked at "
-              + epoch);
+      why = "this node does not own the requested range at epoch " + metadata.epoch();
     } else if (asked.isFenced() && epoch < metadata.truncatedAt(table)) {
-      reply.refused(Status.STALE_EPOCH, "the table was truncated");
+      why = "the table was truncated";
     } else {
       return true;
     }
+    reply.refuse(ReplicaRefusal.stale(why + "; asked at " + epoch));
     return false;
   }
 
@@ -320,7 +234,8 @@ public final class ReplicaService {
     int sizeBytes = memoryBytes(reply, slices);
     if (waitingBytes.addAndGet(sizeBytes) > MAX_WAITING_BYTES) {
       waitingBytes.addAndGet(-sizeBytes);
-      reply.refused(Status.OVERLOADED, "too many requests are waiting for metadata epoch " + epoch);
+      reply.refuse(
+          ReplicaRefusal.overloaded("too many requests are waiting for metadata epoch " + epoch));
       return;
     }
     Waiting waiting = new Waiting(sizeBytes, request);
@@ -360,27 +275,31 @@ public final class ReplicaService {
     }
   }
 
-  /** An acknowledgement is empty, or has the wait of the next write: microseconds u32. */
-  private final class Written implements Callback<Done, ReplicaRefusal> {
-    private final UUID table;
-    private final WriteClass writer;
-    private final Reply reply;
+  /** Executes a request, and sends its answer. */
+  private final class Served<A> implements Runnable, Callback<A, ReplicaRefusal> {
+    private final ReplicaRequest<A> request;
+    private final long epoch;
     private final long deadlineNanos;
+    private final Reply reply;
 
-    Written(UUID table, WriteClass writer, Reply reply, long deadlineNanos) {
-      this.table = table;
-      this.writer = writer;
-      this.reply = reply;
+    Served(ReplicaRequest<A> request, long epoch, long deadlineNanos, Reply reply) {
+      this.request = request;
+      this.epoch = epoch;
       this.deadlineNanos = deadlineNanos;
+      this.reply = reply;
     }
 
     @Override
-    public void succeeded(Done done) {
-      int waitMicros = (int) (local.waitNanos(table, writer) / 1_000);
-      if (waitMicros == 0) {
-        reply.ok();
-      } else {
-        reply.send(reply.begin(Status.OK, Integer.BYTES).writeInt(waitMicros));
+    public void run() {
+      request.serve(local, ring.metadata(), deadlineNanos, this);
+    }
+
+    @Override
+    public void succeeded(A answer) {
+      if (request instanceof WriteRequest || isBeforeCutElseRefuse(epoch, reply)) {
+        ByteBuf response = reply.begin(request.answerBytes(answer));
+        request.writeAnswer(response, answer);
+        reply.send(response);
       }
     }
 
@@ -391,52 +310,10 @@ public final class ReplicaService {
     @Override
     public void failed(ReplicaRefusal refusal) {
       if (refusal.isStale()) {
-        ring.whenApplied(
-            refusal.neededEpoch(),
-            deadlineNanos,
-            () -> reply.refused(Status.STALE_EPOCH, refusal.why()));
+        ring.whenApplied(refusal.neededEpoch(), deadlineNanos, () -> reply.refuse(refusal));
       } else {
-        reply.refused(refusal.isOverload() ? Status.OVERLOADED : Status.FAILED, refusal.why());
+        reply.refuse(refusal);
       }
-    }
-  }
-
-  private record Rows(ReplicaService service, long epoch, Reply reply, boolean digest)
-      implements Callback<ReadResult, ReplicaRefusal> {
-    @Override
-    public void succeeded(ReadResult result) {
-      if (digest) {
-        Digest value = Digest.of(result);
-        reply.send(
-            reply
-                .begin(Status.OK, Digest.SIZE_BYTES)
-                .writeLong(value.high())
-                .writeLong(value.low()));
-      } else if (service.isBeforeCutElseRefuse(epoch, reply)) {
-        ByteBuf response = reply.begin(Status.OK, result.fragment().length + 8);
-        ReadCodec.writeResult(response, result);
-        reply.send(response);
-      }
-    }
-
-    @Override
-    public void failed(ReplicaRefusal refusal) {
-      reply.refused(refusal.isOverload() ? Status.OVERLOADED : Status.FAILED, refusal.why());
-    }
-  }
-
-  private record Encoded<T>(Reply reply, BiConsumer<ByteBuf, T> encoder)
-      implements Callback<T, ReplicaRefusal> {
-    @Override
-    public void succeeded(T value) {
-      ByteBuf response = reply.begin(Status.OK, 1024);
-      encoder.accept(response, value);
-      reply.send(response);
-    }
-
-    @Override
-    public void failed(ReplicaRefusal refusal) {
-      reply.failed(refusal.why());
     }
   }
 }

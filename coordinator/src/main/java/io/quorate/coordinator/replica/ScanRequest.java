@@ -2,8 +2,15 @@ package io.quorate.coordinator.replica;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.replica.ReplicaService.Target;
 import io.quorate.coordinator.request.RangeRead;
-import io.quorate.sstable.RangeCommand;
+import io.quorate.environment.Callback;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.schema.TableMetadata;
+import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,16 +23,40 @@ import org.jspecify.annotations.Nullable;
  * @param reduction as in {@link RangeRead#reduction}; null if no rows are wanted
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record ScanRequest(
-    RangeCommand command,
-    AwaitedUpdates updates,
-    boolean wantsDigest,
-    byte @Nullable [] reduction) {
+public record ScanRequest(RangeRequest range, boolean wantsDigest, byte @Nullable [] reduction)
+    implements ReplicaRequest<ScanAnswer> {
+  @Override
+  public Verb verb() {
+    return Verb.SCAN;
+  }
 
-  public static void write(
-      ByteBuf out, RangeRead read, AwaitedUpdates updates, boolean wantsDigest) {
-    ReadCodec.writeRange(out, read, updates);
-    byte[] reduction = read.reduction();
+  @Override
+  public UUID table() {
+    return range.table();
+  }
+
+  @Override
+  public List<Target> targets() {
+    return range.targets();
+  }
+
+  @Override
+  public void serve(
+      LocalReplica local,
+      ClusterMetadata metadata,
+      long deadlineNanos,
+      Callback<ScanAnswer, ReplicaRefusal> answer) {
+    TableMetadata table = metadata.table(table());
+    if (table == null) {
+      answer.failed(new ReplicaRefusal("table " + table() + " is unknown"));
+    } else {
+      local.scan(table, this, answer);
+    }
+  }
+
+  @Override
+  public void write(ByteBuf out) {
+    range.write(out);
     out.writeBoolean(wantsDigest).writeBoolean(reduction != null);
     if (reduction != null) {
       out.writeBytes(reduction);
@@ -33,10 +64,20 @@ public record ScanRequest(
   }
 
   static ScanRequest read(ByteBuf in) {
-    ReadCodec.Received<RangeCommand> range = ReadCodec.readRange(in);
+    RangeRequest range = RangeRequest.read(in);
     boolean wantsDigest = in.readBoolean();
     byte[] reduction =
         in.readBoolean() ? ByteBufUtil.getBytes(in.readSlice(in.readableBytes())) : null;
-    return new ScanRequest(range.command(), range.updates(), wantsDigest, reduction);
+    return new ScanRequest(range, wantsDigest, reduction);
+  }
+
+  @Override
+  public void writeAnswer(ByteBuf out, ScanAnswer answer) {
+    ScanAnswer.write(out, answer);
+  }
+
+  @Override
+  public ScanAnswer decode(ByteBuf in) {
+    return ScanAnswer.read(in);
   }
 }

@@ -1,9 +1,14 @@
 package io.quorate.coordinator.replica;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.internode.Wire;
+import io.quorate.coordinator.replica.ReplicaService.Target;
 import io.quorate.coordinator.request.Neighbours;
 import io.quorate.coordinator.request.Neighbours.Neighbour;
+import io.quorate.environment.Callback;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.VectorCommand;
 import io.quorate.sstable.index.VectorMeasure;
@@ -27,8 +32,33 @@ import java.util.UUID;
  *
  * @param nowSeconds vectors that expire up to this time have expired
  */
-public record VectorRequest(VectorCommand command, long nowSeconds, AwaitedUpdates updates) {
+public record VectorRequest(VectorCommand command, long nowSeconds, AwaitedUpdates updates)
+    implements ReplicaRequest<Neighbours> {
+  @Override
+  public Verb verb() {
+    return Verb.SEARCH_VECTORS;
+  }
 
+  @Override
+  public UUID table() {
+    return command.tableId();
+  }
+
+  @Override
+  public List<Target> targets() {
+    return Target.of(table(), command.wanted().ranges());
+  }
+
+  @Override
+  public void serve(
+      LocalReplica local,
+      ClusterMetadata metadata,
+      long deadlineNanos,
+      Callback<Neighbours, ReplicaRefusal> answer) {
+    local.search(this, deadlineNanos, answer);
+  }
+
+  @Override
   public void write(ByteBuf out) {
     VectorSpace space = command.space();
     Wire.writeId(out, command.tableId());
@@ -77,7 +107,8 @@ public record VectorRequest(VectorCommand command, long nowSeconds, AwaitedUpdat
         ReadCodec.readUpdates(in));
   }
 
-  static void writeNeighbours(ByteBuf out, Neighbours found) {
+  @Override
+  public void writeAnswer(ByteBuf out, Neighbours found) {
     out.writeBoolean(found.isAbandoned()).writeFloat(found.floor());
     Wire.writeCount(out, found.rows().size());
     for (Neighbour neighbour : found.rows()) {
@@ -86,7 +117,8 @@ public record VectorRequest(VectorCommand command, long nowSeconds, AwaitedUpdat
     }
   }
 
-  public static Neighbours readNeighbours(ByteBuf in) {
+  @Override
+  public Neighbours decode(ByteBuf in) {
     boolean isAbandoned = in.readBoolean();
     float floor = in.readFloat();
     return new Neighbours(Wire.readList(in, VectorRequest::readNeighbour), floor, isAbandoned);

@@ -1,7 +1,13 @@
 package io.quorate.coordinator.replica;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.internode.Wire;
+import io.quorate.coordinator.replica.ReplicaService.Target;
+import io.quorate.environment.Callback;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.index.KeyRange;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.TokenRange;
@@ -31,7 +37,8 @@ public record ViewRequest(
     ReadLimits limits,
     int mostBytes,
     AwaitedUpdates updates,
-    List<TokenRange> owned) {
+    List<TokenRange> owned)
+    implements ReplicaRequest<ViewAnswer> {
 
   public static final int MAX_ROWS = 2_048;
   public static final int MAX_BYTES = 1 << 20;
@@ -72,6 +79,33 @@ public record ViewRequest(
     return (int) Math.min(rows, expected + 3 * Math.sqrt(expected) + 2);
   }
 
+  @Override
+  public Verb verb() {
+    return Verb.READ_VIEW;
+  }
+
+  @Override
+  public List<Target> targets() {
+    return Target.of(table, owned);
+  }
+
+  @Override
+  public void serve(
+      LocalReplica local,
+      ClusterMetadata metadata,
+      long deadlineNanos,
+      Callback<ViewAnswer, ReplicaRefusal> answer) {
+    TableMetadata stored = metadata.table(table);
+    for (TableMetadata each : stored == null ? List.<TableMetadata>of() : stored.views()) {
+      if (each.id().equals(view)) {
+        local.readView(each.keys(), this, deadlineNanos, answer);
+        return;
+      }
+    }
+    answer.failed(new ReplicaRefusal("view " + view + " is unknown"));
+  }
+
+  @Override
   public void write(ByteBuf out) {
     Wire.writeId(out, table);
     Wire.writeId(out, view);
@@ -93,5 +127,19 @@ public record ViewRequest(
         in.readInt(),
         ReadCodec.readUpdates(in),
         Wire.readList(in, Wire::readRange));
+  }
+
+  @Override
+  public void writeAnswer(ByteBuf out, ViewAnswer answer) {
+    ViewAnswer.write(out, answer);
+  }
+
+  @Override
+  public ViewAnswer decode(ByteBuf in) {
+    ViewAnswer answer = ViewAnswer.read(in);
+    if (answer.reached() != null && !range().spans(answer.reached())) {
+      throw new IllegalArgumentException("an answer ends outside its range");
+    }
+    return answer;
   }
 }

@@ -6,7 +6,10 @@
  *   <li>{@code ChangeRecorder}: adds the entry of a change feed to a write.
  *   <li>{@code ReadTurns}: keeps the large reads of one partition from blocking a shard.
  *   <li>{@code ReplicaService}: receives the requests of other coordinators, and checks their
- *       epoch. {@code ReadCodec} and {@code IndexRequest} encode them.
+ *       epoch.
+ *   <li>{@code ReplicaRequest}: a read or a write, with its encoding and its execution: {@code
+ *       WriteRequest}, {@code RowsRequest}, {@code DigestRequest}, {@code RangeRequest}, {@code
+ *       IndexRequest} and those below. {@code ReadCodec} encodes their common parts.
  *   <li>{@code ViewWalk}: computes the {@code ViewAnswer} to a {@code ViewRequest}. A {@code
  *       ViewRow} is a row with its key in a materialized view.
  *   <li>{@code ReplicaScan}: computes the {@code ScanAnswer} to a {@code ScanRequest}: reduced

@@ -3,7 +3,6 @@ package io.quorate.coordinator.stream;
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.Reply;
-import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.stream.FileCodec.Read;
@@ -43,7 +42,7 @@ public final class FileService {
         (from, epoch, deadline, wanted, reply) ->
             requests.runWhenOwned(
                 wanted.table(),
-                wanted.ranges(),
+                ReplicaService.Target.of(wanted.table(), wanted.ranges()),
                 epoch,
                 deadline,
                 reply,
@@ -68,7 +67,7 @@ public final class FileService {
             reply,
             offer -> {
               keepForNextRequest(offer.id(), deadlineNanos);
-              return FileCodec.writeOffer(reply.begin(Status.OK, 3 * Long.BYTES), offer);
+              return FileCodec.writeOffer(reply.begin(3 * Long.BYTES), offer);
             }));
   }
 
@@ -89,7 +88,7 @@ public final class FileService {
 
   private ByteBuf encode(Chunk chunk, long beganNanos, Reply reply) {
     int bytes = chunk.sizeBytes();
-    ByteBuf response = reply.begin(Status.OK, FileCodec.CHUNK_HEADER_BYTES + bytes);
+    ByteBuf response = reply.begin(FileCodec.CHUNK_HEADER_BYTES + bytes);
     return FileCodec.writeChunk(response, pacer.afterElastic(clock.nanos() - beganNanos), chunk);
   }
 

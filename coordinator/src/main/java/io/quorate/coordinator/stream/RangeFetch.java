@@ -373,7 +373,8 @@ public final class RangeFetch {
                   own.reached() != null
                       ? fetched
                       : FragmentDiff.missing(
-                          Reconciliation.mergeUpTo(List.of(fetched, own.fragment()), all, null),
+                          Reconciliation.upTo(null, List.of(fetched, own.fragment()), all)
+                              .everything(),
                           own.fragment());
               if (missing == null) {
                 applied.succeeded(Done.DONE);

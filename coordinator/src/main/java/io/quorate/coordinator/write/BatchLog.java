@@ -1,7 +1,6 @@
 package io.quorate.coordinator.write;
 
 import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replanning;
@@ -169,12 +168,7 @@ public final class BatchLog {
         (from, epoch, deadline, entry, reply) ->
             store(
                 entry.keptSince(environment.clock().wallMicros()),
-                Callback.of(
-                    done -> reply.ok(),
-                    refusal ->
-                        reply.refused(
-                            refusal.isOverload() ? Status.OVERLOADED : Status.FAILED,
-                            refusal.why()))));
+                Callback.of(done -> reply.ok(), reply::refuse)));
     internode.onOneWay(Verb.BATCH_REMOVE, Removal::read, (from, removal) -> removeHere(removal));
   }
 

@@ -1,9 +1,6 @@
 package io.quorate.coordinator.write;
 
-import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.SharedRequest;
-import io.quorate.coordinator.internode.Internode.Status;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
@@ -13,6 +10,7 @@ import io.quorate.coordinator.quorum.QuorumTracker;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.WriteClass;
+import io.quorate.coordinator.replica.WriteRequest;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
@@ -123,6 +121,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   private void send(boolean hasOwnCopy) {
     replicas.internode().timeouts().enter(this, deadlineNanos);
+    WriteRequest request = new WriteRequest(mutation, quorum.epoch(), writer);
     Fanout distant = null;
     for (NodeInfo replica : quorum.targets()) {
       if (replicas.isLocal(replica) && hasOwnCopy) {
@@ -132,30 +131,15 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
         if (quorum.level() != ConsistencyLevel.ANY) {
           countOut(replica, false, "a replica is down");
         }
-      } else if (replicas.isLocal(replica)) {
-        trace.asksToStore(replica, mutation.sizeBytes());
-        replicas.local().write(mutation, quorum.epoch(), writer, new OwnCopy(replica));
       } else if (isBehindCongestion(replica)) {
         keepHint(replica);
       } else if (Fanout.reaches(replicas, replica)) {
         trace.asksToStore(replica, mutation.sizeBytes());
         distant = distant == null ? fanout() : distant;
-        distant.add(replica, new RemoteCopy(replica).about(mutation.tableId()));
+        distant.add(replica, Replicas.pending(request, new Copy(replica)));
       } else {
-        Internode internode = replicas.internode();
-        byte[] bytes = mutation.bytes();
-        trace.asksToStore(replica, bytes.length);
-        internode.send(
-            replica.internode(),
-            internode
-                .request(
-                    replica.internode(),
-                    Verb.MUTATION,
-                    bytes.length,
-                    new RemoteCopy(replica).about(mutation.tableId()),
-                    deadlineNanos,
-                    quorum.epoch())
-                .writeBytes(bytes));
+        trace.asksToStore(replica, mutation.sizeBytes());
+        replicas.ask(replica, request, quorum.epoch(), deadlineNanos, new Copy(replica));
       }
     }
     if (distant != null) {
@@ -277,60 +261,36 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
         tracker.level(), tracker.received(), tracker.required(), kind);
   }
 
-  private final class OwnCopy implements Callback<Done, ReplicaRefusal> {
+  /** Receives the answer of one replica. */
+  private final class Copy implements Callback<Long, ReplicaRefusal> {
     private final NodeInfo replica;
 
-    OwnCopy(NodeInfo replica) {
+    Copy(NodeInfo replica) {
       this.replica = replica;
     }
 
     @Override
-    public void succeeded(Done done) {
+    public void succeeded(Long waitNanos) {
+      if (waitNanos > 0 && !replicas.isLocal(replica)) {
+        replicas.waits().note(replica, mutation.tableId(), writer, waitNanos);
+      }
       trace.stored(replica);
       acknowledged(replica);
     }
 
     @Override
     public void failed(ReplicaRefusal refusal) {
-      if (refusal.isStale()) {
-        replicas.internode().refusedAsStale(refusal.neededEpoch());
+      if (refusal.isTimeout()) {
+        trace.isSilent(replica);
+        keepHint(replica);
+        return;
       }
+      if (refusal.isOverload() && !replicas.isLocal(replica)) {
+        replicas.waits().noteRefusal(replica, mutation.tableId(), writer);
+      }
+      replicas.internode().refusedAsStale(refusal.neededEpoch());
+      // If the replica no longer owns the row, its hint is sent to the current owners.
       refused(replica, refusal.isOverload(), refusal.why());
-    }
-  }
-
-  private final class RemoteCopy extends Internode.Pending {
-    private final NodeInfo replica;
-
-    RemoteCopy(NodeInfo replica) {
-      this.replica = replica;
-    }
-
-    @Override
-    public void responded(Status status, ByteBuf payload) {
-      if (status == Status.OK) {
-        if (payload.readableBytes() >= Integer.BYTES) {
-          replicas
-              .waits()
-              .note(replica, mutation.tableId(), writer, 1_000 * payload.readUnsignedInt());
-        }
-        trace.stored(replica);
-        acknowledged(replica);
-      } else {
-        String why = Internode.text(payload);
-        if (ReplicaRefusal.FAR_BEHIND.isReasonOf(why)) {
-          replicas.waits().noteRefusal(replica, mutation.tableId(), writer);
-        }
-        // Applies also if the replica no longer owns the row: the hint is sent to the current
-        // owners.
-        refused(replica, status == Status.OVERLOADED, why);
-      }
-    }
-
-    @Override
-    public void expired() {
-      trace.isSilent(replica);
-      keepHint(replica);
     }
   }
 }

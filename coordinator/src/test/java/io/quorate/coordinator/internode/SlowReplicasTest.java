@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** If this breaks, reads wait for a slow replica, or the load swings between the replicas. */
 class SlowReplicasTest {
-  private final SlowReplicas slow = new SlowReplicas();
+  private final SlowReplicas slow = new SlowReplicas(false);
   private final NodeInfo first = node(1, "dc1");
   private final NodeInfo second = node(2, "dc1");
   private long now = TimeUnit.SECONDS.toNanos(5);

@@ -147,12 +147,14 @@ public class ConditionalUpdatesTest {
       Internode.Pending response =
           new Internode.Pending() {
             @Override
-            public void responded(Internode.Status status, ByteBuf payload) {
+            public void answered(ByteBuf payload) {
               answers.add((int) payload.readByte());
             }
 
             @Override
-            public void expired() {}
+            public void failed(ReplicaRefusal refusal) {
+              assertThat(refusal.isTimeout()).isTrue();
+            }
           };
       ByteBuf request =
           from.internode.request(

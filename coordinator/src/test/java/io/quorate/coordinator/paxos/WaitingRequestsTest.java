@@ -9,12 +9,15 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.lock.Hop;
 import io.quorate.coordinator.replica.AwaitedUpdates;
-import io.quorate.coordinator.replica.ReadCodec;
+import io.quorate.coordinator.replica.RangeRequest;
+import io.quorate.coordinator.replica.RowsRequest;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
+import io.quorate.environment.Callback;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.EngineOptions;
+import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.ReadEffort;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.row.RangePosition;
@@ -49,15 +52,15 @@ public class WaitingRequestsTest {
 
   private void send(Verb verb, long epoch, Consumer<ByteBuf> payload) {
     Internode.Pending response =
-        new Internode.Pending() {
-          @Override
-          public void responded(Internode.Status status, ByteBuf answer) {
-            refusals.add(Internode.text(answer));
-          }
-
-          @Override
-          public void expired() {}
-        };
+        Internode.pending(
+            Internode::text,
+            Callback.of(
+                refusals::add,
+                refusal -> {
+                  if (!refusal.isTimeout()) {
+                    refusals.add(refusal.why());
+                  }
+                }));
     sender.onShard(() -> {
       ByteBuf request =
           sender.internode.request(
@@ -116,15 +119,20 @@ public class WaitingRequestsTest {
       }
       case SERIAL_STATEMENT -> writeSerialRead(out, ++statements, large);
       case READ ->
-          ReadCodec.write(out, SimulatedReplicas.TABLE_ID, token, key, large, AwaitedUpdates.NONE);
+          new RowsRequest(
+                  new ReadCommand(SimulatedReplicas.TABLE_ID, token, key, large),
+                  AwaitedUpdates.NONE)
+              .write(out);
       case READ_DIGEST -> // small on the wire, and large as objects
-          ReadCodec.write(
-              out, SimulatedReplicas.TABLE_ID, token, key, limits(14_000, 5), AwaitedUpdates.NONE);
+          new RowsRequest(
+                  new ReadCommand(SimulatedReplicas.TABLE_ID, token, key, limits(14_000, 5)),
+                  AwaitedUpdates.NONE)
+              .write(out);
       case READ_RANGE ->
-          ReadCodec.writeRange(
-              out,
-              new RangeRead(SimulatedReplicas.TABLE, RangePosition.startOf(0), 1, large, 1),
-              AwaitedUpdates.NONE);
+          RangeRequest.of(
+                  new RangeRead(SimulatedReplicas.TABLE, RangePosition.startOf(0), 1, large, 1),
+                  AwaitedUpdates.NONE)
+              .write(out);
       default -> throw new IllegalArgumentException(verb.name());
     }
   }

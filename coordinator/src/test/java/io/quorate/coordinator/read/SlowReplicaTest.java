@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, clients of two fast nodes wait for a slow one, although two of three replicas are
@@ -80,5 +82,30 @@ class SlowReplicaTest {
     slow.latenessNanos = TimeUnit.MILLISECONDS.toNanos(20);
     p99OfReadsNanos(1_000); // meanwhile the other nodes find out that it is slow
     isNotFelt(without, p99OfReadsNanos(READS));
+  }
+
+  /** No read by key shows that the replica is slow. At 50 ms, it is never overdue either. */
+  @ParameterizedTest
+  @ValueSource(ints = {50, 5_000})
+  void scansAvoidASlowReplicaUntilItRecovers(int lateMillis) {
+    slow.latenessNanos = TimeUnit.MILLISECONDS.toNanos(lateMillis);
+    assertThat(slowScans(100)).isBetween(1, 5);
+    slow.latenessNanos = 0;
+    assertThat(slowScans(100)).isZero();
+    nodes.peer(3).latenessNanos = TimeUnit.MILLISECONDS.toNanos(lateMillis);
+    assertThat(slowScans(100)).as("the first choice is asked again").isZero();
+  }
+
+  private int slowScans(int scans) {
+    int slowScans = 0;
+    for (int i = 0; i < scans; i++) {
+      var scan = nodes.peer(2).readAll(ConsistencyLevel.QUORUM);
+      nodes.run(TimeUnit.MILLISECONDS.toNanos(45));
+      slowScans += scan.isOpen() ? 1 : 0;
+      nodes.world.runUntil(() -> !scan.isOpen(), SimulatedReplicas.TIMEOUT_NANOS);
+      assertThat(scan.value().partitions()).hasSize(KEYS);
+      nodes.run(TimeUnit.MILLISECONDS.toNanos(30));
+    }
+    return slowScans;
   }
 }

@@ -14,7 +14,6 @@ import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.protocol.Murmur3;
-import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.FragmentWriter;
@@ -53,21 +52,15 @@ class ReadCodecTest {
     READ(true) {
       @Override
       void write(ByteBuf out, Random random) {
-        ReadCodec.write(
-            out,
-            uuid(random),
-            random.nextLong(),
-            key(random),
-            limits(random, true),
-            random.nextBoolean() ? AwaitedUpdates.ALL : AwaitedUpdates.OF_DATACENTER);
+        new RowsRequest(
+                new ReadCommand(uuid(random), random.nextLong(), key(random), limits(random, true)),
+                random.nextBoolean() ? AwaitedUpdates.ALL : AwaitedUpdates.OF_DATACENTER)
+            .write(out);
       }
 
       @Override
       void copy(ByteBuf in, ByteBuf out) {
-        ReadCodec.Received<ReadCommand> received = ReadCodec.readCommand(in);
-        ReadCommand read = received.command();
-        ReadCodec.write(
-            out, read.tableId(), read.token(), read.key(), read.limits(), received.updates());
+        RowsRequest.read(in).write(out);
       }
     },
     RANGE(true) {
@@ -85,15 +78,7 @@ class ReadCodecTest {
 
       @Override
       void copy(ByteBuf in, ByteBuf out) {
-        ReadCodec.Received<RangeCommand> received = ReadCodec.readRange(in);
-        RangeCommand read = received.command();
-        Wire.writeId(out, read.tableId());
-        ReadCodec.writePosition(out, read.from());
-        out.writeLong(read.endToken());
-        out.writeInt(read.limits().liveRows());
-        ReadCodec.writeUpdates(out, received.updates());
-        ReadCodec.writeLimits(out, read.limits().withLiveRows(read.rowsPerPartition()));
-        out.writeLong(read.purge().sinceMicros()).writeBoolean(read.evenDamaged());
+        RangeRequest.read(in).write(out);
       }
     },
     MUTATION(false) {

@@ -29,6 +29,9 @@ final class KeyCursor extends SelectCursor implements Callback<ReadResult, Reque
   private final List<PartitionKey> keys;
   private int current;
 
+  /** Grows with each short read of the current partition. */
+  private int leastRows = 1;
+
   KeyCursor(SelectExecution execution, List<PartitionKey> keys, @Nullable PagingState last) {
     super(execution, slices(execution.plan, execution.context), last);
     this.keys = keys;
@@ -62,6 +65,7 @@ final class KeyCursor extends SelectCursor implements Callback<ReadResult, Reque
   private void nextKey() {
     current++;
     resumeAfter = null;
+    leastRows = 1;
     budget.beginPartition();
   }
 
@@ -152,7 +156,7 @@ final class KeyCursor extends SelectCursor implements Callback<ReadResult, Reque
   private int rowsToRead() {
     boolean isExact = everyRowCounts() && !source.hasHiddenRows();
     long rows = isExact ? budget.wantedOfPartition() : Math.max(CHUNK_ROWS, budget.onPage());
-    return (int) Math.min(rows, Integer.MAX_VALUE);
+    return Math.clamp(rows, leastRows, Integer.MAX_VALUE);
   }
 
   @Override
@@ -178,7 +182,9 @@ final class KeyCursor extends SelectCursor implements Callback<ReadResult, Reque
         return;
       }
       boolean goesOn = result.cut() && !budget.isPartitionFull() && !remainingSlices().isEmpty();
-      if (!goesOn) {
+      if (goesOn) {
+        leastRows = afterShortRead(leastRows);
+      } else {
         endGroup();
       }
       boolean isDone = !goesOn && !stoppedInside;

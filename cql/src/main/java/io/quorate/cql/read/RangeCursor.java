@@ -34,6 +34,11 @@ final class RangeCursor extends SelectCursor implements Callback<RangeRows, Requ
   /** The limit of rows of the last read through an index. */
   private int indexedRows;
 
+  /** The least limits of a read, and of each of its partitions. They grow with each short read. */
+  private int leastRows = 1;
+
+  private int leastInPartition = 1;
+
   /** The partition whose rows were added last. */
   private @Nullable PartitionRows previous;
 
@@ -107,7 +112,8 @@ final class RangeCursor extends SelectCursor implements Callback<RangeRows, Requ
     }
     boolean countsRows = !hasFilter() && (plan.grouping() == null || plan.distinct());
     isLimited = budget.perPartition() < Integer.MAX_VALUE && countsRows && !skipsHiddenRows;
-    int inPartition = isLimited ? (int) budget.perPartition() : Integer.MAX_VALUE;
+    int inPartition =
+        isLimited ? (int) Math.max(budget.perPartition(), leastInPartition) : Integer.MAX_VALUE;
     ReadLimits limits =
         new ReadLimits(slices, includeStatic, false, inPartition, context.nowSeconds(), cells);
     if (!searches.isEmpty()) {
@@ -116,7 +122,7 @@ final class RangeCursor extends SelectCursor implements Callback<RangeRows, Requ
     }
     long wanted =
         everyRowCounts() && !skipsHiddenRows
-            ? Math.min(budget.wanted(), CHUNK_ROWS * 10L)
+            ? Math.clamp(budget.wanted(), leastRows, CHUNK_ROWS * 10)
             : CHUNK_ROWS;
     RangeRead read =
         new RangeRead(plan.table(), start, lastToken, limits, (int) wanted).reducedBy(reduction);
@@ -209,6 +215,10 @@ final class RangeCursor extends SelectCursor implements Callback<RangeRows, Requ
       }
     }
     from = result.next();
+    leastRows = afterShortRead(leastRows);
+    boolean isPartitionShort =
+        from != null && from.isInsidePartition() && !budget.isPartitionFull();
+    leastInPartition = isPartitionShort ? afterShortRead(leastInPartition) : 1;
     if (from != null && !endGroupBefore(from.key())) {
       return false;
     }

@@ -138,6 +138,15 @@ abstract class SelectCursor {
     return cells.selection();
   }
 
+  /**
+   * Returns the least limit of rows for the read after a short one. A replica that has missed
+   * deletions fills its answers with rows that do not count. With a fixed limit of 1, each of them
+   * would take a round trip.
+   */
+  static int afterShortRead(int leastRows) {
+    return Math.min(8 * leastRows, 4 * CHUNK_ROWS);
+  }
+
   /** Reads the next rows, or ends the execution. */
   abstract void read();
 

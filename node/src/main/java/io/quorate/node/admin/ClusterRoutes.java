@@ -276,7 +276,7 @@ final class ClusterRoutes {
   }
 
   private static void send(Internode.Reply reply, String body) {
-    ByteBuf response = reply.begin(Internode.Status.OK, body.length());
+    ByteBuf response = reply.begin(body.length());
     response.writeCharSequence(body, StandardCharsets.UTF_8);
     reply.send(response);
   }
@@ -298,7 +298,7 @@ final class ClusterRoutes {
             Callback.of(
                 answer::succeeded,
                 refusal -> {
-                  if (!refusal.equals(ReplicaRefusal.NO_ANSWER)) {
+                  if (!refusal.isTimeout()) {
                     answer.failed(refusal.why());
                   }
                 }));

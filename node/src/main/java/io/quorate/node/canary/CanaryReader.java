@@ -30,7 +30,7 @@ final class CanaryReader {
                 deadline,
                 Callback.of(
                     seen -> {
-                      ByteBuf response = reply.begin(Internode.Status.OK, 2 * Long.BYTES);
+                      ByteBuf response = reply.begin(2 * Long.BYTES);
                       seen.write(response);
                       reply.send(response);
                     },

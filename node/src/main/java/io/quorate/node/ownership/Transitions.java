@@ -90,7 +90,7 @@ public final class Transitions implements NodeService {
   }
 
   private void answer(long number, Internode.Reply reply) {
-    reply.send(SharedFetch.writeRanges(reply.begin(Internode.Status.OK, 0), fetched(number)));
+    reply.send(SharedFetch.writeRanges(reply.begin(0), fetched(number)));
   }
 
   /**

@@ -3,7 +3,9 @@ package io.quorate.sstable.row;
 import io.quorate.sstable.row.FragmentReader.Entry;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the data that one replica lacks. */
@@ -29,6 +31,30 @@ public final class FragmentDiff {
     return Arrays.equals(merged, replica) ? null : new FragmentDiff().diff(merged, replica);
   }
 
+  /**
+   * Adds the other parts of the range deletions of which a fragment has some part.
+   *
+   * @param sources canonical fragments, in which these parts are searched
+   */
+  public static byte[] withWholeRanges(byte[] missing, List<byte[]> sources) {
+    Set<Deletion> missed = new HashSet<>();
+    rangesOf(missing).forEach(range -> missed.add(range.deletion()));
+    if (missed.isEmpty()) {
+      return missing;
+    }
+    FragmentMerger whole = new FragmentMerger().begin().add(missing);
+    for (byte[] source : sources) {
+      FragmentWriter parts = new FragmentWriter().begin();
+      for (RangeTombstone range : rangesOf(source)) {
+        if (missed.contains(range.deletion())) {
+          parts.rangeTombstone(range);
+        }
+      }
+      whole.add(parts.finish());
+    }
+    return whole.merge();
+  }
+
   private byte @Nullable [] diff(byte[] mergedBytes, byte[] replicaBytes) {
     replicaRanges = rangesOf(replicaBytes);
     merged.reset(mergedBytes);
@@ -49,12 +75,13 @@ public final class FragmentDiff {
     return out.isEmpty() ? null : out.finish();
   }
 
-  private List<RangeTombstone> rangesOf(byte[] fragment) {
-    replica.reset(fragment);
+  private static List<RangeTombstone> rangesOf(byte[] fragment) {
+    FragmentReader reader = new FragmentReader();
+    reader.reset(fragment);
     List<RangeTombstone> ranges = new ArrayList<>();
-    for (Entry entry = replica.next(); entry != Entry.END; entry = replica.next()) {
+    for (Entry entry = reader.next(); entry != Entry.END; entry = reader.next()) {
       if (entry == Entry.RANGE_TOMBSTONE) {
-        ranges.add(replica.rangeTombstone());
+        ranges.add(reader.rangeTombstone());
       }
     }
     return ranges;
