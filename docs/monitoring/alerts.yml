@@ -201,6 +201,15 @@ groups:
           summary: "{{ $labels.instance }} cannot load its new certificates"
           description: >-
             Fix the file that 'nodetool info' names, or the node's next start will fail.
+      - alert: QuorateReplicaLags
+        expr: quorate_problems{problem="QuorateReplicaLags"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has old hints for a node that is up"
+          description: >-
+            Reads at ONE may return old rows. Check the disk and the compaction of the named node,
+            or run bulk loads as batch work.
       - alert: QuorateHintsWaiting
         expr: quorate_hints_oldest_seconds > 3600
         for: 5m

@@ -511,7 +511,7 @@ public final class RingCoordinator implements Coordinator {
     }
     pace(
         () -> written(transaction),
-        ConsistencyLevel.LOCAL_QUORUM,
+        serialLevel,
         context,
         answer,
         paced -> transactions.transact(id, isRepeatable, transaction, serialLevel, context, paced));
@@ -552,7 +552,7 @@ public final class RingCoordinator implements Coordinator {
         () ->
             pace(
                 () -> List.of(new Written(statement.table(), Murmur3.token(statement.key()))),
-                ConsistencyLevel.LOCAL_QUORUM,
+                serialLevel,
                 context,
                 answer,
                 paced -> serial.decide(id, isRepeatable, statement, serialLevel, context, paced));

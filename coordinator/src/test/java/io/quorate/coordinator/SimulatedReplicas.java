@@ -272,7 +272,7 @@ public final class SimulatedReplicas {
               ring,
               info.hostId(),
               node -> true,
-              () -> new ClusterClock.Disk(0, 0, false));
+              () -> new ClusterClock.Disk(0, false));
       replicas =
           new Replicas(
               info.hostId(),

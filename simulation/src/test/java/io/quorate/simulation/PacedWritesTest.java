@@ -3,7 +3,9 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.index.ColumnIndex;
+import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.hintedhandoff.HintStats;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.protocol.BoundValues;
@@ -15,6 +17,7 @@ import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.table.Backlog;
 import io.quorate.sstable.table.TableUse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,9 +26,13 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -44,6 +51,7 @@ class PacedWritesTest {
   private SimulatedCluster cluster;
   private CqlClient cql;
   private int mostBacklog;
+  private boolean isLastRemote;
 
   /** Sends writes to a table, and counts their answers. */
   private final class Writer {
@@ -51,11 +59,16 @@ class PacedWritesTest {
     final int valueBytes;
     final List<Response.Failure> failures = new ArrayList<>();
     boolean isConditional;
+    ConsistencyLevel level = ConsistencyLevel.QUORUM;
+    boolean isStopped;
+    Supplier<SimulatedHost> coordinator;
+    int late;
     int written;
     long longestNanos;
 
     Writer(String table, int valueBytes) {
       this.table = table;
+      this.coordinator = () -> cql.anyWith("ks", table);
       this.valueBytes = valueBytes;
     }
 
@@ -73,22 +86,26 @@ class PacedWritesTest {
     }
 
     private void send(Runnable then) {
+      if (isStopped) {
+        return;
+      }
       byte[] value = new byte[valueBytes];
       random.nextBytes(value);
       byte[] key = ByteBuffer.allocate(4).putInt(random.nextInt(4_000)).array();
       long beganNanos = world.nowNanos();
       cql.send(
-          isConditional ? cluster.hosts().getFirst() : cql.anyWith("ks", table),
+          isConditional ? cluster.hosts().getFirst() : coordinator.get(),
           "UPDATE ks." + table + " SET v = ? WHERE k = ?" + (isConditional ? " IF n = null" : ""),
-          QueryParameters.of(ConsistencyLevel.QUORUM, BoundValues.of(List.of(value, key))),
+          QueryParameters.of(level, BoundValues.of(List.of(value, key))),
           response -> {
             longestNanos = Math.max(longestNanos, world.nowNanos() - beganNanos);
+            late += world.nowNanos() - beganNanos > SECOND / 10 ? 1 : 0;
             if (response instanceof Response.Failure failure) {
               failures.add(failure);
             } else {
               written++;
             }
-            then.run();
+            world.after(response instanceof Response.Failure ? SECOND / 10 : 0, then);
           });
     }
   }
@@ -96,12 +113,18 @@ class PacedWritesTest {
   private void start(String strategy, int... diskBytesPerSecond) {
     cluster = new SimulatedCluster(world, diskBytesPerSecond.length);
     cluster.setMemtableBytes(1 << 20);
+    if (isLastRemote) {
+      cluster.setDatacenter(cluster.hosts().getLast(), "far");
+    }
     cluster.startAll();
     cql = new CqlClient(cluster);
     world.runUntil(() -> cluster.serving().size() == diskBytesPerSecond.length, 60 * SECOND);
     change(
-        "CREATE KEYSPACE ks WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %d}"
-            .formatted(diskBytesPerSecond.length));
+        "CREATE KEYSPACE ks WITH replication = {'class': 'NetworkTopologyStrategy', '%s': %d%s}"
+            .formatted(
+                cluster.datacenter(cluster.hosts().getFirst()),
+                Math.min(3, diskBytesPerSecond.length),
+                isLastRemote ? ", 'far': 1" : ""));
     change(
         "CREATE TABLE ks.t (k int PRIMARY KEY, v blob, n int) WITH compaction = {'class': "
             + strategy
@@ -170,10 +193,7 @@ class PacedWritesTest {
     assertThat(mostBacklog).isBetween(4, 30);
     assertThat((double) windows.getMin()).isGreaterThan(windows.getAverage() / 3);
     assertThat(other.longestNanos).isLessThan(SECOND / 10);
-    ProblemWatch watch = new ProblemWatch(cluster.node(cluster.hosts().getFirst()).parts());
-    cluster.shard(cluster.hosts().getFirst(), 0).execute(watch::check);
-    world.runFor(SECOND);
-    assertThat(watch.all().toString())
+    assertThat(problems())
         .contains("writes to ks.t are slowed down, because compaction is behind")
         .doesNotContain("ks.other");
   }
@@ -202,36 +222,41 @@ class PacedWritesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {99, 70, 45})
-  void aHealthyButSlowerReplicaSetsThePace(int percent) {
+  void aSlowerReplicaSetsThePaceOfALevelThatNeedsIt(int percent) {
     start(UNIFIED, DISK, DISK, DISK);
     limitCompaction(400_000, 400_000, 4_000 * percent);
-    Writer writer = new Writer("t", 4_000).inFlight(4);
-    measure(writer, 200);
+    Writer writer = new Writer("t", 4_000);
+    writer.level = ConsistencyLevel.ALL;
+    measure(writer.inFlight(4), 200);
     assertThat(writer.failures.stream().distinct()).isEmpty();
     assertThat(mostBacklog).isLessThan(30);
     assertThat(applied(2)).isGreaterThanOrEqualTo(writer.written - 10);
   }
 
   @Test
-  void aSlowerReplicaSetsThePaceOfConditionalUpdatesThroughAnotherNode() {
+  void theMajoritySetsThePaceOfConditionalUpdatesThroughAnotherNode() {
     start(UNIFIED, DISK, DISK, DISK);
     limitCompaction(800_000, 800_000, 250_000);
     Writer writer = new Writer("t", 4_000);
     writer.isConditional = true;
 
-    measure(writer.inFlight(4), 100);
+    measure(writer.inFlight(4), 250);
 
     assertThat(writer.failures.stream().distinct()).isEmpty();
-    assertThat(mostBacklog).isLessThan(30);
+    // On this small disk, even the least rate is near the limit: Paxos writes each value three
+    // times.
+    assertThat(mostBacklog)
+        .as("the slower replica protects itself")
+        .isLessThan(2 * Backlog.SLOWEST);
   }
 
   @Test
-  void aSickReplicaDoesNot() {
+  void aFarSlowerReplicaStillTakesReadRepairs() {
     start(UNIFIED, DISK, DISK, DISK);
     limitCompaction(400_000, 400_000, 40_000);
     Writer writer = new Writer("t", 4_000).inFlight(4);
     assertThat(measure(writer, 100).getAverage() * 4_000 / 10).isGreaterThan(100_000);
-    // The sick replica refuses most writes, but takes the repairs of reads.
+    // The slow replica refuses most writes, but takes the repairs of reads.
     List<Response> answers = new ArrayList<>();
     for (int key = 0; key < 5; key++) {
       cql.send(
@@ -243,6 +268,104 @@ class PacedWritesTest {
     world.runFor(SECOND * 2 / 5);
     assertThat(answers).hasSize(5).allMatch(Response.Rows.class::isInstance);
     assertThat(writer.failures.stream().distinct()).isEmpty();
+  }
+
+  enum Trouble {
+    MERGES_SLOWLY,
+    TWO_MERGE_SLOWLY,
+    RESUMES_COMPACTION,
+    IS_SLOW_AND_REMOTE,
+    RETURNS
+  }
+
+  /** The clients have a rate of their own, which the healthy nodes can follow. */
+  @ParameterizedTest
+  @CsvSource({
+    "3, MERGES_SLOWLY, LOCAL_QUORUM",
+    "3, TWO_MERGE_SLOWLY, ONE",
+    "3, RESUMES_COMPACTION, ONE",
+    "4, IS_SLOW_AND_REMOTE, QUORUM",
+    "3, RETURNS, QUORUM",
+    "12, MERGES_SLOWLY, ONE",
+    "12, RESUMES_COMPACTION, LOCAL_QUORUM",
+    "12, IS_SLOW_AND_REMOTE, QUORUM",
+    "12, RETURNS, QUORUM"
+  })
+  void oneNodeDelaysNoWriteThatDoesNotNeedIt(int nodes, Trouble trouble, ConsistencyLevel level) {
+    isLastRemote = trouble == Trouble.IS_SLOW_AND_REMOTE;
+    start(UNIFIED, IntStream.range(0, nodes).map(_ -> DISK).toArray());
+    int last = nodes - 1;
+    SimulatedHost host = cluster.hosts().getLast();
+    CompactionOptions slow = new CompactionOptions(1, 60_000, 0.8, 8);
+    engine(last).maintenance().configure(slow.withAutomatic(trouble != Trouble.RESUMES_COMPACTION));
+    if (trouble == Trouble.TWO_MERGE_SLOWLY) {
+      engine(1).maintenance().configure(slow);
+    } else if (trouble == Trouble.RETURNS) {
+      host.kill();
+    }
+    Writer writer = new Writer("t", 4_000);
+    writer.level = level;
+    writer.coordinator = () -> cluster.hosts().get(random.nextInt(last));
+    writer.perSecond(10 * nodes);
+    world.runFor(60 * SECOND);
+    if (trouble == Trouble.RETURNS) {
+      cluster.start(host);
+      world.runUntil(() -> cluster.serves(host), 60 * SECOND);
+    }
+    engine(last).maintenance().configure(slow);
+
+    measure(writer, 30);
+
+    System.out.printf("%s: %d of %d writes were late%n", trouble, writer.late, writer.written);
+    assertThat(mostBacklog).isGreaterThan(Backlog.PACED);
+    assertThat(writer.failures.stream().distinct()).isEmpty();
+    assertThat(writer.late).isLessThan(writer.written / 100);
+  }
+
+  /** The price of the pace. Prints the figures of docs/internals/load.md. */
+  @Test
+  void theLagOfASlowerReplicaRaisesAnAlertAndHeals() {
+    int minutes = 60;
+    start(UNIFIED, DISK, DISK, DISK);
+    limitCompaction(400_000, 400_000, 280_000);
+    Writer writer = new Writer("t", 4_000).inFlight(4);
+    for (int minute = 5; minute <= minutes; minute += 5) {
+      world.runFor(299 * SECOND);
+      long nowMillis = cluster.clock(cluster.hosts().getFirst()).wallMillis();
+      System.out.printf(
+          "minute %d: %d writes, %d failures, %d hints, the oldest of %d s, alert %b%n",
+          minute,
+          writer.written,
+          writer.failures.size(),
+          hints().mapToLong(HintStats.Target::hints).sum(),
+          hints().mapToLong(each -> nowMillis - each.oldestMillis()).max().orElse(0) / 1_000,
+          problems().contains("QuorateReplicaLags"));
+    }
+    assertThat(problems()).contains("QuorateReplicaLags");
+
+    writer.isStopped = true;
+    int healing = 0;
+    for (; healing < minutes && hints().findAny().isPresent(); healing++) {
+      world.runFor(60 * SECOND);
+    }
+    System.out.printf("healed in %d minutes%n", healing);
+    assertThat(hints()).isEmpty();
+    assertThat(problems()).doesNotContain("QuorateReplicaLags");
+    assertThat(applied(2)).isGreaterThanOrEqualTo(writer.written);
+    assertThat(writer.failures.stream().distinct()).isEmpty();
+  }
+
+  private Stream<HintStats.Target> hints() {
+    return cluster.hosts().stream()
+        .flatMap(host -> cluster.node(host).parts().data().hints().stats().targets().stream())
+        .filter(each -> each.hints() > 0);
+  }
+
+  private String problems() {
+    ProblemWatch watch = new ProblemWatch(cluster.node(cluster.hosts().getFirst()).parts());
+    cluster.shard(cluster.hosts().getFirst(), 0).execute(watch::check);
+    world.runFor(SECOND);
+    return watch.all().toString();
   }
 
   private long applied(int node) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *       seconds. Each table gets the share that it has of the used memory.
  * </ul>
  *
- * <p>A commit log that lags needs no rate, because its answers are late anyway. But no quorum waits
- * for the slowest replica, so the lag counts as the wait of all tables.
+ * <p>A commit log that lags needs no rate, because its answers are late anyway. The lag counts as
+ * the wait of all tables, so that coordinators can hold batch work back.
  *
  * <p>Safe for concurrent use. While no table is paced, a write reads three volatile fields.
  */
@@ -48,11 +48,6 @@ public final class WritePacer {
 
   /** Coordinators refuse at half of this wait, so a replica refuses only if it is the odd one. */
   private static final long REFUSED_WAIT_NANOS = 2 * WriteThrottle.LONGEST_NANOS;
-
-  /**
-   * Beside a burst of reads, one round of a healthy log gets only this share of the merges' speed.
-   */
-  private static final double LEAST_LOG_SHARE = 1.0 / 8;
 
   private final Clock clock;
   private final TableFiles files;
@@ -96,13 +91,12 @@ public final class WritePacer {
     return compaction.pacedTables() > 0 || log.lagNanos() > 0;
   }
 
-  /**
-   * Returns the speed by which nodes compare their disks: that of merges, or that of a commit log
-   * that lags and is far slower. 0 while it is unknown.
-   */
-  public long diskBytesPerSecond() {
-    return (long)
-        Math.min((double) mergedBytesPerSecond(), log.laggingBytesPerSecond() / LEAST_LOG_SHARE);
+  /** Returns whether a backlog has grown beyond that of the least rate. */
+  public boolean isFarBehind() {
+    return compaction.pacedTables() > 0
+        && files.tables().values().stream()
+            .map(Table::backlogOfWrites)
+            .anyMatch(backlog -> backlog.pacesWrites() && backlog.runs() > Backlog.SLOWEST);
   }
 
   private long mergedBytesPerSecond() {

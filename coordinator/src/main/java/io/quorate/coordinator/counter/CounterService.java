@@ -5,7 +5,6 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replanning;
-import io.quorate.coordinator.quorum.ReplicaWaits.Written;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.ReplicaService;
@@ -23,7 +22,6 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.Mutation;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -137,13 +135,6 @@ public final class CounterService {
       Internode.Reply reply) {
     Callback<Done, RequestFailure> answer =
         new ForwardedIncrement.Answerer(reply, epoch, replicas.ring());
-    Mutation amounts = request.update().mutation();
-    TableMetadata table = replicas.ring().metadata().table(amounts.tableId());
-    if (table != null && !replicas.waits().isEmpty()) { // only the leader hears the waits
-      List<Written> partition = List.of(new Written(table, amounts.token()));
-      RequestContext context = new RequestContext(request.level(), deadlineNanos);
-      answer = replicas.waits().hold(partition, request.level(), context, answer);
-    }
     leader.addForwarded(
         new CounterLeader.Increment(
             request.update(), request.level(), epoch, deadlineNanos, answer));

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *   CLOCK := cluster clock i64 | wall clock i64 | sample u8 | is checked u8
  *          | is only an echo u8 | sent i64 | echo i64 | held i64 | is new u8     see LinkProbe
  *          | sync u32 | nearest u32                                              see LinkWatch
- *          | surplus u32 | merge u32, unless both are 0                          see ClockLead
+ *          | surplus u32 | unused u32, or neither                                see ClockLead
  *   sample := 0 (no) | 1 (yes) | 2 (yes, of a steady clock; release 0.3.0 reads this as 1)
  * </pre>
  *
@@ -81,11 +81,12 @@ public final class ClusterClock {
   private volatile long offsetMicros;
 
   /**
-   * The figures by which a node compares its disk with those of its neighbours; 0 while unknown.
+   * The state of this node's disk.
    *
-   * @param isBehind whether compaction paces the writes of a table
+   * @param syncNanos 0 while unknown
+   * @param isFarBehind whether compaction is far behind the writes of a table
    */
-  public record Disk(long syncNanos, long mergedBytesPerSecond, boolean isBehind) {}
+  public record Disk(long syncNanos, boolean isFarBehind) {}
 
   private record Message(
       Clocks clocks, boolean isOnlyEcho, LinkProbe.Stamp stamp, Condition condition) {
@@ -104,7 +105,8 @@ public final class ClusterClock {
       int nearestMicros = in.readInt();
       boolean hasMore = in.isReadable();
       Clocks offering = hasMore ? clocks.offering(in.readInt()) : clocks;
-      Condition condition = new Condition(syncMicros, nearestMicros, hasMore ? in.readInt() : 0);
+      in.skipBytes(hasMore ? Integer.BYTES : 0); // the speed of merges, in release 0.3.0
+      Condition condition = new Condition(syncMicros, nearestMicros);
       return new Message(offering, isOnlyEcho, stamp, condition);
     }
   }
@@ -213,7 +215,7 @@ public final class ClusterClock {
   private void send(NodeInfo node, boolean isSample, boolean isOnlyEcho) {
     long nowMicros = timestamps.monotonicMicros();
     long clusterMicros = lead.clusterMicros(nowMicros);
-    boolean hasMore = lead.surplusMicros() > 0 || links.condition().mergeMicros() > 0;
+    boolean hasMore = lead.surplusMicros() > 0;
     ByteBuffer message =
         ByteBuffer.allocate(Message.BYTES + (hasMore ? 2 * Integer.BYTES : 0))
             .putLong(clusterMicros)
@@ -224,7 +226,7 @@ public final class ClusterClock {
     links.stamp(node, nowMicros).write(message);
     message.putInt(links.condition().syncMicros()).putInt(links.condition().nearestMicros());
     if (hasMore) {
-      message.putInt(lead.surplusMicros()).putInt(links.condition().mergeMicros());
+      message.putInt(lead.surplusMicros()).putInt(0);
     }
     internode.sendOneWay(node.internode(), Verb.CLOCK, message.array());
   }

@@ -30,9 +30,6 @@ final class LinkWatch {
   /** A slow link or node takes this many times as long as the others, and a margin more. */
   private static final int SLOW_FACTOR = 3;
 
-  /** Merges get about half of a disk that is saturated, even if it is only a little slower. */
-  private static final int SLOW_MERGE_FACTOR = 2 * SLOW_FACTOR;
-
   private static final long NETWORK_MARGIN_MICROS = 30_000;
   private static final long DISK_MARGIN_MICROS = 100_000;
 
@@ -55,13 +52,12 @@ final class LinkWatch {
    *
    * @param syncMicros the time of a sync of its commit log
    * @param nearestMicros the round trip to the nearest node of its data centre
-   * @param mergeMicros the time in which its compaction merges one MiB
    */
-  record Condition(int syncMicros, int nearestMicros, int mergeMicros) {
-    static final Condition UNKNOWN = new Condition(0, 0, 0);
+  record Condition(int syncMicros, int nearestMicros) {
+    static final Condition UNKNOWN = new Condition(0, 0);
 
     Condition {
-      if (syncMicros < 0 || nearestMicros < 0 || mergeMicros < 0) {
+      if (syncMicros < 0 || nearestMicros < 0) {
         throw new IllegalArgumentException("a node reports negative times");
       }
     }
@@ -190,14 +186,8 @@ final class LinkWatch {
     }
     Long neighbour = nearest.get(self.datacenter());
     long syncMicros = disk.syncNanos() / 1_000;
-    long mergeMicros =
-        disk.mergedBytesPerSecond() == 0 ? 0 : (1_000_000L << 20) / disk.mergedBytesPerSecond();
-    condition =
-        new Condition(
-            bounded(syncMicros),
-            neighbour == null ? 0 : bounded(neighbour + 1),
-            bounded(mergeMicros));
-    own.update(ownSymptom(self, disk.isBehind(), isClockWrong), nowMicros);
+    condition = new Condition(bounded(syncMicros), neighbour == null ? 0 : bounded(neighbour + 1));
+    own.update(ownSymptom(self, disk.isFarBehind(), isClockWrong), nowMicros);
 
     Map<UUID, Link> links = new LinkedHashMap<>();
     links.put(self.hostId(), link(self, 0, syncMicros, own));
@@ -239,12 +229,11 @@ final class LinkWatch {
         : null;
   }
 
-  private @Nullable Trouble ownSymptom(NodeInfo self, boolean isBehind, boolean isClockWrong) {
-    if (exceedsNeighbours(self, Condition::nearestMicros, SLOW_FACTOR, NETWORK_MARGIN_MICROS)) {
+  private @Nullable Trouble ownSymptom(NodeInfo self, boolean isFarBehind, boolean isClockWrong) {
+    if (exceedsNeighbours(self, Condition::nearestMicros, NETWORK_MARGIN_MICROS)) {
       return Trouble.SLOW_NODE;
     }
-    if (exceedsNeighbours(self, Condition::syncMicros, SLOW_FACTOR, DISK_MARGIN_MICROS)
-        || (isBehind && exceedsNeighbours(self, Condition::mergeMicros, SLOW_MERGE_FACTOR, 0))) {
+    if (isFarBehind || exceedsNeighbours(self, Condition::syncMicros, DISK_MARGIN_MICROS)) {
       return Trouble.SLOW_DISK;
     }
     return isClockWrong ? Trouble.WRONG_CLOCK : null;
@@ -252,7 +241,7 @@ final class LinkWatch {
 
   /** Compares a figure of this node with its median among the other nodes of the data centre. */
   private boolean exceedsNeighbours(
-      NodeInfo self, ToLongFunction<Condition> figure, int factor, long marginMicros) {
+      NodeInfo self, ToLongFunction<Condition> figure, long marginMicros) {
     long ownMicros = figure.applyAsLong(condition);
     if (ownMicros <= marginMicros) {
       return false;
@@ -267,6 +256,6 @@ final class LinkWatch {
     }
     others.sort(null);
     return !others.isEmpty()
-        && ownMicros > factor * others.get((others.size() - 1) / 2) + marginMicros;
+        && ownMicros > SLOW_FACTOR * others.get((others.size() - 1) / 2) + marginMicros;
   }
 }

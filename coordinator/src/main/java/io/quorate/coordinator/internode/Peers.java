@@ -34,7 +34,7 @@ public final class Peers {
 
   /** The reasons for which requests avoid a node that is up. */
   public enum Trouble {
-    /** Its syncs take much longer than those of its neighbours, or its merges do and are behind. */
+    /** Its syncs take much longer than those of its neighbours, or its merges are far behind. */
     SLOW_DISK,
     /** All its messages are late, because of its network or its processor. */
     SLOW_NODE,
@@ -164,17 +164,6 @@ public final class Peers {
   public boolean isSick(NodeInfo node) {
     Link link = measures.links().get(node.hostId());
     return (link != null && link.trouble() != null) || reported.containsKey(node.hostId());
-  }
-
-  /** Returns whether a node is sick for another reason than its clock. */
-  public boolean isSlow(NodeInfo node) {
-    Link link = measures.links().get(node.hostId());
-    return isSlowness(link == null ? null : link.trouble())
-        || isSlowness(reported.get(node.hostId()));
-  }
-
-  private static boolean isSlowness(@Nullable Trouble trouble) {
-    return trouble != null && trouble != Trouble.WRONG_CLOCK;
   }
 
   /**

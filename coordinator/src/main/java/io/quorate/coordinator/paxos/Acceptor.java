@@ -465,6 +465,10 @@ public final class Acceptor {
           request.partition(),
           answer,
           register -> {
+            if (shedsLoad(request, register)) {
+              answer.failed(LocalReplica.FAR_BEHIND);
+              return;
+            }
             switch (request) {
               case PaxosRequest.Prepare prepare -> prepare(register, prepare, answer);
               case PaxosRequest.Read read -> read(register, read, epoch, answer);
@@ -476,6 +480,13 @@ public final class Acceptor {
               case PaxosRequest.Forget forget -> forget(register, forget, answer);
             }
           });
+    }
+
+    /** A replica that is far behind takes no new update, but ends those for which reads wait. */
+    private boolean shedsLoad(PaxosRequest request, PaxosRegister register) {
+      return (request instanceof PaxosRequest.Accept || request instanceof PaxosRequest.Commit)
+          && engine.writePacer().refusesClient(request.partition().table(), false)
+          && register.isSettled();
     }
 
     /** See {@link Acceptor#readOwn}. */

@@ -116,19 +116,23 @@ public final class ForwardedStatements {
                 datacenterOf(from),
                 deadlineNanos,
                 proposer.caller(),
-                paced(statement, request.token(), deadlineNanos, answer))
+                paced(statement, request.token(), request.serial(), deadlineNanos, answer))
             .arrivingBy(request.hop(), answer::redirected));
   }
 
   /** Only the proposer hears the waits of the acceptors. The next batch does not wait. */
   private Callback<Outcome, RequestFailure> paced(
-      SerialStatement statement, long token, long deadlineNanos, Decided answer) {
+      SerialStatement statement,
+      long token,
+      ConsistencyLevel serial,
+      long deadlineNanos,
+      Decided answer) {
     if (statement instanceof SerialRead || replicas.waits().isEmpty()) {
       return answer;
     }
     // The coordinator turns to another proposer after half of its time.
     long endNanos = deadlineNanos - (deadlineNanos - replicas.nowNanos()) / 2;
-    RequestContext context = new RequestContext(ConsistencyLevel.LOCAL_QUORUM, endNanos);
+    RequestContext context = new RequestContext(serial, endNanos);
     return replicas
         .waits()
         .hold(

@@ -5,11 +5,14 @@ import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
+import io.quorate.environment.Done;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.table.WriteThrottle;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -20,12 +23,12 @@ import java.util.function.ToLongFunction;
 
 /**
  * The waits that replicas impose on writes while they are behind, as their last acknowledgements
- * have named them. With these, a coordinator slows its clients down for all healthy replicas, and
- * not only for the fastest quorum.
+ * have named them. A coordinator holds its client until the waits of as many replicas have passed
+ * as the level needs.
  *
- * <p>Example: C merges more slowly than A and B, and has named a wait of 40 ms. A and B acknowledge
- * a write at QUORUM after 1 ms, and the client gets its answer after 40 ms. Nobody waits for the
- * answer of C. If C pauses, its wait runs out, and is not renewed.
+ * <p>Example: A, B and C have named waits of 0, 10 and 400 ms. A write at ONE is not held, and one
+ * at QUORUM is held for 10 ms. C protects itself by refusing writes, and gets hints. Only batch
+ * work waits for all healthy replicas of its data centre.
  *
  * <p>Safe for use from every shard.
  */
@@ -38,6 +41,8 @@ public final class ReplicaWaits {
   private volatile long sweptNanos;
 
   private record Key(UUID node, UUID table, WriteClass writer) {}
+
+  private record Wait(NodeInfo replica, long nanos) {}
 
   /** A partition that a request writes. */
   public record Written(TableMetadata table, long token) {}
@@ -53,7 +58,7 @@ public final class ReplicaWaits {
         replicas.nowNanos() + Math.min(waitNanos, MOST_NANOS));
   }
 
-  /** A replica that is far behind sends no acknowledgements, but must still set the pace. */
+  /** A replica that is far behind sends no acknowledgements, but still has a wait. */
   public void noteRefusal(NodeInfo replica, UUID table, WriteClass writer) {
     untilNanos.merge(
         new Key(replica.hostId(), table, writer),
@@ -115,18 +120,18 @@ public final class ReplicaWaits {
     WriteClass writer = WriteClass.ofClient(context.isBatch());
     long longestNanos = 0;
     for (Written each : partitions) {
-      for (NodeInfo replica :
-          replicas.ring().metadata().replicas(each.table.keyspace(), each.token)) {
-        if (setsPace(replica, level)) {
-          longestNanos = Math.max(longestNanos, waitNanos(replica, each.table.id(), writer, now));
-        }
-      }
+      longestNanos = Math.max(longestNanos, neededNanos(each, level, writer, now));
     }
-    long mostNanos = Math.min(WriteThrottle.LONGEST_NANOS, (context.deadlineNanos() - now) / 2);
-    return longestNanos == 0 ? answer : new Held<>(now + Math.min(longestNanos, mostNanos), answer);
+    return longestNanos == 0 ? answer : new Held<>(longestNanos, context.deadlineNanos(), answer);
   }
 
-  private long waitNanos(NodeInfo replica, UUID table, WriteClass writer, long nowNanos) {
+  /** Runs a task after a wait, but well before a deadline. */
+  public void after(long waitNanos, long deadlineNanos, Runnable task) {
+    new Held<Done>(waitNanos, deadlineNanos, Callback.ended(task)).succeeded(Done.DONE);
+  }
+
+  /** Returns the rest of a replica's wait; at most 0 if it has none. */
+  public long waitNanos(NodeInfo replica, UUID table, WriteClass writer, long nowNanos) {
     if (replicas.isLocal(replica)) {
       return replicas.local().waitNanos(table, writer);
     }
@@ -138,11 +143,32 @@ public final class ReplicaWaits {
         : nanos;
   }
 
-  /** Other data centres count only for clients that depend on them anyway. */
-  private boolean setsPace(NodeInfo replica, ConsistencyLevel level) {
-    boolean isGlobal = level == ConsistencyLevel.QUORUM || level == ConsistencyLevel.EACH_QUORUM;
-    return (isGlobal || replica.datacenter().equals(replicas.localDatacenter()))
-        && !replicas.internode().peers().isSlow(replica);
+  /** Returns the wait after which enough live replicas of a partition are ready for the level. */
+  private long neededNanos(
+      Written partition, ConsistencyLevel level, WriteClass writer, long nowNanos) {
+    String datacenter = replicas.localDatacenter();
+    TableMetadata table = partition.table;
+    RequestQuorum quorum =
+        RequestQuorum.ofWrite(
+            replicas.ring().metadata(), table.keyspace(), partition.token, level, datacenter);
+    List<Wait> waits = new ArrayList<>();
+    for (NodeInfo replica : quorum.targets()) {
+      if (replicas.canAnswer(replica, quorum)) {
+        waits.add(new Wait(replica, waitNanos(replica, table.id(), writer, nowNanos)));
+      }
+    }
+    waits.sort(Comparator.comparingLong(Wait::nanos));
+    long nanos = 0;
+    for (Wait each : waits) {
+      boolean holdsBatch =
+          writer == WriteClass.BATCH
+              && each.replica.datacenter().equals(datacenter)
+              && !replicas.internode().peers().isSick(each.replica);
+      if (quorum.answered(each.replica) || holdsBatch) {
+        nanos = each.nanos;
+      }
+    }
+    return nanos;
   }
 
   /** An answer that is given no earlier than some time, unless it is an error. */
@@ -151,8 +177,10 @@ public final class ReplicaWaits {
     private final Callback<T, RequestFailure> answer;
     private Runnable give = () -> {};
 
-    Held(long dueNanos, Callback<T, RequestFailure> answer) {
-      this.dueNanos = dueNanos;
+    Held(long waitNanos, long deadlineNanos, Callback<T, RequestFailure> answer) {
+      long now = replicas.nowNanos();
+      long mostNanos = Math.min(WriteThrottle.LONGEST_NANOS, (deadlineNanos - now) / 2);
+      this.dueNanos = now + Math.min(waitNanos, mostNanos);
       this.answer = answer;
     }
 

@@ -13,7 +13,7 @@
  *   <li>{@code Hints}: keeps writes for replicas that missed them, each as a {@code
  *       HintedMutation}.
  *   <li>{@code CoordinationTrace}: adds the steps of a request to its trace.
- *   <li>{@code ReplicaWaits}: slows clients down for the replicas that are behind.
+ *   <li>{@code ReplicaWaits}: slows clients down if the replicas of their level are behind.
  * </ul>
  *
  * <p>Invariants, checked in production too:

@@ -192,7 +192,7 @@ public final class HintDelivery {
             });
     for (NodeInfo recipient : recipients) {
       if (recipient.hostId().equals(hostId)) {
-        local.apply(mutation, epoch, WriteClass.BACKGROUND, all);
+        local.write(mutation, epoch, WriteClass.BACKGROUND, all);
       } else if (recipient.hostId().equals(target) && mayShare(metadata, recipient)) {
         SharedHints.Key key = new SharedHints.Key(Digest.of(bytes), metadata.ownershipEpoch());
         if (!shared.take(target, key, all)) {

@@ -7,6 +7,7 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Fanout;
 import io.quorate.coordinator.quorum.QuorumTracker;
+import io.quorate.coordinator.quorum.ReplicaWaits;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.WriteClass;
@@ -19,6 +20,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.table.WriteThrottle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -125,7 +127,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     Fanout distant = null;
     for (NodeInfo replica : quorum.targets()) {
       if (replicas.isLocal(replica) && hasOwnCopy) {
-        acknowledged(replica);
+        stored(replica, 0);
       } else if (!replicas.canAnswer(replica, quorum)) {
         keepHint(replica);
         if (quorum.level() != ConsistencyLevel.ANY) {
@@ -185,6 +187,26 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       exists = true;
       refusing.forEach(this::keepHint);
       refusing = List.of();
+    }
+  }
+
+  /**
+   * Counts a replica when its wait has passed. One that is far behind answers at once, and would
+   * otherwise let the client outrun the next slower replica too.
+   *
+   * @param servedNanos the longest wait for which the replica delays its answer itself
+   */
+  private void stored(NodeInfo replica, long servedNanos) {
+    ReplicaWaits waits = replicas.waits();
+    long waitNanos =
+        waiting == null || waits.isEmpty()
+            ? 0
+            : waits.waitNanos(replica, mutation.tableId(), writer, replicas.nowNanos());
+    if (waitNanos > servedNanos) {
+      exists();
+      waits.after(waitNanos, deadlineNanos, () -> acknowledged(replica));
+    } else {
+      acknowledged(replica);
     }
   }
 
@@ -275,7 +297,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
         replicas.waits().note(replica, mutation.tableId(), writer, waitNanos);
       }
       trace.stored(replica);
-      acknowledged(replica);
+      stored(replica, WriteThrottle.LONGEST_NANOS);
     }
 
     @Override

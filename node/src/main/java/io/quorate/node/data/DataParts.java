@@ -139,8 +139,7 @@ public record DataParts(
             () ->
                 new ClusterClock.Disk(
                     node.engine().status().recentSyncNanos(),
-                    node.engine().writePacer().diskBytesPerSecond(),
-                    node.engine().writePacer().isDiskBehind()));
+                    node.engine().writePacer().isFarBehind()));
     clock.onOwnTrouble(trouble ->
         node.membership()
             .updateSelf(own -> own.withHealth(trouble == null ? Member.HEALTHY : trouble.name())));

@@ -53,6 +53,7 @@ public final class ProblemWatch {
   private static final long REPORTED_NANOS = TimeUnit.SECONDS.toNanos(25);
   private static final long DISK_ERROR_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final long LONG_COMPACTION_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long LAG_MILLIS = TimeUnit.MINUTES.toMillis(2);
   private static final long OLD_HINT_MILLIS = TimeUnit.HOURS.toMillis(1);
   private static final long FUTURE_MICROS = TimeUnit.HOURS.toMicros(1);
   private static final double LITTLE_SPACE = 0.1;
@@ -411,8 +412,15 @@ public final class ProblemWatch {
     ClusterMetadata metadata = node.metadata();
     long nowMillis = node.clock().wallMillis();
     for (Target target : parts.data().hints().stats().targets()) {
-      if (target.hints() > 0 && nowMillis - target.oldestMillis() > OLD_HINT_MILLIS) {
-        NodeInfo info = metadata.member(target.target());
+      long ageMillis = target.hints() == 0 ? 0 : nowMillis - target.oldestMillis();
+      NodeInfo info = metadata.member(target.target());
+      if (ageMillis > LAG_MILLIS && info != null && node.isAlive(info.hostId())) {
+        problems.add(
+            Alert.REPLICA_LAGS.because(
+                info.internode().brief()
+                    + " is up, but has not caught up with its hints for over two minutes"));
+      }
+      if (ageMillis > OLD_HINT_MILLIS) {
         problems.add(
             Alert.HINTS_WAITING.because(
                 "this node has held hints for "

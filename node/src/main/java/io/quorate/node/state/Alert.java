@@ -93,6 +93,10 @@ public enum Alert {
       "QuorateCertificateNotLoaded",
       false,
       "Fix the file that 'nodetool info' names, or the node's next start will fail."),
+  REPLICA_LAGS(
+      "QuorateReplicaLags",
+      false,
+      "Reads at ONE may return old rows. Check the disk and the compaction of the named node, or run bulk loads as batch work."),
   HINTS_WAITING(
       "QuorateHintsWaiting",
       false,

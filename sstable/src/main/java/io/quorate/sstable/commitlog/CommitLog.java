@@ -177,7 +177,7 @@ public final class CommitLog {
       long beganNanos) {}
 
   /** A lag, and the time at which it no longer counts unless a further round confirms it. */
-  private record Lag(long nanos, long bytesPerSecond, long endNanos) {}
+  private record Lag(long nanos, long endNanos) {}
 
   /**
    * The state of the log after recovery.
@@ -524,10 +524,7 @@ public final class CommitLog {
     long nanos = bytes < LARGE_ROUND_BYTES ? 0 : writeNanos - USUAL_WRITE_NANOS;
     long lastingNanos = Math.min(nanos, lastLagNanos);
     lastLagNanos = nanos;
-    lag =
-        lastingNanos > 0
-            ? new Lag(lastingNanos, (long) (bytes * 1e9 / writeNanos), clock.nanos() + lastingNanos)
-            : null;
+    lag = lastingNanos > 0 ? new Lag(lastingNanos, clock.nanos() + lastingNanos) : null;
   }
 
   /**
@@ -537,12 +534,6 @@ public final class CommitLog {
   public long lagNanos() {
     Lag last = lag;
     return last != null && last.endNanos - clock.nanos() > 0 ? last.nanos : 0;
-  }
-
-  /** The speed of a log that lags; otherwise {@link Long#MAX_VALUE}. Safe for concurrent use. */
-  public long laggingBytesPerSecond() {
-    Lag last = lag;
-    return last == null ? Long.MAX_VALUE : last.bytesPerSecond;
   }
 
   private static boolean hasWrites(List<LogBatch> round) {
