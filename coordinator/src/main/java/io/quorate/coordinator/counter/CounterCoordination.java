@@ -177,11 +177,8 @@ final class CounterCoordination extends TimeoutWheel.Entry {
         leaders.add(leader); // the outdated metadata are its own, and it may catch up
       }
       switch (refusal.kind()) {
-        case FAILED, STALE ->
+        case FAILED, STALE, OVERLOADED ->
             new Outcome().failed(RequestFailure.notIncremented(quorum.level(), 1, refusal.why()));
-        // The network can deliver the request twice, and the leader may have accepted the other
-        // one.
-        case OVERLOADED -> new Outcome().failed(unknown(refusal.why()));
         case TIMEOUT -> // the increment ends at the same deadline
             replicas.internode().slowReplicas().overdue(leader, replicas.nowNanos(), sentNanos);
       }
