@@ -3,7 +3,7 @@ package io.quorate.client;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
-import io.quorate.protocol.Response;
+import io.quorate.protocol.ErrorDetails;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -176,7 +176,8 @@ public final class ChangeFeed {
   }
 
   private void failed(RuntimeException error) {
-    if (String.valueOf(error.getMessage()).startsWith(Response.Failure.INVALID_CURSOR)) {
+    if (error instanceof ServerException refused
+        && refused.details() == ErrorDetails.Reason.INVALID_CURSOR) {
       throw new InvalidCursorException(error);
     } else if (!isTransient(error) || session.cluster().isClosed()) {
       throw error;

@@ -179,8 +179,7 @@ final class Execution implements Connection.Callback {
   private void fail(RuntimeException error) {
     boolean tellsOutcome =
         error instanceof ServerException refused
-            && refused.code() == ErrorCode.INVALID
-            && String.valueOf(error.getMessage()).contains(QueryParameters.EXECUTED_BEFORE);
+            && refused.details() == ErrorDetails.Reason.EXECUTED_BEFORE;
     if (wasCopied
         && error instanceof ServerException first
         && (first.code() == ErrorCode.UNAVAILABLE || concernsNode(first.code()))) {
@@ -395,11 +394,11 @@ final class Execution implements Connection.Callback {
     }
   }
 
-  /** This refusal depends only on the text, so no node has executed the transaction. */
+  /** This refusal depends only on the statement, so no node has executed the transaction. */
   private boolean refusesOwnId(Response.Failure failure) {
     return requestId != null
         && statement.requestId() == null
-        && failure.message().startsWith(QueryParameters.NOT_REPEATABLE);
+        && failure.details() == ErrorDetails.Reason.NOT_REPEATABLE;
   }
 
   /** Returns the statement to prepare again after an error; null if that would not help. */

@@ -2,7 +2,7 @@ package io.quorate.client;
 
 import io.quorate.client.KeyspaceSchema.ColumnKind;
 import io.quorate.protocol.ColumnSpec;
-import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType;
@@ -66,8 +66,7 @@ public final class WholeRows {
 
   /** Returns whether the server has refused a statement because one of its rows is too large. */
   public static boolean isTooLarge(ServerException error) {
-    return error.code() == ErrorCode.INVALID
-        && String.valueOf(error.getMessage()).contains("than one answer can hold");
+    return error.details() == ErrorDetails.Reason.ROW_TOO_LARGE;
   }
 
   /** Returns the start of the scan's statement: {@code SELECT … FROM table}. */

@@ -19,8 +19,11 @@ import java.util.Map;
  * function        string keyspace | string function | string list argument types
  * already exists  string keyspace | string table
  * unprepared      short bytes id
+ * all others      [string name of a Reason]
  * reasons := i32 n | v5: n times: u8 length, address, u16 code
  * </pre>
+ *
+ * <p>Clients ignore unknown bytes at the end of a body (section 1). So each client gets the name.
  */
 final class ErrorCodec {
   private ErrorCodec() {}
@@ -62,6 +65,8 @@ final class ErrorCodec {
       MessageWriter.string(it.table(), out);
     } else if (details instanceof ErrorDetails.Unprepared it) {
       MessageWriter.md5(it.statementId(), out);
+    } else if (details instanceof ErrorDetails.Reason it) {
+      MessageWriter.string(it.name(), out);
     }
   }
 
@@ -113,10 +118,11 @@ final class ErrorCodec {
   static Response.Failure decode(MessageReader in, ProtocolVersion version) {
     ErrorCode code = ErrorCode.ofCode(in.readInt());
     String message = in.string();
-    return new Response.Failure(code, message, details(code, in, version));
+    return new Response.Failure(code, message, details(code, message, in, version));
   }
 
-  private static ErrorDetails details(ErrorCode code, MessageReader in, ProtocolVersion version) {
+  private static ErrorDetails details(
+      ErrorCode code, String message, MessageReader in, ProtocolVersion version) {
     return switch (code) {
       case UNAVAILABLE ->
           new ErrorDetails.Unavailable(in.consistency(), in.readInt(), in.readInt());
@@ -144,8 +150,23 @@ final class ErrorCodec {
           UNAUTHORIZED,
           INVALID,
           CONFIG_ERROR ->
-          ErrorDetails.None.INSTANCE;
+          in.remaining() == 0 ? ErrorDetails.Reason.ofOldMessage(code, message) : reason(in);
     };
+  }
+
+  /** A later version may name other reasons, and another server may append anything. */
+  private static ErrorDetails reason(MessageReader in) {
+    int length = in.remaining() < Short.BYTES ? 0 : in.unsignedShort();
+    StringBuilder name = new StringBuilder();
+    while (name.length() < length && in.remaining() > 0) {
+      name.append((char) in.unsignedByte());
+    }
+    for (ErrorDetails.Reason reason : ErrorDetails.Reason.values()) {
+      if (reason.name().contentEquals(name)) {
+        return reason;
+      }
+    }
+    return ErrorDetails.None.INSTANCE;
   }
 
   private static ErrorDetails failure(ErrorCode code, MessageReader in, ProtocolVersion version) {

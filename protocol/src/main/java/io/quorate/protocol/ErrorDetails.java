@@ -12,6 +12,48 @@ public sealed interface ErrorDetails {
     static final None INSTANCE = new None();
   }
 
+  /**
+   * The cause of an error whose code says too little for a decision. It is an addition of Quorate,
+   * which other drivers ignore. The names are part of the protocol.
+   */
+  enum Reason implements ErrorDetails {
+    /** OVERLOADED: the node has no memory for the rows of the answer. */
+    NO_MEMORY,
+    /** OVERLOADED: the replicas of one partition are overloaded, and not the node. */
+    HOT_PARTITION,
+    /** INVALID: a row does not fit into one answer. */
+    ROW_TOO_LARGE,
+    /** INVALID: the consumer of a change feed has to begin again. */
+    INVALID_CURSOR,
+    /** INVALID: the transaction can be executed only without a request id. */
+    NOT_REPEATABLE,
+    /** INVALID: the request id was used before. No other INVALID request may have been applied. */
+    EXECUTED_BEFORE;
+
+    /** For decoders only: finds the reason in an error of version 0.3.0, which has only a text. */
+    public static ErrorDetails ofOldMessage(ErrorCode code, String message) {
+      for (Reason reason : values()) {
+        boolean isOverload = reason == NO_MEMORY || reason == HOT_PARTITION;
+        if (code == (isOverload ? ErrorCode.OVERLOADED : ErrorCode.INVALID)
+            && message.startsWith(reason.oldStart())) {
+          return reason;
+        }
+      }
+      return None.INSTANCE;
+    }
+
+    private String oldStart() {
+      return switch (this) {
+        case NO_MEMORY -> "This node has no memory for the rows of this answer";
+        case HOT_PARTITION -> "This partition of ";
+        case ROW_TOO_LARGE -> "The statement needs more of ";
+        case INVALID_CURSOR -> Response.Failure.INVALID_CURSOR;
+        case NOT_REPEATABLE -> QueryParameters.NOT_REPEATABLE;
+        case EXECUTED_BEFORE -> QueryParameters.EXECUTED_BEFORE;
+      };
+    }
+  }
+
   /** Too few replicas were alive, so the request was not started. */
   record Unavailable(ConsistencyLevel consistency, int required, int alive)
       implements ErrorDetails {}

@@ -21,9 +21,6 @@ public sealed interface Response {
 
   /** The request failed, or was not executed completely. */
   record Failure(ErrorCode code, String message, ErrorDetails details) implements Response {
-    /** The start of the message with which Quorate refuses a request for a hot partition. */
-    public static final String HOT_PARTITION = "This partition of ";
-
     /** The start of the message after which the consumer of a change feed has to begin again. */
     public static final String INVALID_CURSOR = "The cursor is no longer valid: ";
 
@@ -37,7 +34,7 @@ public sealed interface Response {
 
     /** Returns whether the replicas of one partition are overloaded, and not the node. */
     public boolean isOfHotPartition() {
-      return code == ErrorCode.OVERLOADED && message.startsWith(HOT_PARTITION);
+      return details == ErrorDetails.Reason.HOT_PARTITION;
     }
 
     @Override

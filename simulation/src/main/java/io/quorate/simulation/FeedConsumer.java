@@ -6,6 +6,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.FeedTable.Cell;
@@ -161,7 +162,7 @@ final class FeedConsumer {
     Response.Failure failure = (Response.Failure) response;
     lastAnswer = failure.message();
     run.story.count("failed_pages");
-    if (failure.message().startsWith(Response.Failure.INVALID_CURSOR)) {
+    if (failure.details() == ErrorDetails.Reason.INVALID_CURSOR) {
       checkCause(asked, Objects.requireNonNull(cursor));
       run.story.count("invalid_cursors");
       run.story.tell(name + ": " + failure.message());

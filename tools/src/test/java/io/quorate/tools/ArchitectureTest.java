@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.quorate.coordinator.internode.Internode;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.tools.circle.Egg;
 import java.util.ArrayList;
@@ -400,6 +401,31 @@ class ArchitectureTest {
             .filter(call -> !call.getOriginOwner().getPackageName().startsWith(pack("sstable")))
             .map(call -> call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName());
     assertThat(callers).containsOnly("LocalReplica.applyOnOwner");
+  }
+
+  /** A read, a repair or a plain write that sends its own messages would miss some rule. */
+  @Test
+  void requestsReachAReplicaThroughOneMethod() {
+    Set<String> sending = Set.of("request", "ask", "askInBackground", "relay", "repeat");
+    Stream<String> callers =
+        classes.get(Internode.class).getMethodCallsToSelf().stream()
+            .filter(call -> sending.contains(call.getName()))
+            .map(call -> call.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", ""));
+    Map<String, List<String>> allowed =
+        Map.of(
+            "Replicas.ask, and its relay to other data centres",
+                List.of("Replicas", "Fanout", "Internode"),
+            "Paxos and transactions",
+                List.of("PaxosRound", "SerialCoordination", "ForwardedSteps", "DroppedProposals"),
+            "requests to one chosen node",
+                List.of("CounterCoordination", "LoggedBatch", "FeedService"),
+            "background work",
+                List.of("HintDelivery", "RepairService", "RangeFetch", "FileFetch", "SharedFetch"),
+            "no rows of clients",
+                List.of("EpochBarrier", "TraceLookup", "ClusterRoutes", "Canaries"));
+    assertThat(callers.distinct())
+        .containsExactlyInAnyOrderElementsOf(
+            allowed.values().stream().flatMap(List::stream).toList());
   }
 
   /** A search, a stack trace or a document then leads to one class. */

@@ -26,6 +26,7 @@ import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Response;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
@@ -266,9 +267,10 @@ public final class FeedService {
   /** Returns the error after which a consumer has to begin again (G4). */
   static RequestFailure invalidCursor(String why) {
     return RequestFailure.invalid(
-        Response.Failure.INVALID_CURSOR
-            + why
-            + ". Begin again with an empty copy and a null cursor");
+            Response.Failure.INVALID_CURSOR
+                + why
+                + ". Begin again with an empty copy and a null cursor")
+        .because(ErrorDetails.Reason.INVALID_CURSOR);
   }
 
   private String datacenterOf(ClusterMetadata metadata, ChangeRead read) {

@@ -471,7 +471,7 @@ final class PaxosQueue {
     failed.forEach(each ->
         each.fail(
             each.isRepetition
-                ? each.timeout().withMessage(Submission.UNDECIDED + failure.message())
+                ? each.timeout().withMessage("The outcome is unknown. " + failure.message())
                 : failure));
     idle.accept(this);
   }

@@ -10,6 +10,7 @@ import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Callback;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.WriteType;
@@ -155,7 +156,7 @@ final class SerialCodec {
       }
       case ErrorDetails.WriteTimeout it -> {
         writeUnknown(out, it.consistency(), it.received(), it.required());
-        writeText(out, failure.message()); // release 0.2.0 ignores it
+        writeText(out, failure.isExplained() ? failure.message() : "");
       }
       case ErrorDetails.WriteFailure it ->
           writeUnknown(out, it.consistency(), it.received(), it.required());
@@ -208,8 +209,8 @@ final class SerialCodec {
     return switch (kind) {
       case 0 -> succeeded(new Outcome(false, ReadCodec.readResult(in)));
       case 1 -> succeeded(new Outcome(true, new ReadResult(new byte[] {0}, 0, null)));
-      case 2 -> failed(RequestFailure.invalid(in.toString(StandardCharsets.UTF_8)));
-      case 3 -> failed(RequestFailure.overloaded(in.toString(StandardCharsets.UTF_8)));
+      case 2 -> failed(readRefusal(ErrorCode.INVALID, in));
+      case 3 -> failed(readRefusal(ErrorCode.OVERLOADED, in));
       case 4 ->
           failed(
               RequestFailure.unavailable(
@@ -226,6 +227,12 @@ final class SerialCodec {
       }
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
     };
+  }
+
+  /** The format is that of version 0.3.0, which has no field for a reason. */
+  private static RequestFailure readRefusal(ErrorCode code, ByteBuf in) {
+    String message = in.toString(StandardCharsets.UTF_8);
+    return new RequestFailure(code, message, ErrorDetails.Reason.ofOldMessage(code, message), true);
   }
 
   private static RequestFailure readTimeout(ByteBuf in) {

@@ -294,7 +294,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
           && late.received() > (furthest == null ? 0 : furthest.received())) {
         furthest = late;
       }
-      if (failure.message().startsWith(Submission.UNDECIDED)) {
+      if (failure.isExplained() && !failure.hasNoEffect()) {
         reason = failure.message();
       }
       if (number != attempts) {

@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the shard of the partition; the answer arrives on the shard that has submitted it.
  */
 final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant {
-  /** Begins the message of a timeout whose reason is known. */
-  static final String UNDECIDED = "The outcome is unknown. ";
-
   final UUID id;
   final SerialStatement statement;
 

@@ -14,12 +14,17 @@ import java.util.Map;
  * @param details the level and the number of answers, if replicas were asked
  * @param hasNoEffect true if nothing was sent or changed. Otherwise the request may have taken
  *     effect, or may do so later
+ * @param isExplained true after {@link #withMessage}
  */
 public record RequestFailure(
-    ErrorCode code, String message, ErrorDetails details, boolean hasNoEffect) {
-
-  private static final String NO_MEMORY =
-      "This node has no memory for the rows of this answer now: ask for smaller pages, or later";
+    ErrorCode code,
+    String message,
+    ErrorDetails details,
+    boolean hasNoEffect,
+    boolean isExplained) {
+  public RequestFailure(ErrorCode code, String message, ErrorDetails details, boolean hasNoEffect) {
+    this(code, message, details, hasNoEffect, false);
+  }
 
   /** Too few replicas are alive. Nothing was sent. */
   public static RequestFailure unavailable(ConsistencyLevel level, int required, int alive) {
@@ -140,20 +145,19 @@ public record RequestFailure(
   /** A partition has more requests than its replicas can answer in time. Nothing was changed. */
   public static RequestFailure hotPartition(String table) {
     return overloaded(
-        Response.Failure.HOT_PARTITION
-            + table
-            + " gets more requests than its replicas can answer in time: send fewer at once, or"
-            + " spread its rows over several partitions");
+            "This partition of "
+                + table
+                + " gets more requests than its replicas can answer in time: send fewer at once, or"
+                + " spread its rows over several partitions")
+        .because(ErrorDetails.Reason.HOT_PARTITION);
   }
 
   /** The memory budget has no room for the rows of a read. */
   public static RequestFailure noMemory() {
-    return overloaded(NO_MEMORY);
-  }
-
-  /** Returns whether a response is that of {@link #noMemory}. */
-  public static boolean isNoMemory(Response.Failure response) {
-    return response.message().equals(NO_MEMORY);
+    return overloaded(
+            "This node has no memory for the rows of this answer now: ask for smaller pages,"
+                + " or later")
+        .because(ErrorDetails.Reason.NO_MEMORY);
   }
 
   public static RequestFailure invalid(String message) {
@@ -218,7 +222,11 @@ public record RequestFailure(
 
   /** Returns this failure with a message that says more than that of Cassandra. */
   public RequestFailure withMessage(String other) {
-    return new RequestFailure(code, other, details, hasNoEffect);
+    return new RequestFailure(code, other, details, hasNoEffect, true);
+  }
+
+  public RequestFailure because(ErrorDetails reason) {
+    return new RequestFailure(code, message, reason, hasNoEffect);
   }
 
   private static String cannotAchieve(ConsistencyLevel level) {

@@ -8,6 +8,7 @@ import io.quorate.cql.system.OutlierText;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CompositeKey;
@@ -172,6 +173,7 @@ public final class RowSource {
             .findFirst()
             .orElse(null);
     return RequestException.invalid(
+        ErrorDetails.Reason.ROW_TOO_LARGE,
         "The statement needs more of "
             + OutlierText.row(table, partitionKey, rowKey)
             + " than one answer can hold. Select fewer columns"

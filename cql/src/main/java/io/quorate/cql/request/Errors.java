@@ -53,6 +53,10 @@ public final class Errors {
   /** Returns the failure for a statement that cannot be evaluated on the rows that were read. */
   public static RequestFailure failure(RuntimeException e) {
     String message = String.valueOf(e.getMessage());
+    if (e instanceof RequestException refusal
+        && refusal.response().details() instanceof ErrorDetails.Reason reason) {
+      return new RequestFailure(refusal.response().code(), message, reason, true);
+    }
     return e instanceof RequestException refusal
             && refusal.response().details() instanceof ErrorDetails.FunctionFailure function
         ? RequestFailure.ofFunction(message, function)

@@ -28,6 +28,10 @@ public final class RequestException extends RuntimeException {
     return new RequestException(ErrorCode.INVALID, message);
   }
 
+  public static RequestException invalid(ErrorDetails.Reason reason, String message) {
+    return new RequestException(ErrorCode.INVALID, message, reason);
+  }
+
   public static RequestException syntax(String message) {
     return new RequestException(ErrorCode.SYNTAX_ERROR, message);
   }

@@ -17,6 +17,7 @@ import io.quorate.cql.write.StoredCells;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.BoundValues;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.sstable.row.FragmentWriter;
@@ -178,6 +179,7 @@ final class Footprint {
   void checkRepeatable() {
     if (hasVolatileKey) {
       throw RequestException.invalid(
+          ErrorDetails.Reason.NOT_REPEATABLE,
           QueryParameters.NOT_REPEATABLE
               + " uuid(), now() or the current time in a key, because a repetition"
               + " would use other rows. Compute the value in the client");

@@ -9,6 +9,7 @@ import io.quorate.cql.request.Permissions;
 import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
@@ -112,6 +113,7 @@ public record ResultForm(long hash) {
 
   private static RequestException repeated(Transaction.Outcome outcome, String reason) {
     return RequestException.invalid(
+        ErrorDetails.Reason.EXECUTED_BEFORE,
         "%s, and %s. %s"
             .formatted(
                 QueryParameters.EXECUTED_BEFORE,

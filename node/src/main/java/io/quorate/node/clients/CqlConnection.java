@@ -4,7 +4,6 @@ import static io.quorate.node.config.RequestLimits.SMALL_BYTES;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.cql.request.RequestKind;
@@ -925,7 +924,8 @@ final class CqlConnection implements Handler {
     int rowsBytes = response instanceof Response.Rows rows ? rows.rowsLength() : 0;
     answerBytes = Math.max(rowsBytes, answerBytes + (rowsBytes - answerBytes) / 8);
     boolean lacksMemory =
-        response instanceof Response.Failure failure && RequestFailure.isNoMemory(failure);
+        response instanceof Response.Failure failure
+            && failure.details() == ErrorDetails.Reason.NO_MEMORY;
     if (rowsBytes > SMALL_BYTES && heldBytes() + rowsBytes > memory.limitBytes()) {
       response = request.withoutRows();
       lacksMemory = true;

@@ -20,7 +20,7 @@ import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
-import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import java.net.InetSocketAddress;
@@ -218,7 +218,7 @@ public final class Queries {
       public void accept(Response response) {
         if (response instanceof Response.Failure failure
             && (failure.code() == ErrorCode.INVALID || failure.code() == ErrorCode.ALREADY_EXISTS)
-            && !failure.message().startsWith(QueryParameters.EXECUTED_BEFORE)
+            && failure.details() != ErrorDetails.Reason.EXECUTED_BEFORE
             && !isRetry) {
           isRetry = true;
           tryAgainWhenNewer(failure);

@@ -79,6 +79,7 @@ public final class ErrorText {
               + answered(d.consistency(), d.received(), d.required())
               + "; whether the condition was applied is unknown";
       case ErrorDetails.None _,
+          ErrorDetails.Reason _,
           ErrorDetails.FunctionFailure _,
           ErrorDetails.AlreadyExists _,
           ErrorDetails.Unprepared _ ->
