@@ -105,17 +105,17 @@ final class CounterCoordination extends TimeoutWheel.Entry {
               increment.update(), quorum.level(), quorum.epoch(), deadlineNanos, new Outcome()));
       return;
     }
-    Internode internode = replicas.internode();
-    ByteBuf request =
-        internode.request(
+    Internode.Pending response =
+        new RemoteLeader(leader).about(increment.update().mutation().tableId());
+    replicas
+        .internode()
+        .ask(
             leader.internode(),
             Verb.INCREMENT,
-            increment.sizeBytes(),
-            new RemoteLeader(leader).about(increment.update().mutation().tableId()),
+            increment::write,
+            quorum.epoch(),
             deadlineNanos,
-            quorum.epoch());
-    increment.write(request);
-    internode.send(leader.internode(), request);
+            response);
   }
 
   private Callback<Done, RequestFailure> end() {

@@ -3,14 +3,11 @@ package io.quorate.coordinator.counter;
 import io.quorate.coordinator.counter.CounterLeader.Increment;
 import io.quorate.coordinator.counter.CounterLeader.Writer;
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.WriteClass;
-import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.WriteCoordination;
@@ -23,6 +20,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.WriteType;
+import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
@@ -160,11 +158,11 @@ final class CounterQueue {
 
     private void read(CounterUpdate totals, ReadLimits rows) {
       long token = totals.mutation().token();
-      replicas.readLocally(
-          new PartitionRead(table, token, totals.partitionKey(), rows),
-          AwaitedUpdates.NONE,
-          CoordinationTrace.NONE,
-          Callback.of(found -> readSome(totals, found), refusal -> refuseAll(refusal.why())));
+      replicas
+          .local()
+          .read(
+              new ReadCommand(table.id(), token, totals.partitionKey(), rows),
+              Callback.of(found -> readSome(totals, found), refusal -> refuseAll(refusal.why())));
     }
 
     /** Continues a read that has ended early. */

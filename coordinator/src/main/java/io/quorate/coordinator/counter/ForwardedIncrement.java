@@ -32,16 +32,11 @@ import java.util.Map;
  */
 record ForwardedIncrement(
     ConsistencyLevel level, long generation, long number, CounterUpdate update) {
-  private static final int HEAD_BYTES = 17;
 
   ForwardedIncrement {
     if (number <= 0 || number == Long.MAX_VALUE) {
       throw new IllegalArgumentException("an increment has number " + number);
     }
-  }
-
-  int sizeBytes() {
-    return HEAD_BYTES + update.mutation().sizeBytes();
   }
 
   void write(ByteBuf out) {

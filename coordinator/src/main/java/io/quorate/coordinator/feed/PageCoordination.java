@@ -230,7 +230,7 @@ final class PageCoordination implements NamedRows.Listener {
   private RequestFailure tooFewTails() {
     int required = coverage.owners().quorum();
     int received = Math.min(tails.size(), required - 1);
-    return refusal == null || refusal.kind() == ReplicaRefusal.Kind.TIMEOUT
+    return refusal == null || refusal.isTimeout()
         ? RequestFailure.readTimeout(context.level(), received, required, false)
         : RequestFailure.readFailure(context.level(), received, required, 1, false, refusal.why());
   }

@@ -461,19 +461,9 @@ public final class Internode {
    * Returns a buffer with the header of a request. Append the payload, then call {@link #send}.
    *
    * @param to the node that will answer
+   * @param isBackground true for work on which no client waits, which is {@link Traffic#BULK}
    * @param plannedEpoch epoch of the metadata with which the request was planned
    */
-  public ByteBuf request(
-      Endpoint to,
-      Verb verb,
-      int payloadBytes,
-      Pending pending,
-      long deadlineNanos,
-      long plannedEpoch) {
-    return request(to, verb, payloadBytes, pending, deadlineNanos, plannedEpoch, false);
-  }
-
-  /** The same for a request that may be background work, which is sent as {@link Traffic#BULK}. */
   public ByteBuf request(
       Endpoint to,
       Verb verb,
@@ -556,10 +546,6 @@ public final class Internode {
   }
 
   /** Sends a request that was begun with {@link #request}. */
-  public void send(Endpoint to, ByteBuf message) {
-    send(to, Traffic.REQUESTS, message);
-  }
-
   public void send(Endpoint to, Traffic traffic, ByteBuf message) {
     boolean packs =
         message.readableBytes() >= PackedMessages.LEAST_BYTES
@@ -663,7 +649,7 @@ public final class Internode {
 
   /**
    * Sends a request. Called on a shard, which also gets the answer. Reads and writes of clients use
-   * {@link #request} instead, which needs fewer objects.
+   * {@code Replicas.ask} instead.
    *
    * @param payload writes the payload, before this method returns
    * @param plannedEpoch epoch of the metadata with which the request was planned

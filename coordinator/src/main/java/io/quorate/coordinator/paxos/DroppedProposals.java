@@ -4,12 +4,15 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.RangeRequest;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
+import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
@@ -116,20 +119,15 @@ public final class DroppedProposals {
     List<Slice> ofTable = List.of(RegisterRows.ofTable(open.partition().table()));
     ReadLimits limits =
         new ReadLimits(ofTable, false, false, Integer.MAX_VALUE, replicas.clock().wallSeconds());
+    RangeCommand registers =
+        LocalReplica.rangeCommand(
+            InternalTable.REGISTERS.id(), from, from.token(), limits, PAGE_ROWS);
     replicas
         .internode()
         .askInBackground(
             replica,
             Verb.READ_REGISTERS,
-            out ->
-                ReadCodec.writeFetch(
-                    out,
-                    InternalTable.REGISTERS.id(),
-                    from,
-                    from.token(),
-                    PAGE_ROWS,
-                    limits,
-                    false),
+            new RangeRequest(registers, AwaitedUpdates.NONE)::write,
             replicas.ring().metadata().epoch(),
             TIMEOUT_NANOS,
             ReadCodec::readRows,

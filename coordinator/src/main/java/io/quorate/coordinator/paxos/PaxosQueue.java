@@ -1,7 +1,6 @@
 package io.quorate.coordinator.paxos;
 
 import io.quorate.coordinator.internode.HybridClock;
-import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.lock.Hop;
 import io.quorate.coordinator.lock.Intent;
@@ -978,7 +977,7 @@ final class PaxosQueue {
                   step(owners, () -> then.accept(found));
                 },
                 refusal -> {
-                  failedRepairs += refusal.kind() == ReplicaRefusal.Kind.TIMEOUT ? 1 : 0;
+                  failedRepairs += refusal.isTimeout() ? 1 : 0;
                   step(owners, () -> endBallot(highest));
                 }))
         .start(merged.everything(), replies);

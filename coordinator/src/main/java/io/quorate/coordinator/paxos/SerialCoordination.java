@@ -310,7 +310,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
     }
 
     void refused(ReplicaRefusal refusal) {
-      if (refusal.kind() != ReplicaRefusal.Kind.TIMEOUT) { // the coordination has the same deadline
+      if (!refusal.isTimeout()) { // the coordination has the same deadline
         tryAgain();
       }
     }

@@ -1,17 +1,28 @@
 package io.quorate.coordinator.quorum;
 
+import io.quorate.coordinator.replica.DigestRequest;
+import io.quorate.coordinator.replica.IndexRequest;
+import io.quorate.coordinator.replica.RangeRequest;
+import io.quorate.coordinator.replica.ReplicaRequest;
+import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.coordinator.replica.RowsRequest;
+import io.quorate.coordinator.replica.ScanAnswer;
+import io.quorate.coordinator.replica.ScanRequest;
+import io.quorate.coordinator.replica.VectorRequest;
+import io.quorate.coordinator.replica.ViewAnswer;
+import io.quorate.coordinator.replica.ViewRequest;
+import io.quorate.coordinator.replica.WriteRequest;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.Neighbours;
 import io.quorate.coordinator.request.PartitionRead;
-import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.sstable.IndexCommand;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.ReadObserver;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.ReadResult;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,109 +59,52 @@ public final class CoordinationTrace implements ReadObserver {
     }
   }
 
-  public void asksForRows(NodeInfo replica) {
+  public void asks(NodeInfo replica, ReplicaRequest<?> request) {
     if (trace != null) {
-      trace.add("asking " + replica.internode() + " for its rows");
+      trace.add("asking " + replica.internode() + " " + purpose(request));
     }
   }
 
-  public void asksForDigest(NodeInfo replica) {
+  private static String purpose(ReplicaRequest<?> request) {
+    return switch (request) {
+      case WriteRequest it -> "to store " + it.mutation().sizeBytes() + " bytes";
+      case RowsRequest _ -> "for its rows";
+      case ScanRequest it when it.reduction() != null -> purpose(it.range());
+      case DigestRequest _, ScanRequest _ -> "for a digest of its rows";
+      case RangeRequest it -> "for the rows with " + tokens(it.targets());
+      case IndexRequest it -> "to search its index for " + tokens(it.targets());
+      case VectorRequest it -> "for its " + count(it.command().count(), "nearest row");
+      case ViewRequest it ->
+          "for its rows of the view in " + count(it.owned().size(), "token range");
+    };
+  }
+
+  private static String tokens(List<ReplicaService.Target> ranges) {
+    return "tokens from " + ranges.getFirst().first() + " to " + ranges.getLast().last();
+  }
+
+  /** Adds the answer to a {@link ReplicaRequest} that reads. */
+  public void answered(NodeInfo replica, Object answer) {
     if (trace != null) {
-      trace.add("asking " + replica.internode() + " for a digest of its rows");
+      trace.add(replica.internode() + " " + summary(answer));
     }
   }
 
-  public void sentRows(NodeInfo replica, ReadResult rows) {
-    if (trace != null) {
-      trace.add(
-          replica.internode()
-              + " has sent "
-              + count(rows.liveRows(), "row")
-              + ", "
-              + rows.sizeBytes()
-              + " bytes");
-    }
-  }
-
-  public void sentDigest(NodeInfo replica) {
-    if (trace != null) {
-      trace.add(replica.internode() + " has sent its digest");
-    }
-  }
-
-  public void asksForRange(NodeInfo replica, RangeRead range) {
-    if (trace != null) {
-      trace.add(
-          "asking "
-              + replica.internode()
-              + " for the rows with tokens from "
-              + range.from().token()
-              + " to "
-              + range.lastToken());
-    }
-  }
-
-  public void sentRange(NodeInfo replica, Coordinator.RangeRows rows) {
-    if (trace != null) {
-      trace.add(
-          replica.internode()
-              + " has sent the rows of "
-              + count(rows.partitions().size(), "partition")
-              + ", "
-              + rows.sizeBytes()
-              + " bytes");
-    }
-  }
-
-  public void asksIndex(NodeInfo replica, IndexCommand search) {
-    if (trace != null) {
-      trace.add(
-          "asking "
-              + replica.internode()
-              + " to search its index for tokens from "
-              + search.from().token()
-              + " to "
-              + search.lastToken());
-    }
-  }
-
-  public void sentCandidates(NodeInfo replica, Candidates candidates) {
-    if (trace != null) {
-      trace.add(
-          replica.internode() + " has found " + count(candidates.positions().size(), "candidate"));
-    }
-  }
-
-  public void asksVectors(NodeInfo replica, int rows) {
-    if (trace != null) {
-      trace.add("asking " + replica.internode() + " for its " + count(rows, "nearest row"));
-    }
-  }
-
-  public void sentNeighbours(NodeInfo replica, Neighbours found) {
-    if (trace != null) {
-      trace.add(
-          replica.internode()
-              + (found.isAbandoned()
-                  ? " cannot answer from its vector index: all matching rows are read"
-                  : " has found " + count(found.rows().size(), "near row")));
-    }
-  }
-
-  public void asksForView(NodeInfo replica, int ranges) {
-    if (trace != null) {
-      trace.add(
-          "asking "
-              + replica.internode()
-              + " for its rows of the view in "
-              + count(ranges, "token range"));
-    }
-  }
-
-  public void sentOfView(NodeInfo replica, int rows) {
-    if (trace != null) {
-      trace.add(replica.internode() + " has sent " + count(rows, "row") + " of the view");
-    }
+  private static String summary(Object answer) {
+    return switch (answer) {
+      case ReadResult it ->
+          "has sent " + count(it.liveRows(), "row") + ", " + it.sizeBytes() + " bytes";
+      case Coordinator.RangeRows it ->
+          "has sent the rows of %s, %s bytes"
+              .formatted(count(it.partitions().size(), "partition"), it.sizeBytes());
+      case ScanAnswer it when it.hasRows() -> summary(it.rows());
+      case Candidates it -> "has found " + count(it.positions().size(), "candidate");
+      case Neighbours it when it.isAbandoned() ->
+          "cannot answer from its vector index: all matching rows are read";
+      case Neighbours it -> "has found " + count(it.rows().size(), "near row");
+      case ViewAnswer it -> "has sent " + count(it.rows().size(), "row") + " of the view";
+      default -> "has sent its digest";
+    };
   }
 
   public void readsDisputed(int rows) {
@@ -196,12 +150,6 @@ public final class CoordinationTrace implements ReadObserver {
   }
 
   // ---- writes
-
-  public void asksToStore(NodeInfo replica, int bytes) {
-    if (trace != null) {
-      trace.add("asking " + replica.internode() + " to store " + bytes + " bytes");
-    }
-  }
 
   public void stored(NodeInfo replica) {
     if (trace != null) {

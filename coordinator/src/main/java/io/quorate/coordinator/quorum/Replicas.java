@@ -6,7 +6,6 @@ import io.quorate.coordinator.internode.HybridClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReplicaRequest;
 import io.quorate.coordinator.replica.WriteClass;
@@ -27,7 +26,6 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
-import io.quorate.sstable.row.ReadResult;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -317,15 +315,6 @@ public final class Replicas {
         internode.request(to, request.verb(), bytes, pending, deadlineNanos, epoch, isBackground);
     request.write(writer == WriteClass.URGENT ? internode.urgent(message) : message);
     internode.send(to, isBackground ? Traffic.BULK : Traffic.REQUESTS, message);
-  }
-
-  /** Reads this node's rows, without a plan that could be stale. */
-  public void readLocally(
-      PartitionRead read,
-      AwaitedUpdates updates,
-      CoordinationTrace trace,
-      Callback<ReadResult, ReplicaRefusal> answer) {
-    local.read(trace.command(read), updates, answer);
   }
 
   /**

@@ -36,7 +36,7 @@ public final class RequestQuorum {
   private final @Nullable QuorumTracker otherTracker;
 
   /** Null for requests without a causal context, which are almost all. */
-  private final @Nullable SeenReplicas seen;
+  private @Nullable SeenReplicas seen;
 
   /** A former replica without which the request is unavailable; null for almost all requests. */
   private @Nullable NodeInfo behind;
@@ -94,31 +94,16 @@ public final class RequestQuorum {
     this.others = others;
     this.otherTracker =
         others.isEmpty() ? null : QuorumTracker.of(level, others, othersMissing, localDatacenter);
-    this.seen = null;
   }
 
-  private RequestQuorum(RequestQuorum plain, SeenReplicas seen) {
-    this.epoch = plain.epoch;
-    this.replicas = plain.replicas;
-    this.tracker = plain.tracker;
-    this.others = plain.others;
-    this.otherTracker = plain.otherTracker;
-    this.seen = seen;
-    this.behind = plain.behind;
-    this.lacking = plain.lacking;
-    this.shortOfNodes = plain.shortOfNodes;
-    this.dropped = plain.dropped;
-    this.awaitsSync = plain.awaitsSync;
-    this.ignoresUpdates = plain.ignoresUpdates;
-  }
-
-  /** Returns a copy that also needs answers from the replicas in a causal context. */
+  /** Lets this request also need answers from the replicas in a causal context. */
   RequestQuorum with(SeenReplicas before) {
-    return new RequestQuorum(this, before);
+    seen = before;
+    return this;
   }
 
   /**
-   * Returns a copy for a read that also needs some replicas, and repairs all that answer.
+   * Lets this read also need some replicas, and repair all that answer.
    *
    * @param needed replicas that it {@link #mayAsk}
    */

@@ -8,7 +8,6 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.IndexCommand;
 import io.quorate.sstable.index.Candidates;
@@ -101,19 +100,17 @@ final class IndexLookup extends RingLookup<Candidates, Candidates> {
   }
 
   @Override
-  IndexRequest request(NodeInfo node, List<TokenRange> tokens, AwaitedUpdates updates) {
+  IndexRequest request(List<TokenRange> tokens, AwaitedUpdates updates) {
     // The node also searches the tokens between its pieces. Further candidates do no harm.
     long first = tokens.getFirst().first();
     RangePosition from =
         first == command.from().token() ? command.from() : RangePosition.startOf(first);
     IndexCommand ofNode = command.within(from, tokens.getLast().last(), command.limit());
-    trace.asksIndex(node, ofNode);
     return new IndexRequest(ofNode, tokens, updates);
   }
 
   @Override
-  void addAnswer(NodeInfo node, Candidates candidates) {
-    trace.sentCandidates(node, candidates);
+  void addAnswer(Candidates candidates) {
     found.addAll(candidates.positions());
     endAt(candidates.reached());
     while (found.size() > KEPT_ANSWERS * command.limit()) {

@@ -85,10 +85,6 @@ public final class RangeCoordination {
 
   private final Repairs repairs;
 
-  /** True if replicas get the rows that they lack. */
-  private final boolean sendsRepairs;
-
-  private final WriteClass repairer;
   private final Callback<RangeRows, RequestFailure> answer;
   private final List<PartitionRows> rows = new ArrayList<>();
   private final List<byte[]> summaries = new ArrayList<>();
@@ -120,8 +116,6 @@ public final class RangeCoordination {
       RequestContext context,
       Callback<RangeRows, RequestFailure> answer) {
     this.without = without;
-    this.sendsRepairs = repairs != Repairs.BY_OPTION || read.table().options().repairsOnRead();
-    this.repairer = repairs == Repairs.ALWAYS ? WriteClass.BACKGROUND : WriteClass.URGENT;
     this.repairs = repairs;
     this.replicas = replicas;
     this.metadata = metadata;
@@ -164,13 +158,8 @@ public final class RangeCoordination {
       Set<UUID> without,
       long deadlineNanos,
       Callback<RangeRows, RequestFailure> answer) {
-    start(
-        replicas,
-        read,
-        without,
-        Repairs.ALWAYS,
-        new RequestContext(ConsistencyLevel.ALL, deadlineNanos),
-        answer);
+    RequestContext all = new RequestContext(ConsistencyLevel.ALL, deadlineNanos);
+    start(replicas, read, without, Repairs.ALWAYS, all, answer);
   }
 
   private static void start(
@@ -258,7 +247,6 @@ public final class RangeCoordination {
     /** The partitions that each replica should have. */
     private final Map<PartitionRows, Reconciliation> merged = new TreeMap<>(RING_ORDER);
 
-    private boolean hasAsked;
     private @Nullable RangeRows result;
 
     PieceRead(RangeRead piece, RequestQuorum quorum) {
@@ -282,18 +270,11 @@ public final class RangeCoordination {
 
     @Override
     public void ask(NodeInfo replica) {
-      // A replacement is asked for rows too, because it may replace the first replica.
-      boolean wantsRows = !reduces || !hasAsked || isReplacing();
-      hasAsked = true;
-      if (wantsRows) {
-        trace.asksForRange(replica, piece);
-      } else {
-        trace.asksForDigest(replica);
-      }
+
       if (reduces) {
         boolean wantsDigest = !quorum.isReachedBy(List.of(replica));
         ScanRequest scan =
-            new ScanRequest(request, wantsDigest, wantsRows ? piece.reduction() : null);
+            new ScanRequest(request, wantsDigest, needsRows() ? piece.reduction() : null);
         send(replica, scan, found -> addReduced(replica, found));
       } else {
         send(replica, request, found -> addWhole(replica, found));
@@ -301,12 +282,7 @@ public final class RangeCoordination {
     }
 
     private void addReduced(NodeInfo replica, ScanAnswer found) {
-      if (found.hasRows()) {
-        trace.sentRange(replica, found.rows());
-      } else {
-        trace.sentDigest(replica);
-      }
-      if (!reduces && !isDone()) {
+      if (!reduces) {
         progress.askAgain(replica);
       } else if (hold(held, found.sizeBytes())) {
         reduced.put(replica, found);
@@ -314,7 +290,6 @@ public final class RangeCoordination {
     }
 
     private void addWhole(NodeInfo replica, RangeRows found) {
-      trace.sentRange(replica, found);
       if (hold(held, found.sizeBytes())) {
         whole.put(replica, found);
       }
@@ -402,6 +377,7 @@ public final class RangeCoordination {
 
     @Override
     public boolean repair(NodeInfo replica) {
+      boolean sendsRepairs = repairs != Repairs.BY_OPTION || read.table().options().repairsOnRead();
       if (!sendsRepairs || whole.size() < 2) {
         return false;
       }
@@ -409,7 +385,9 @@ public final class RangeCoordination {
       Objects.requireNonNull(whole.get(replica))
           .partitions()
           .forEach(each -> has.put(each, each.fragment()));
-      Repair repair = new Repair(replica, repairer);
+      Repair repair =
+          new Repair(
+              replica, repairs == Repairs.ALWAYS ? WriteClass.BACKGROUND : WriteClass.URGENT);
       merged.forEach((partition, versions) ->
           repair.send(
               new PartitionRead(piece.table(), partition.token(), partition.key(), piece.limits()),

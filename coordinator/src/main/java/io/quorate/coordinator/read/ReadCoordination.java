@@ -52,7 +52,6 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
   /** The read that has already begun on this node; null if there is none. */
   private final @Nullable LocalRead own;
 
-  private boolean hasAsked;
   private boolean hasMismatch;
 
   /** Null before the merge, and if all answers are equal. */
@@ -90,22 +89,17 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
       RequestContext context,
       Callback<ReadResult, RequestFailure> answer) {
     CausalSession session = context.session();
-    if (session != null) {
-      startCausal(replicas, read, new CausalRequest(replicas, session), context, answer);
-      return;
-    }
-    String keyspace = read.table().keyspace();
+    TableMetadata table = read.table();
+    long token = read.token();
     ConsistencyLevel level = context.level();
     LocalRead own =
-        answersAlone(replicas, read.table(), read.token(), level) ? new LocalRead() : null;
+        session == null && answersAlone(replicas, table, token, level) ? new LocalRead() : null;
     if (own != null) {
       CoordinationTrace trace = CoordinationTrace.of(context);
       trace.readsAlone();
-      replicas.readLocally(
-          read,
-          RequestQuorum.awaitedUpdates(replicas.ring().metadata(), keyspace, read.token(), level),
-          trace,
-          own);
+      AwaitedUpdates updates =
+          RequestQuorum.awaitedUpdates(replicas.ring().metadata(), table.keyspace(), token, level);
+      replicas.local().read(trace.command(read), updates, own);
       ReadResult result = own.result();
       if (result != null) {
         answer.succeeded(result);
@@ -117,10 +111,16 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
         context.deadlineNanos(),
         answer,
         (metadata, planned) -> {
-          RequestQuorum quorum =
-              RequestQuorum.ofRead(
-                  metadata, keyspace, read.token(), level, replicas.localDatacenter());
-          start(replicas, read, quorum, own, context, planned);
+          if (session == null) {
+            RequestQuorum quorum =
+                RequestQuorum.ofRead(
+                    metadata, table.keyspace(), token, level, replicas.localDatacenter());
+            start(replicas, read, quorum, own, context, planned);
+          } else {
+            CausalRequest client = new CausalRequest(replicas, session);
+            RequestQuorum quorum = client.ofRead(metadata, table, token, level);
+            start(replicas, read, quorum, context, client.noting(table, token, quorum, planned));
+          }
         });
   }
 
@@ -136,29 +136,6 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
         replicas.localDatacenter());
   }
 
-  private static void startCausal(
-      Replicas replicas,
-      PartitionRead read,
-      CausalRequest client,
-      RequestContext context,
-      Callback<ReadResult, RequestFailure> answer) {
-    Replanning.start(
-        replicas,
-        context.deadlineNanos(),
-        answer,
-        (metadata, planned) -> {
-          RequestQuorum quorum =
-              client.ofRead(metadata, read.table(), read.token(), context.level());
-          start(
-              replicas,
-              read,
-              quorum,
-              null,
-              context,
-              client.noting(read.table(), read.token(), quorum, planned));
-        });
-  }
-
   /** Starts a read with a quorum that the caller has planned. */
   public static void start(
       Replicas replicas,
@@ -169,10 +146,6 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
     start(replicas, read, quorum, null, context, answer);
   }
 
-  /**
-   * @param own the read that has already begun on this node, when its answer is late or was a
-   *     refusal; null if there is none
-   */
   private static void start(
       Replicas replicas,
       PartitionRead read,
@@ -200,15 +173,10 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
 
   @Override
   public void ask(NodeInfo replica) {
-    // A replacement may stand in for the first replica. Local rows cost no more than their digest.
-    if (hasAsked && !hasMismatch && !isReplacing() && !replicas.isLocal(replica)) {
-      trace.asksForDigest(replica);
+    boolean isLocal = replicas.isLocal(replica); // its rows cost no more than their digest
+    if (!needsRows() && !hasMismatch && !isLocal) {
       send(replica, new DigestRequest(request), digest -> addDigest(replica, digest));
-      return;
-    }
-    hasAsked = true;
-    trace.asksForRows(replica);
-    if (own != null && !own.isTakenOver() && replicas.isLocal(replica)) {
+    } else if (isLocal && own != null && !own.isTakenOver()) {
       own.takeOver(expect(replica, result -> addRows(replica, result)));
     } else {
       send(replica, request, result -> addRows(replica, result));
@@ -216,17 +184,15 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
   }
 
   private void addRows(NodeInfo replica, ReadResult result) {
-    trace.sentRows(replica, result);
     if (result.sizeBytes() < LocalReplica.LARGE_BYTES || hold(result.sizeBytes())) {
       rows.add(new Rows(replica, result));
     }
   }
 
   private void addDigest(NodeInfo replica, Digest digest) {
-    trace.sentDigest(replica);
     if (!hasMismatch) {
       digests.add(new Hash(replica, digest));
-    } else if (!isDone()) {
+    } else {
       progress.askAgain(replica);
     }
   }

@@ -57,6 +57,7 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
 
   private boolean hasNewRequests;
   private boolean hasRepairs;
+  private boolean hasAsked;
   private boolean isReplacing;
   private boolean isDone;
 
@@ -104,9 +105,9 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
   /** Called when all ranges have taken their steps. */
   void afterSteps() {}
 
-  /** Returns whether a replica has refused or was late. */
-  final boolean isReplacing() {
-    return isReplacing;
+  /** Returns whether the next replica is the first one, or may have to stand in for it. */
+  final boolean needsRows() {
+    return !hasAsked || isReplacing;
   }
 
   /** Sends a request whose answer counts for all ranges. */
@@ -116,11 +117,12 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
 
   /**
    * @param ranges the ranges for which the answer counts; none if it only measures the replica
-   * @param taker gets the answer before the next step, and also after the end of the read
+   * @param taker gets the answer before the next step, unless the read has ended
    */
   final <A> void send(
       NodeInfo replica, ReplicaRequest<A> request, List<ReadProgress> ranges, Consumer<A> taker) {
     if (!isDone) {
+      trace.asks(replica, request);
       replicas.ask(
           replica, request, epoch, context.deadlineNanos(), new Contact<>(replica, ranges, taker));
     }
@@ -142,6 +144,7 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
       this.replica = replica;
       this.ranges = ranges;
       this.taker = taker;
+      hasAsked = true;
       hasNewRequests |= !ranges.isEmpty();
     }
 
@@ -151,11 +154,14 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
       if (!replicas.isLocal(replica) && !(isScan && context.level() == ConsistencyLevel.ALL)) {
         measure(replicas.nowNanos());
       }
-      for (int i = 0; i < ranges.size(); i++) {
-        ranges.get(i).answered(replica);
+      trace.answered(replica, value);
+      if (!isDone) {
+        for (int i = 0; i < ranges.size(); i++) {
+          ranges.get(i).answered(replica);
+        }
+        taker.accept(value);
+        advance(ranges);
       }
-      taker.accept(value);
-      advance(ranges);
     }
 
     private void measure(long now) {
@@ -302,9 +308,7 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
     }
   }
 
-  /**
-   * Counts an answer against the memory budget. Returns false if the read has ended, or ends now.
-   */
+  /** Counts an answer against the memory budget. Returns false if the read fails for that. */
   final boolean hold(long bytes) {
     held = held == null ? new MemoryHold(replicas.memory()) : held;
     return hold(held, bytes);
@@ -312,7 +316,7 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
 
   /** The same for memory that is held beyond this round. */
   final boolean hold(MemoryHold memory, long bytes) {
-    if (!isDone && !memory.takeAnswer(bytes)) {
+    if (!memory.takeAnswer(bytes)) {
       fail(RequestFailure.noMemory());
     }
     return !isDone;
@@ -328,10 +332,6 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
         .filter(range -> !range.isEnded())
         .findFirst()
         .ifPresent(range -> fail(range.failure(cause)));
-  }
-
-  final boolean isDone() {
-    return isDone;
   }
 
   final void complete(R result) {

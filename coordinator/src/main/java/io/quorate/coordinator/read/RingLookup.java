@@ -106,12 +106,12 @@ abstract class RingLookup<A, R> extends ReadRound<R> {
       }
       asked.sort(Comparator.comparingLong(piece -> piece.tokens.first()));
       List<TokenRange> tokens = asked.stream().map(piece -> piece.tokens).toList();
-      send(node, request(node, tokens, updates), progressOf(asked), this::take);
+      send(node, request(tokens, updates), progressOf(asked), this::take);
     }
 
     private void take(A ofNode) {
       asked.forEach(piece -> piece.answers++);
-      addAnswer(node, ofNode);
+      addAnswer(ofNode);
     }
   }
 
@@ -125,11 +125,10 @@ abstract class RingLookup<A, R> extends ReadRound<R> {
     this.timeoutNanos = Math.max(0, context.deadlineNanos() - replicas.nowNanos());
   }
 
-  abstract ReplicaRequest<A> request(
-      NodeInfo node, List<TokenRange> tokens, AwaitedUpdates updates);
+  abstract ReplicaRequest<A> request(List<TokenRange> tokens, AwaitedUpdates updates);
 
-  /** Takes the answer of a node, which may arrive after the end. */
-  abstract void addAnswer(NodeInfo node, A ofNode);
+  /** Takes the answer of a node. */
+  abstract void addAnswer(A ofNode);
 
   /** Returns whether the result depends on the tokens from one on. */
   boolean needs(long firstToken) {
@@ -179,7 +178,7 @@ abstract class RingLookup<A, R> extends ReadRound<R> {
     if (completePieces == pieces.size() || !needs(pieces.get(completePieces).tokens.first())) {
       conclude();
     }
-    while (!isDone() && !unsent.isEmpty()) {
+    while (!unsent.isEmpty()) {
       unsent.pollFirstEntry().getValue().start();
     }
   }

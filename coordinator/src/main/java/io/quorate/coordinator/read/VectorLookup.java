@@ -11,7 +11,6 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
 import io.quorate.sstable.VectorCommand;
 import io.quorate.sstable.index.WantedRows;
 import io.quorate.sstable.row.TokenRange;
@@ -60,8 +59,7 @@ public final class VectorLookup extends RingLookup<Neighbours, Neighbours> {
   }
 
   @Override
-  VectorRequest request(NodeInfo node, List<TokenRange> tokens, AwaitedUpdates updates) {
-    trace.asksVectors(node, read.count());
+  VectorRequest request(List<TokenRange> tokens, AwaitedUpdates updates) {
     WantedRows wanted = new WantedRows(tokens, read.filter());
     return new VectorRequest(
         new VectorCommand(read.table().id(), read.space(), read.vector(), wanted, read.count()),
@@ -70,8 +68,7 @@ public final class VectorLookup extends RingLookup<Neighbours, Neighbours> {
   }
 
   @Override
-  void addAnswer(NodeInfo node, Neighbours neighbours) {
-    trace.sentNeighbours(node, neighbours);
+  void addAnswer(Neighbours neighbours) {
     if (neighbours.isAbandoned()) {
       complete(neighbours);
       return;

@@ -10,7 +10,6 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.index.KeyRange;
 import io.quorate.sstable.row.PartitionRows;
@@ -99,8 +98,7 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
   }
 
   @Override
-  ViewRequest request(NodeInfo node, List<TokenRange> tokens, AwaitedUpdates updates) {
-    trace.asksForView(node, tokens.size());
+  ViewRequest request(List<TokenRange> tokens, AwaitedUpdates updates) {
     double share = Math.min(1, search.skew * ViewRequest.share(tokens));
     ReadLimits limits = search.limits;
     return new ViewRequest(
@@ -115,8 +113,7 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
   }
 
   @Override
-  void addAnswer(NodeInfo node, ViewAnswer found) {
-    trace.sentOfView(node, found.rows().size());
+  void addAnswer(ViewAnswer found) {
     if (hold(found.sizeBytes())) {
       reached = search.range.nearer(reached, found.reached());
       found.rows().forEach(this::addRow);

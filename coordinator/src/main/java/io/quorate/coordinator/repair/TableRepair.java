@@ -532,12 +532,12 @@ public final class TableRepair {
       boolean isBusy = why.kind() == ReplicaRefusal.Kind.OVERLOADED;
       if (isBusy ? ++timesBusy < MAX_BUSY : ++attempts < MAX_ATTEMPTS) {
         width = Math.min(width, tokens.last() - (double) tokens.first() + 1); // it may have grown
-        if (why.kind() == ReplicaRefusal.Kind.TIMEOUT) {
+        if (why.isTimeout()) {
           width = Math.max(1, width / GROWTH);
           mostPieceBytes = Math.max(LEAST_PIECE_BYTES, pieceBytes() / 4);
         }
         shard.schedule(backoff.nextNanos(), () -> compareFrom(tokens.first()));
-      } else if (why.kind() == ReplicaRefusal.Kind.TIMEOUT) {
+      } else if (why.isTimeout()) {
         // One partition can have too many rows for one checksum. A read gets them page by page.
         read(RangePosition.startOf(tokens.first()), tokens.last(), () -> done(tokens, 0));
       } else {

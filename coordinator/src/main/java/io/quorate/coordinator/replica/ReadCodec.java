@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.protocol.Murmur3;
-import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.FragmentValidator;
@@ -18,7 +17,6 @@ import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 
 /**
  * Encoding of reads between nodes.
@@ -57,20 +55,6 @@ public final class ReadCodec {
   private static final int IN_PARTS = 3;
 
   private ReadCodec() {}
-
-  /** Writes a range read of the stored rows, which waits for no update. */
-  public static void writeFetch(
-      ByteBuf out,
-      UUID table,
-      RangePosition from,
-      long lastToken,
-      int pageRows,
-      ReadLimits limits,
-      boolean acceptsDamage) {
-    RangeCommand command = LocalReplica.rangeCommand(table, from, lastToken, limits, pageRows);
-    new RangeRequest(acceptsDamage ? command.acceptingDamage() : command, AwaitedUpdates.NONE)
-        .write(out);
-  }
 
   /** Decodes a mutation that extends to the end of the buffer, and checks its token. */
   public static Mutation readMutation(ByteBuf in) {

@@ -17,7 +17,15 @@ import java.util.UUID;
  *
  * @param <A> the answer, which {@link #decode} reads
  */
-public interface ReplicaRequest<A> extends Internode.Decoder<A> {
+public sealed interface ReplicaRequest<A> extends Internode.Decoder<A>
+    permits WriteRequest,
+        RowsRequest,
+        DigestRequest,
+        RangeRequest,
+        ScanRequest,
+        IndexRequest,
+        VectorRequest,
+        ViewRequest {
   Verb verb();
 
   /** Returns the table. The replica waits only for the metadata that concern it. */

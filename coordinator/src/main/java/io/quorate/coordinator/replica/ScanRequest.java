@@ -5,10 +5,12 @@ import io.netty.buffer.ByteBufUtil;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.ReplicaService.Target;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.sstable.row.Digest;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   request := range read | digest u8 | reduces u8 | [reduction to the end]     see {@link ReadCodec}
+ *   answer  := digest 16 | counted rows u32 | range result | reduced u8 | [summary to the end]
  * </pre>
  *
  * @param reduction as in {@link RangeRead#reduction}; null if no rows are wanted
@@ -73,11 +76,26 @@ public record ScanRequest(RangeRequest range, boolean wantsDigest, byte @Nullabl
 
   @Override
   public void writeAnswer(ByteBuf out, ScanAnswer answer) {
-    ScanAnswer.write(out, answer);
+    out.writeLong(answer.digest().high()).writeLong(answer.digest().low());
+    out.writeInt(answer.rows().countedRows());
+    ReadCodec.writeRows(out, answer.rows());
+    out.writeBoolean(answer.hasRows());
+    answer.rows().summaries().forEach(out::writeBytes);
   }
 
   @Override
   public ScanAnswer decode(ByteBuf in) {
-    return ScanAnswer.read(in);
+    Digest digest = ReadCodec.readDigest(in);
+    int countedRows = in.readInt();
+    if (countedRows < 0) {
+      throw new IllegalArgumentException(countedRows + " rows");
+    }
+    RangeRows rows = ReadCodec.readRows(in);
+    List<byte[]> summaries =
+        in.readBoolean()
+            ? List.of(ByteBufUtil.getBytes(in.readSlice(in.readableBytes())))
+            : List.of();
+    return new ScanAnswer(
+        digest, new RangeRows(rows.partitions(), rows.next(), countedRows, summaries));
   }
 }

@@ -5,11 +5,13 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.replica.ReplicaService.Target;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.index.KeyRange;
 import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.StoreKey;
 import io.quorate.sstable.row.TokenRange;
 import java.util.List;
 import java.util.UUID;
@@ -21,6 +23,7 @@ import java.util.UUID;
  * <pre>
  *   request := table 16 | view 16 | row start | row end | limits | most bytes u32 | updates
  *              | range count u16 | (first token i64 | last token i64)*
+ *   answer  := is truncated u8 | [row reached] | range result
  * </pre>
  *
  * @param start with {@code end} and the slices of {@code limits}, the {@link KeyRange}
@@ -131,15 +134,22 @@ public record ViewRequest(
 
   @Override
   public void writeAnswer(ByteBuf out, ViewAnswer answer) {
-    ViewAnswer.write(out, answer);
+    out.writeBoolean(answer.reached() != null);
+    if (answer.reached() != null) {
+      Wire.writeBytes32(out, answer.reached());
+    }
+    ReadCodec.writeRows(out, new Coordinator.RangeRows(answer.rows(), null));
   }
 
   @Override
   public ViewAnswer decode(ByteBuf in) {
-    ViewAnswer answer = ViewAnswer.read(in);
-    if (answer.reached() != null && !range().spans(answer.reached())) {
-      throw new IllegalArgumentException("an answer ends outside its range");
+    byte[] reached = in.readBoolean() ? Wire.readBytes32(in) : null;
+    if (reached != null
+        && (reached.length <= StoreKey.KEY_OFFSET
+            || reached.length <= StoreKey.partitionLength(reached, 0)
+            || !range().spans(reached))) {
+      throw new IllegalArgumentException("an answer does not end at a row of its range");
     }
-    return answer;
+    return new ViewAnswer(ReadCodec.readRows(in).partitions(), reached);
   }
 }

@@ -208,7 +208,7 @@ public final class FileFetch {
    */
   private void notRead(long number, boolean wasAhead, ReplicaRefusal refusal) {
     requested.remove(number);
-    if (wasAhead || (refusal.kind() == ReplicaRefusal.Kind.TIMEOUT && ++timeouts < READ_ATTEMPTS)) {
+    if (wasAhead || (refusal.isTimeout() && ++timeouts < READ_ATTEMPTS)) {
       window.restart();
       fillWindow();
     } else {

@@ -1,6 +1,5 @@
 package io.quorate.coordinator.stream;
 
-import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
@@ -8,7 +7,9 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.paxos.Acceptor;
 import io.quorate.coordinator.paxos.RegisterFloor;
 import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.RangeRequest;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.replica.WriteClass;
@@ -25,6 +26,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.RowCopies;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.FragmentDiff;
 import io.quorate.sstable.row.Mutation;
@@ -236,13 +238,11 @@ public final class RangeFetch {
       ReadLimits limits,
       long epoch,
       Consumer<Page> received) {
-    Consumer<ByteBuf> payload =
-        request ->
-            ReadCodec.writeFetch(request, from, first, last, pageRows, limits, acceptsDamage);
+    RangeCommand page = LocalReplica.rangeCommand(from, first, last, limits, pageRows);
     node.internode.askInBackground(
         source,
         ofRegisters ? Verb.READ_REGISTERS : Verb.READ_RANGE,
-        payload,
+        new RangeRequest(acceptsDamage ? page.acceptingDamage() : page, AwaitedUpdates.NONE)::write,
         epoch,
         PAGE_TIMEOUT_NANOS,
         in -> new Page(in.readableBytes(), ReadCodec.readRows(in)),

@@ -260,7 +260,7 @@ final class ProposerLink {
   }
 
   private void refused(int copy, ReplicaRefusal refusal) {
-    boolean isStillWaiting = refusal.kind() == ReplicaRefusal.Kind.TIMEOUT && isAtProposer();
+    boolean isStillWaiting = refusal.isTimeout() && isAtProposer();
     if (copy == copies && (refusal.isStale() || isStillWaiting)) {
       isSent = false; // by the next tick, this node may have newer metadata
     } else if (copy == copies) {

@@ -131,7 +131,7 @@ final class LoggedBatch extends TimeoutWheel.Entry {
   }
 
   private void refused(ReplicaRefusal refusal) {
-    if (refusal.kind() == ReplicaRefusal.Kind.TIMEOUT) {
+    if (refusal.isTimeout()) {
       return; // the batch as a whole ends at the same deadline
     }
     String why = refusal.why();

@@ -136,11 +136,11 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       } else if (isBehindCongestion(replica)) {
         keepHint(replica);
       } else if (Fanout.reaches(replicas, replica)) {
-        trace.asksToStore(replica, mutation.sizeBytes());
+        trace.asks(replica, request);
         distant = distant == null ? fanout() : distant;
         distant.add(replica, Replicas.pending(request, new Copy(replica)));
       } else {
-        trace.asksToStore(replica, mutation.sizeBytes());
+        trace.asks(replica, request);
         replicas.ask(replica, request, quorum.epoch(), deadlineNanos, new Copy(replica));
       }
     }

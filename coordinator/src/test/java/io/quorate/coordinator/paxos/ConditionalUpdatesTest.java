@@ -18,6 +18,7 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Done;
+import io.quorate.environment.Messaging.Traffic;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.metadata.ClusterMetadata;
@@ -163,7 +164,8 @@ public class ConditionalUpdatesTest {
               64,
               response,
               from.deadline(),
-              from.ring.metadata().epoch());
+              from.ring.metadata().epoch(),
+              false);
       SerialCodec.writeRequest(
           request,
           id,
@@ -172,7 +174,7 @@ public class ConditionalUpdatesTest {
           swap,
           ConsistencyLevel.SERIAL,
           ConsistencyLevel.QUORUM);
-      from.internode.send(proposer.info.internode(), request);
+      from.internode.send(proposer.info.internode(), Traffic.REQUESTS, request);
     });
     return answers;
   }

@@ -14,6 +14,7 @@ import io.quorate.coordinator.replica.RowsRequest;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.environment.Callback;
+import io.quorate.environment.Messaging.Traffic;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.EngineOptions;
@@ -64,9 +65,9 @@ public class WaitingRequestsTest {
     sender.onShard(() -> {
       ByteBuf request =
           sender.internode.request(
-              replica.info.internode(), verb, 64, response, sender.deadline(), epoch);
+              replica.info.internode(), verb, 64, response, sender.deadline(), epoch, false);
       payload.accept(request);
-      sender.internode.send(replica.info.internode(), request);
+      sender.internode.send(replica.info.internode(), Traffic.REQUESTS, request);
     });
     nodes.run(MOMENT_NANOS);
   }
