@@ -12,6 +12,7 @@ import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.replica.WriteRequest;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
@@ -29,6 +30,7 @@ import io.quorate.sstable.row.ReadLimits;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
@@ -70,6 +72,7 @@ public final class Replicas {
   private final Predicate<UUID> liveness;
   private final MemoryBudget.Account memory;
   private final ReplicaWaits waits = new ReplicaWaits(this);
+  private final Predicate<NodeInfo> alive = this::isAlive;
   private final LongAdder mismatches = new LongAdder();
   private final LongAdder repairs = new LongAdder();
   private final LongAdder awaitedHints = new LongAdder();
@@ -122,6 +125,11 @@ public final class Replicas {
   /** Returns whether a replica is this node, or is believed to be alive. */
   public boolean isAlive(NodeInfo replica) {
     return isAlive(replica.hostId());
+  }
+
+  /** Returns the error for a request if too few of its replicas are alive. */
+  public Optional<RequestFailure> unavailable(RequestQuorum quorum) {
+    return quorum.unavailable(alive);
   }
 
   /** Returns whether a replica is alive, and has the rows of a request. */

@@ -181,7 +181,7 @@ public final class RangeCoordination {
   /** Reads from {@code from} to the end of the tokens that have the same replicas. */
   private void readPiece(RangePosition from) {
     RequestQuorum quorum = quorum(from.token());
-    Optional<RequestFailure> unavailable = quorum.unavailable(replicas::isAlive);
+    Optional<RequestFailure> unavailable = replicas.unavailable(quorum);
     if (unavailable.isPresent()) {
       fail(unavailable.get());
       return;

@@ -47,7 +47,7 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
   private final RowsRequest request;
   private final ReadProgress progress;
   private final List<Rows> rows = new ArrayList<>(1);
-  private final List<Hash> digests = new ArrayList<>(1);
+  private final List<Hash> digests = new ArrayList<>(0);
 
   /** The read that has already begun on this node; null if there is none. */
   private final @Nullable LocalRead own;
@@ -153,7 +153,7 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
       @Nullable LocalRead own,
       RequestContext context,
       Callback<ReadResult, RequestFailure> answer) {
-    Optional<RequestFailure> unavailable = quorum.unavailable(replicas::isAlive);
+    Optional<RequestFailure> unavailable = replicas.unavailable(quorum);
     if (unavailable.isPresent()) {
       answer.failed(unavailable.get());
     } else {

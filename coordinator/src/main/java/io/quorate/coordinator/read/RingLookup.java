@@ -150,7 +150,7 @@ abstract class RingLookup<A, R> extends ReadRound<R> {
       RequestQuorum quorum =
           RequestQuorum.ofRead(
               metadata, keyspace, first, context.level(), replicas.localDatacenter());
-      Optional<RequestFailure> unavailable = quorum.unavailable(replicas::isAlive);
+      Optional<RequestFailure> unavailable = replicas.unavailable(quorum);
       if (unavailable.isPresent() || pieces.size() == mostPieces) {
         return unavailable;
       }

@@ -125,14 +125,28 @@ public final class LocalReplica {
   }
 
   /** Like {@link #apply}, for a mutation whose acknowledgement counts for a consistency level. */
-  public void write(
-      Mutation mutation, long epoch, WriteClass writer, Callback<Done, ReplicaRefusal> answer) {
-    if (guard.wouldLose(mutation)) {
+  public void write(WriteRequest request, Callback<Long, ReplicaRefusal> answer) {
+    if (guard.wouldLose(request.mutation())) {
       shards.currentOrFirst().execute(() -> answer.failed(NOT_CAUGHT_UP));
-    } else if (isFarBehind(mutation.tableId(), writer)) {
+    } else if (isFarBehind(request.table(), request.writer())) {
       shards.currentOrFirst().execute(() -> answer.failed(FAR_BEHIND));
     } else {
-      apply(mutation, epoch, writer, answer);
+      apply(
+          request.mutation(), request.epoch(), request.writer(), new Stored(this, request, answer));
+    }
+  }
+
+  private record Stored(
+      LocalReplica local, WriteRequest request, Callback<Long, ReplicaRefusal> answer)
+      implements Callback<Done, ReplicaRefusal> {
+    @Override
+    public void succeeded(Done done) {
+      answer.succeeded(local.waitNanos(request.table(), request.writer()));
+    }
+
+    @Override
+    public void failed(ReplicaRefusal refusal) {
+      answer.failed(refusal);
     }
   }
 

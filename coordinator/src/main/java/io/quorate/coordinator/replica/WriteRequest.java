@@ -16,16 +16,15 @@ import java.util.UUID;
  *
  * @param epoch of the metadata with which the write was planned
  */
-public record WriteRequest(Mutation mutation, long epoch, WriteClass writer)
+public record WriteRequest(UUID table, Mutation mutation, long epoch, WriteClass writer)
     implements ReplicaRequest<Long> {
-  @Override
-  public Verb verb() {
-    return Verb.MUTATION;
+  public WriteRequest(Mutation mutation, long epoch, WriteClass writer) {
+    this(mutation.tableId(), mutation, epoch, writer);
   }
 
   @Override
-  public UUID table() {
-    return mutation.tableId();
+  public Verb verb() {
+    return Verb.MUTATION;
   }
 
   @Override
@@ -39,7 +38,7 @@ public record WriteRequest(Mutation mutation, long epoch, WriteClass writer)
       ClusterMetadata metadata,
       long deadlineNanos,
       Callback<Long, ReplicaRefusal> answer) {
-    local.write(mutation, epoch, writer, answer.from(_ -> local.waitNanos(table(), writer)));
+    local.write(this, answer);
   }
 
   @Override

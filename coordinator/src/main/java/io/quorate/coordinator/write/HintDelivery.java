@@ -12,6 +12,7 @@ import io.quorate.coordinator.quorum.Hints;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.replica.WriteClass;
+import io.quorate.coordinator.replica.WriteRequest;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
@@ -192,7 +193,8 @@ public final class HintDelivery {
             });
     for (NodeInfo recipient : recipients) {
       if (recipient.hostId().equals(hostId)) {
-        local.write(mutation, epoch, WriteClass.BACKGROUND, all);
+        local.write(
+            new WriteRequest(mutation, epoch, WriteClass.BACKGROUND), all.from(_ -> Done.DONE));
       } else if (recipient.hostId().equals(target) && mayShare(metadata, recipient)) {
         SharedHints.Key key = new SharedHints.Key(Digest.of(bytes), metadata.ownershipEpoch());
         if (!shared.take(target, key, all)) {

@@ -118,14 +118,16 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   /** Returns the reason why a write would not be tried; empty if enough replicas are alive. */
   public static Optional<RequestFailure> unavailable(Replicas replicas, RequestQuorum quorum) {
     boolean hintSuffices = quorum.level() == ConsistencyLevel.ANY;
-    return quorum.unavailable(replica -> hintSuffices || replicas.isAlive(replica));
+    return hintSuffices ? quorum.unavailable(_ -> true) : replicas.unavailable(quorum);
   }
 
   private void send(boolean hasOwnCopy) {
     replicas.internode().timeouts().enter(this, deadlineNanos);
     WriteRequest request = new WriteRequest(mutation, quorum.epoch(), writer);
     Fanout distant = null;
-    for (NodeInfo replica : quorum.targets()) {
+    List<NodeInfo> targets = quorum.targets();
+    for (int i = 0; i < targets.size(); i++) {
+      NodeInfo replica = targets.get(i);
       if (replicas.isLocal(replica) && hasOwnCopy) {
         stored(replica, 0);
       } else if (!replicas.canAnswer(replica, quorum)) {
