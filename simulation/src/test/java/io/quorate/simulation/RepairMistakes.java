@@ -99,7 +99,7 @@ final class RepairMistakes {
               new Edit("node.ownership.Cleanup", "hasChanged && ", "!ON && $")),
           mistake(
               "DROPS_EXPIRED_VALUES_DURING_AN_ABSENCE",
-              8,
+              24,
               List.of(Setting.EXPIRY, Fault.ABSENCES),
               new Edit(
                   "coordinator.replica.PurgeHorizon",

@@ -224,8 +224,7 @@ public final class PurgeHorizon implements PurgeRule {
     int grace = table.options().leastGraceSeconds();
     long keptSince = grace == 0 ? Long.MAX_VALUE : nowSeconds - grace;
     AutoSnapshots snapshots = undoable;
-    boolean mayBeUndone =
-        snapshots != null && !snapshots.holdingPurgeOf(tableId, table.toString()).isEmpty();
+    boolean mayBeUndone = snapshots != null && snapshots.holdsPurgeOf(tableId, table.toString());
     if (mayBeUndone || rounds.awaitsImport(tableId, least)) {
       return Horizon.of(duringAbsence(rounds, 0, keptSince));
     }

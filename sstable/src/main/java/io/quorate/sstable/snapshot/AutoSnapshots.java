@@ -509,17 +509,17 @@ public final class AutoSnapshots {
   }
 
   /**
-   * Returns the snapshots whose rows an undo would bring into a table. A row that a client deletes
-   * meanwhile must stay deleted, so the table must keep its tombstones. Never blocks.
+   * Returns whether an undo could bring rows into a table. A row that a client deletes meanwhile
+   * must stay deleted, so the table must keep its tombstones. Never blocks.
    *
    * @param name keyspace and table. The table may have been created again, with another id
    */
-  public List<RemovedWrites> holdingPurgeOf(UUID table, String name) {
-    List<RemovedWrites> found = new ArrayList<>();
+  public boolean holdsPurgeOf(UUID table, String name) {
+    boolean found = false;
     for (Kept one : published) {
       if (!one.removed().tables().isEmpty() && one.summary().tables().contains(name)) {
         one.holding().add(table);
-        found.add(one.removed());
+        found = true;
       }
     }
     return found;
