@@ -40,7 +40,7 @@ class LastingLoadTest {
     assertThat(counts.get("ended_jobs")).isEqualTo(5 * counts.get("seeds"));
   }
 
-  /** No quorum waits for the node with the slowest disk. Its commit log must slow the clients. */
+  /** No quorum waits for the node with the slowest disk. Its commit log must slow batch work. */
   @ParameterizedTest
   @ValueSource(longs = {1798795196000001L, 890028, 890034, 891061, 891448})
   void hintsEndAlthoughOneDiskIsSlower(long seed) {

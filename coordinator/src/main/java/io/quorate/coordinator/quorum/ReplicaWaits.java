@@ -28,7 +28,7 @@ import java.util.function.ToLongFunction;
  *
  * <p>Example: A, B and C have named waits of 0, 10 and 400 ms. A write at ONE is not held, and one
  * at QUORUM is held for 10 ms. C protects itself by refusing writes, and gets hints. Only batch
- * work waits for all healthy replicas of its data centre.
+ * work waits for all healthy replicas.
  *
  * <p>Safe for use from every shard.
  */
@@ -158,11 +158,12 @@ public final class ReplicaWaits {
       }
     }
     waits.sort(Comparator.comparingLong(Wait::nanos));
+    boolean isGlobal = level == ConsistencyLevel.QUORUM || level == ConsistencyLevel.EACH_QUORUM;
     long nanos = 0;
     for (Wait each : waits) {
       boolean holdsBatch =
           writer == WriteClass.BATCH
-              && each.replica.datacenter().equals(datacenter)
+              && (isGlobal || each.replica.datacenter().equals(datacenter))
               && !replicas.internode().peers().isSick(each.replica);
       if (quorum.answered(each.replica) || holdsBatch) {
         nanos = each.nanos;

@@ -48,6 +48,7 @@ public final class BulkRows {
 
   private long lastMicros;
   private int writes;
+  private BooleanSupplier isBatch = () -> false;
 
   public BulkRows(SimulatedCluster cluster, int rows, ConsistencyLevel level) {
     this.level = level;
@@ -75,6 +76,11 @@ public final class BulkRows {
         write(next);
       }
     }
+  }
+
+  /** Lets the clients be batch work while a condition holds. */
+  public void beBatchWorkWhile(BooleanSupplier condition) {
+    isBatch = condition;
   }
 
   public int count() {
@@ -135,7 +141,8 @@ public final class BulkRows {
   }
 
   private RequestContext context() {
-    return new RequestContext(level, cluster.deadline(TIMEOUT_NANOS));
+    return new RequestContext(
+        level, cluster.deadline(TIMEOUT_NANOS), null, null, isBatch.getAsBoolean());
   }
 
   private <T> void send(
