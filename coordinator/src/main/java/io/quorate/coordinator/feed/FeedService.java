@@ -1,6 +1,7 @@
 package io.quorate.coordinator.feed;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.Reply;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
@@ -121,8 +122,7 @@ public final class FeedService {
               request::write,
               epoch,
               deadlineNanos,
-              Tail::read,
-              answer);
+              Internode.pending(Tail::read, answer).about(request.origin().table()));
     }
   }
 

@@ -80,7 +80,8 @@ final class TailRead {
   private record Found(long stamp, long token, byte[] value) {}
 
   /**
-   * @param epoch of the metadata with which the page was planned. This node has applied it
+   * @param epoch of the metadata with which the page was planned. This node has all its changes
+   *     that concern the table
    */
   TailRead(
       FeedService feed, TailRequest request, long epoch, Callback<Tail, ReplicaRefusal> answer) {
@@ -167,7 +168,9 @@ final class TailRead {
     // Nor may it have a column that the coordinator does not know.
     ClusterMetadata metadata = replicas.ring().metadata();
     String interruption = request.origin().interruption(metadata);
-    if (interruption != null || replicas.isStale(epoch) || metadata.schemaEpoch() > epoch) {
+    long lag = replicas.internode().tableEpochs().allowedLag(table, metadata.epoch());
+    long alteredAt = Math.min(metadata.schemaEpoch(), metadata.epoch() - lag);
+    if (interruption != null || replicas.isStale(epoch) || alteredAt > epoch) {
       String why = "the schema or the owners have changed since the page was planned";
       answer.failed(new ReplicaRefusal(ReplicaRefusal.Kind.STALE, why, metadata.epoch()));
       return;

@@ -70,7 +70,7 @@ public final class TableEpochs {
   }
 
   /** Returns the number of epochs, up to the planned one, that a replica may lack. */
-  long allowedLag(UUID table, long plannedEpoch) {
+  public long allowedLag(UUID table, long plannedEpoch) {
     if (plannedEpoch > known.epoch()) {
       return 0;
     }
