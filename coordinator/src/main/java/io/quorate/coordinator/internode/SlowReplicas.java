@@ -150,6 +150,12 @@ public final class SlowReplicas {
     }
   }
 
+  /** Returns whether a replica has not answered since a request that is overdue. */
+  public boolean isSilent(NodeInfo replica) {
+    Times times = known.get(replica.hostId());
+    return times != null && times.isSilent;
+  }
+
   public boolean contains(NodeInfo replica, long now) {
     Times times = known.get(replica.hostId());
     return times != null && times.isAvoided(now);

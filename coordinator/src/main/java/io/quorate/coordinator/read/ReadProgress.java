@@ -97,6 +97,7 @@ final class ReadProgress {
   /** The refusal that gives most hope for another attempt; null if there was none. */
   private @Nullable ReplicaRefusal refusal;
 
+  private Predicate<NodeInfo> isSilent = _ -> false;
   private boolean isMerged;
   private boolean isAdvancing;
   private boolean isEnded;
@@ -112,6 +113,12 @@ final class ReadProgress {
     this.states = new State[replicas.size()];
     this.selected = new ArrayList<>(replicas.size());
     Arrays.fill(states, State.SPARE);
+  }
+
+  /** Lets some replicas count as late as soon as they are asked. */
+  ReadProgress distrusting(Predicate<NodeInfo> silent) {
+    isSilent = silent;
+    return this;
   }
 
   /** Takes all steps that are due. Called at the start, and after events. */
@@ -147,7 +154,7 @@ final class ReadProgress {
     List<NodeInfo> reliedOn = select(state -> RELIED_ON.contains(state));
     for (int i = 0; i < states.length; i++) {
       if (states[i] == State.SPARE && quorum.wants(reliedOn, replicas.get(i))) {
-        states[i] = State.ASKED;
+        states[i] = isSilent.test(replicas.get(i)) ? State.LATE : State.ASKED;
         steps.ask(replicas.get(i));
         return true;
       }

@@ -76,7 +76,10 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
   }
 
   final ReadProgress progress(TableMetadata table, RequestQuorum quorum, ReadProgress.Steps steps) {
-    return new ReadProgress(table, quorum, ReplicaOrder.forRead(replicas, quorum, isScan), steps);
+    ReadProgress progress =
+        new ReadProgress(table, quorum, ReplicaOrder.forRead(replicas, quorum, isScan), steps);
+    // A silent replica may still rank before a distant one. A scan would wait for it in each piece.
+    return isScan ? progress.distrusting(slowReplicas()::isSilent) : progress;
   }
 
   final void begin(List<ReadProgress> ranges) {
