@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.counter.CounterLeader.Increment;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.MalformedPayload;
+import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
@@ -67,10 +68,13 @@ final class CounterCoordination extends TimeoutWheel.Entry {
     this.trace = CoordinationTrace.of(context);
     this.leaders = ReplicaOrder.forRead(replicas, quorum);
     this.waiting = answer;
-    // Unlike a read, an increment must also avoid this node if it is sick.
+    // Unlike a read, an increment must also avoid this node if its disk is slow. A slow network
+    // would delay the way to another leader just as much.
+    Peers.Link own = replicas.internode().peers().own();
     if (!leaders.isEmpty()
         && replicas.isLocal(leaders.getFirst())
-        && replicas.internode().peers().isSick(leaders.getFirst())) {
+        && own != null
+        && own.trouble() == Peers.Trouble.SLOW_DISK) {
       leaders.add(leaders.removeFirst());
     }
   }
