@@ -125,10 +125,6 @@ final class Combinations {
               List.of(Setting.EXPIRY),
               List.of(Fault.CLOCK_JUMPS)),
           new Rule(
-              "the operator and the checker of racks know only one data centre",
-              List.of(Setting.TWO_DATACENTERS),
-              List.of(Fault.OPERATOR, Fault.MEMBERS, Setting.THREE_RACKS)),
-          new Rule(
               "the operator cancels or waits for changes of nodes that it has not planned",
               List.of(Fault.OPERATOR, Fault.MEMBERS),
               List.of(Fault.OPERATOR, Fault.MEMBERS, Fault.ONE_JOIN, Fault.MOVES, Fault.CHURN)),
@@ -147,6 +143,7 @@ final class Combinations {
       case Workload.DELETED_PAIRS -> List.of(Setting.FAST_ROUNDS);
       case Workload.BULK -> List.of(Setting.NARROW_DISKS, Setting.BUSY_HEALING);
       case Workload.RESTORES -> List.of(Workload.BANK);
+      case Fault.BACKLOG -> List.of(Workload.STATEMENTS);
       case Fault.LOST_DISKS -> List.of(Fault.OPERATOR);
       case Fault.STORE_FAILURES -> List.of(Workload.BACKUPS);
       case Fault.IMPORTS, Setting.NO_COMMIT_LOG, Setting.EXPIRY, Setting.LAZY_NODE ->

@@ -169,8 +169,7 @@ public final class Counters implements Actor {
           .shard(host, 0)
           .execute(() ->
               cluster
-                  .node(host)
-                  .coordinator()
+                  .coordinator(host)
                   .read(
                       KeyedTables.read(TABLE, counter),
                       new RequestContext(ConsistencyLevel.ALL, cluster.deadline(READ_NANOS)),

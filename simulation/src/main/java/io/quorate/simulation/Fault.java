@@ -111,7 +111,14 @@ public enum Fault implements Ingredient {
   /** A keyspace gets another number of replicas. */
   REPLICATION_CHANGES(5_000, false),
   /** The leader of the metadata ring hands over. */
-  HANDOVERS(24_000, false);
+  HANDOVERS(24_000, false),
+
+  /** One node or data centre at a time is cut off for 4 to 12 s. */
+  LONG_CUTS(4_000),
+  /** The messages of Raft do not reach one node, or any node, for 4 to 12 s. */
+  SILENT_RAFT(4_000),
+  /** The compaction of one node falls behind the large values of {@link Workload#STATEMENTS}. */
+  BACKLOG;
 
   private final int meanPauseMillis;
   private final boolean dependsOnCalm;

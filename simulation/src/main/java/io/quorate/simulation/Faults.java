@@ -34,7 +34,7 @@ final class Faults {
     operator =
         new Operator(
             run.cluster,
-            Math.max(3, run.recipe.replicas()),
+            run.schema.factors(Math.max(3, run.recipe.replicas())),
             run.has(Setting.THREE_RACKS) ? 3 : 1,
             run.stream("operator"));
     network = new NetworkFaults(run);
@@ -140,6 +140,9 @@ final class Faults {
       case CHURN -> ownership.replaceToken(victim, random);
       case REPLICATION_CHANGES -> ownership.alterReplication(victim, random);
       case HANDOVERS -> ownership.handOver(victim);
+      case LONG_CUTS -> network.isolate(victim, 4_000 + random.nextInt(8_000), random);
+      case SILENT_RAFT -> network.silenceRaft(victim, 4_000 + random.nextInt(8_000), random);
+      case BACKLOG -> disks.pileUpFiles(victim);
     }
   }
 

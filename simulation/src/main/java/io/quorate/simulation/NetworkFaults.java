@@ -25,6 +25,7 @@ final class NetworkFaults {
   private final SimulatedCluster cluster;
   private final List<Cut> cuts = new ArrayList<>();
   private final List<Rule> rules = new ArrayList<>();
+  private int raftSilences;
   private Rule missedWrites = sent -> false;
   private Rule bareQuorums = sent -> false;
   private Consumer<Sent> lateCopies = sent -> {};
@@ -47,7 +48,16 @@ final class NetworkFaults {
     });
   }
 
+  /** No request needs Raft or hints, so the loss of their messages excuses none. */
   private boolean loses(Sent sent) {
+    boolean isLost = isLostByRule(sent);
+    if (isLost && !MessageTap.isOfRaft(sent.bytes) && !MessageTap.isHint(sent.bytes)) {
+      run.world.links().noteTrouble(sent.from.name(), sent.to.host(), 0);
+    }
+    return isLost;
+  }
+
+  private boolean isLostByRule(Sent sent) {
     lateCopies.accept(sent);
     for (Rule rule : rules) {
       if (rule.loses(sent)) {
@@ -74,6 +84,36 @@ final class NetworkFaults {
       (host == victim || (isGroup && random.nextInt(2) == 0) ? cut.from : cut.to).add(host.name());
     }
     cut(cut, millis);
+  }
+
+  /** Cuts off a node or its data centre, unless there is a cut already. */
+  void isolate(SimulatedHost victim, int millis, Randomness random) {
+    boolean isWhole = run.has(Setting.TWO_DATACENTERS) && random.nextInt(3) > 0;
+    Cut cut = new Cut(new ArrayList<>(), new ArrayList<>(), random.nextInt(4) > 0);
+    for (SimulatedHost host : cluster.hosts()) {
+      boolean isNear = cluster.datacenter(host).equals(cluster.datacenter(victim));
+      (host == victim || (isWhole && isNear) ? cut.from : cut.to).add(host.name());
+    }
+    if (cuts.isEmpty()) {
+      cut(cut, millis);
+    }
+  }
+
+  boolean isRaftSilent() {
+    return raftSilences > 0;
+  }
+
+  void silenceRaft(SimulatedHost victim, int millis, Randomness random) {
+    boolean isOfAll = random.nextInt(3) == 0;
+    run.story.tell(
+        "Raft does not reach " + (isOfAll ? "any node" : victim.name()) + " for " + millis + " ms");
+    Rule rule =
+        sent ->
+            MessageTap.isOfRaft(sent.bytes) && (isOfAll || sent.to.host().equals(victim.name()));
+    raftSilences++;
+    run.faults.endAfter(millis, () -> raftSilences--);
+    rules.add(rule);
+    run.faults.endAfter(millis, () -> rules.remove(rule));
   }
 
   void breakLink(SimulatedHost from, int mostMillis, Randomness random) {

@@ -36,6 +36,8 @@ public enum Scenario {
   SLOW_WORLD,
   /** Clients never pause, disks have a bandwidth, and every kind of long job must end. */
   LASTING,
+  /** All kinds of statements meet faults that last, and leave enough replicas for most levels. */
+  AVAILABILITY,
   /**
    * A random subset of all workloads, faults and settings (Groce et al., Swarm Testing, 2012). With
    * all of them at once, the repair of one fault would often hide that another was overlooked.
@@ -55,6 +57,10 @@ public enum Scenario {
   private static final Ingredient[] SHORT_FAULTS = {
     Fault.PAXOS_MESSAGES, Fault.PAXOS_GAPS, Fault.SHORT_PAUSES, Fault.SHORT_OUTAGES
   };
+
+  /** The swarm does not draw these. */
+  static final List<Ingredient> OF_AVAILABILITY =
+      List.of(Workload.STATEMENTS, Fault.LONG_CUTS, Fault.SILENT_RAFT, Fault.BACKLOG);
 
   /** Returns the recipe of a seed. */
   public Recipe recipe(long seed) {
@@ -104,6 +110,7 @@ public enum Scenario {
               .percent(30, Fault.UNRELIABLE_LINKS, Setting.IMPATIENT_CHANGES)
               .percent(15, Setting.ROUNDS, Workload.SCHEMA_CHANGES, Setting.CHANGING_SHARDS)
               .recipe(10, Math.min(1, draw.below(3)), 1 << draw.below(3));
+      case AVAILABILITY -> availability(draw);
       case SWARM -> swarm(draw);
     };
   }
@@ -271,6 +278,26 @@ public enum Scenario {
         .recipe(15, 0, 2 << draw.below(3));
   }
 
+  private static Recipe availability(Draw draw) {
+    draw.add(Workload.STATEMENTS, Setting.IMPATIENT_CHANGES);
+    if (draw.below(5) < 2) {
+      draw.add(Setting.TWO_DATACENTERS).percent(60, Fault.DISTANCE, Setting.EQUAL_DATACENTERS);
+    }
+    return draw.some(
+            1,
+            Fault.LONG_CUTS,
+            Fault.ABSENCES,
+            Fault.RESTARTS,
+            Fault.MISSED_WRITES,
+            Fault.BROKEN_LINKS)
+        .percent(50, Fault.SILENT_RAFT, Fault.MISSED_WRITES, Setting.NO_HINTS)
+        .percent(
+            15, Fault.BACKLOG, Fault.SICK_NODE, Fault.HUNG_DISKS, Fault.RESTARTS, Fault.MEMBERS)
+        .percent(8, Fault.LONG_PAUSES, Fault.DISK_STALLS, Fault.CLOCK_JUMPS, Setting.ROUNDS)
+        .percent(5, Setting.TWO_REPLICAS, Setting.FIVE_REPLICAS, Fault.BLACKOUTS)
+        .recipe(12, draw.below(4) / 3, 1);
+  }
+
   /** Lost disks get a chance of their own, because many other faults exclude them. */
   private static Recipe swarm(Draw draw) {
     draw.allowsSlowness = draw.seed % 8 == 1; // such a run takes several times as long
@@ -281,7 +308,7 @@ public enum Scenario {
     Recipe recipe =
         draw.some(2 + draw.below(5), withoutSizes(Workload.values()))
             .percent(25, Fault.LOST_DISKS)
-            .some(1 + draw.below(12), Fault.values())
+            .some(1 + draw.below(12), withoutSizes(Fault.values()))
             .some(draw.below(10), withoutSizes(Setting.values()))
             .add(sizes.chosen.toArray(Ingredient[]::new))
             .recipe(
@@ -301,7 +328,9 @@ public enum Scenario {
   }
 
   private static Ingredient[] withoutSizes(Ingredient[] all) {
-    return Stream.of(all).filter(each -> !Setting.SIZES.contains(each)).toArray(Ingredient[]::new);
+    return Stream.of(all)
+        .filter(each -> !Setting.SIZES.contains(each) && !OF_AVAILABILITY.contains(each))
+        .toArray(Ingredient[]::new);
   }
 
   /** The ingredients so far. A random choice skips an ingredient that a rule excludes. */

@@ -42,7 +42,8 @@ final class SimulatedSchema {
         .toList();
   }
 
-  Replication replication(int factor) {
+  /** Returns the replicas in each data centre, given those in the first one. */
+  SortedMap<String, Integer> factors(int factor) {
     SortedMap<String, Integer> factors = new TreeMap<>(Map.of("datacenter1", factor));
     if (run.has(Setting.TWO_DATACENTERS)) {
       factors.put(Setting.REMOTE, run.has(Setting.EQUAL_DATACENTERS) ? 3 : 2);
@@ -50,8 +51,12 @@ final class SimulatedSchema {
     if (run.has(Setting.THREE_DATACENTERS)) {
       factors.put(Setting.THIRD, 1);
     }
+    return factors;
+  }
+
+  Replication replication(int factor) {
     return run.has(Setting.NETWORK_TOPOLOGY)
-        ? new Replication.NetworkTopology(factors)
+        ? new Replication.NetworkTopology(factors(factor))
         : new Replication.Simple(factor);
   }
 

@@ -5,6 +5,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.environment.simulated.SimulatedWorld.SimulationFailure;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.availability.AvailabilityChecker;
 import io.quorate.simulation.cluster.MetadataChecker;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
@@ -21,8 +22,9 @@ import java.util.function.Supplier;
 
 /**
  * One run of a {@link Recipe}: start the cluster, disturb it while clients work, heal it, and
- * check. The {@link MetadataChecker} looks at every step, {@link Liveness} checks that the cluster
- * recovers, and each {@link Actor} checks the answers of its workload.
+ * check. The {@link MetadataChecker} looks at every step, the {@link AvailabilityChecker} at every
+ * request, {@link Liveness} checks that the cluster recovers, and each {@link Actor} checks the
+ * answers of its workload.
  *
  * <p>A run uses one thread, and shares nothing with other runs.
  */
@@ -40,6 +42,7 @@ public final class Simulation {
   final SimulatedSchema schema;
   final Faults faults;
   private final MetadataChecker metadataChecker;
+  private final AvailabilityChecker availability;
   final Liveness liveness;
   private final List<Actor> actors = new ArrayList<>();
   private Consumer<SimulatedHost> watchers = host -> {};
@@ -69,6 +72,8 @@ public final class Simulation {
     schema = new SimulatedSchema(this);
     faults = new Faults(this);
     liveness = new Liveness(this);
+    availability =
+        new AvailabilityChecker(cluster, faults.disks::lacksRows, faults.network::isRaftSilent);
   }
 
   /**
@@ -123,6 +128,7 @@ public final class Simulation {
     story.tell("faults: " + recipe.all(Fault.class));
     story.tell("settings: " + recipe.all(Setting.class));
     afterEachStep(metadataChecker::check);
+
     cluster.startAll();
     recipe.all(Workload.class).forEach(workload -> actors.add(workload.newActor(this)));
     actors.forEach(actor -> actor.create(this));
@@ -139,6 +145,8 @@ public final class Simulation {
   }
 
   private void disturb() {
+    availability.start();
+    afterEachStep(availability::afterStep);
     actors.forEach(actor -> actor.begin(this));
     faults.begin();
     for (int second = 0; second < recipe.seconds() && story.violations().isEmpty(); second++) {
@@ -162,6 +170,11 @@ public final class Simulation {
     endClientsAfterLeastWork();
     await(SETTLE_SECONDS, () -> !isWorking, () -> "too little checked work: " + lackingWork());
     await(PROGRESS_SECONDS, clients::haveEnded, () -> "a request does not end");
+    if (recipe.all(Workload.class).equals(List.of(Workload.STATEMENTS))) {
+      // It checks no rows at the end. Idle minutes would double the cost of its seeds.
+      await(PROGRESS_SECONDS, availability::hasJudgedAll, () -> "a request does not end");
+      return;
+    }
     liveness.awaitNoLocksOrIntents();
     await(
         SETTLE_SECONDS,
@@ -198,6 +211,7 @@ public final class Simulation {
       actor.check(this);
     }
     liveness.checkMembers();
+    availability.report();
   }
 
   private Verdict verdict() {

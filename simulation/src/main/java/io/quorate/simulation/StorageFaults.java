@@ -7,10 +7,14 @@ import io.quorate.environment.simulated.SimulatedBucket;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.RunningNode;
+import io.quorate.simulation.availability.AllStatements;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.Story;
 import io.quorate.sstable.StorageEngine;
+import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.maintenance.Maintenance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** The faults of disks, files and the store of backups. {@link Fault} describes each of them. */
@@ -72,6 +77,33 @@ final class StorageFaults {
         default -> {}
       }
     }
+  }
+
+  /** Pauses the compaction of a node while it flushes often, and then resumes it slowly. */
+  void pileUpFiles(SimulatedHost victim) {
+    TableMetadata table = cluster.metadata().table(AllStatements.KEYSPACE, "large");
+    if (table == null || !cluster.serves(victim)) {
+      return;
+    }
+    RunningNode node = cluster.node(victim);
+    Maintenance maintenance = node.engine().maintenance();
+    CompactionOptions usual = maintenance.options();
+    BiConsumer<Integer, Runnable> later =
+        (millis, task) ->
+            run.faults.endAfter(
+                millis,
+                () -> {
+                  if (cluster.process(victim) == node) {
+                    task.run();
+                  }
+                });
+    story.tell(victim.name() + " pauses its compaction for 5 s");
+    maintenance.configure(usual.withAutomatic(false));
+    for (int millis = 0; millis < 5_000; millis += 150) {
+      later.accept(millis, () -> node.engine().flush(table.id(), Callback.ended(() -> {})));
+    }
+    later.accept(5_000, () -> maintenance.configure(new CompactionOptions(1, 20_000, 0.8, 8)));
+    later.accept(12_000, () -> maintenance.configure(usual));
   }
 
   void failHints(SimulatedHost victim, Randomness random) {
@@ -168,7 +200,16 @@ final class StorageFaults {
 
   /** Returns whether a node still uses a file with a flipped bit. It may not know this yet. */
   private boolean isDamaged(SimulatedHost host) {
-    return flipped.getOrDefault(host, List.of()).stream().anyMatch(host.disk().files()::contains);
+    return flipped.getOrDefault(host, List.of()).stream().anyMatch(host.disk()::exists);
+  }
+
+  /** Returns whether a node has a damaged file, or has yet to restore the rows of one. */
+  boolean lacksRows(SimulatedHost host) {
+    return hasDamagedFeed(host)
+        || (flipped.containsKey(host)
+            && (isDamaged(host)
+                || !cluster.serves(host)
+                || !cluster.node(host).engine().repairState().damagedTokens().isEmpty()));
   }
 
   /** Returns whether all nodes serve, and none knows of damage. */

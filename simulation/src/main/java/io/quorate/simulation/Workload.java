@@ -2,6 +2,8 @@ package io.quorate.simulation;
 
 import io.quorate.environment.Randomness;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.availability.AllStatements;
+import io.quorate.simulation.availability.AvailabilityChecker;
 import io.quorate.simulation.cluster.BulkRows;
 import io.quorate.simulation.cluster.FollowedRows;
 import io.quorate.simulation.cluster.LivingValues;
@@ -75,7 +77,9 @@ public enum Workload implements Ingredient {
    * Clients that never pause keep the disks busy, until a repair, a backup and an index build have
    * ended. With {@link Fault#MEMBERS}, a node also joins, moves or leaves meanwhile.
    */
-  BULK(Map.of("bulk_writes", 300, "bulk_reads", 100));
+  BULK(Map.of("bulk_writes", 300, "bulk_reads", 100)),
+  /** All kinds of statements, at all levels, on tables with random options. */
+  STATEMENTS(Map.of("statements", 100, AvailabilityChecker.JUDGED, 100));
 
   private final SortedMap<String, Integer> leastCounts;
 
@@ -115,10 +119,30 @@ public enum Workload implements Ingredient {
       case FUTURE_TIMESTAMPS -> new FutureTimestamps(run.clients, run.world.random());
       case CHANGES -> new FeedClients(run);
       case UNDO -> new UndoClients(run);
+      case STATEMENTS ->
+          new StatementClients(new AllStatements(run.cluster, run.stream("statements")));
       case BULK -> new BulkClients(run);
       case LIFETIMES -> new LifetimeClients(new LivingValues(run.cluster));
       case FOLLOWED_ROWS -> new Followers(new FollowedRows(run.cluster));
     };
+  }
+
+  private record StatementClients(AllStatements statements) implements Actor {
+    @Override
+    public void create(Simulation run) {
+      List<String> definition = statements.definition();
+      definition.forEach(run.story::tell);
+      run.schema.create(AllStatements.KEYSPACE, definition);
+    }
+
+    @Override
+    public void begin(Simulation run) {
+      run.repeat(70 * run.crowd(), statements::send);
+      run.repeat(6_000, statements::createOtherTable);
+      if (run.has(Fault.BACKLOG)) {
+        run.repeat(150, statements::writeLarge);
+      }
+    }
   }
 
   private record Followers(FollowedRows rows) implements Actor {

@@ -5,10 +5,11 @@
  * <p>Each package may use only the packages below it:
  *
  * <pre>
- * simulation.lab      experiments that explain the store, and its costs in large clusters
- * simulation          scenarios, workloads and faults
- * simulation.cluster  the simulated cluster, its clients and its operator
- * simulation.model    histories and models, which check answers and need no cluster
+ * simulation.lab           experiments that explain the store, and its costs in large clusters
+ * simulation               scenarios, workloads and faults
+ * simulation.availability  the check that each request gets its answer in time
+ * simulation.cluster       the simulated cluster, its clients and its operator
+ * simulation.model         histories and models, which check answers and need no cluster
  * </pre>
  *
  * <ul>

@@ -128,7 +128,7 @@ class LastingLoadTest {
     final SimulatedWorld world = new SimulatedWorld(1);
     final SimulatedCluster cluster = new SimulatedCluster(world, 3);
     final BulkRows rows = new BulkRows(cluster, 1_536, ConsistencyLevel.QUORUM);
-    final Operator operator = new Operator(cluster, 3, 1, world.random());
+    final Operator operator = new Operator(cluster, Map.of("datacenter1", 3), 1, world.random());
     final LongJobs jobs = new LongJobs(cluster, operator);
     private Phase phase = new Phase();
     private double topRate;

@@ -22,6 +22,7 @@ import io.quorate.simulation.model.AppendHistory;
 import io.quorate.simulation.model.History;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -104,7 +105,8 @@ class PastFailuresTest {
     SimulatedHost victim = nodes.cluster.hosts().get(2);
     NodeInfo dead = info(nodes.cluster, victim);
     // With these random numbers, the plan is to replace the third node.
-    Operator operator = new Operator(nodes.cluster, 3, 1, () -> 0xB000_0000_0000_0000L);
+    Operator operator =
+        new Operator(nodes.cluster, Map.of("datacenter1", 3), 1, () -> 0xB000_0000_0000_0000L);
     operator.beginOnRequest();
     operator.planOnce();
     nodes.cluster.hosts().getLast().pause(SECONDS.toNanos(30));

@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import io.quorate.simulation.availability.AvailabilityChecker;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -11,6 +12,6 @@ class ScenariosTest {
   @ParameterizedTest
   @EnumSource
   void theFirstSeedPasses(Scenario scenario) {
-    ScenarioRuns.pass(scenario, 1);
+    ScenarioRuns.pass(scenario, 1, AvailabilityChecker.JUDGED_BESIDE_FAULTS);
   }
 }

@@ -45,6 +45,7 @@ class SwarmTest {
     // Contention excludes all faults, and wrong clocks most workloads. Other scenarios have them.
     assertThat(Ingredient.all())
         .filteredOn(each -> !(each instanceof NegativeControl))
+        .filteredOn(each -> !Scenario.OF_AVAILABILITY.contains(each))
         .filteredOn(each -> recipes.stream().noneMatch(recipe -> recipe.has(each)))
         .containsExactly(Fault.CLOCK_HOURS_AHEAD, Setting.CONTENTION);
     List<Ingredient> together =

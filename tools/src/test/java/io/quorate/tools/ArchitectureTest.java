@@ -110,6 +110,7 @@ class ArchitectureTest {
       List.of(
           "io.quorate.simulation.model",
           "io.quorate.simulation.cluster",
+          "io.quorate.simulation.availability",
           "io.quorate.simulation",
           "io.quorate.simulation.lab");
 

@@ -38,7 +38,7 @@ public final class CausalRequest {
   }
 
   /** Identifies a partition in a context. The token is a hash of its key already. */
-  static long partition(TableMetadata table, long token) {
+  public static long partition(TableMetadata table, long token) {
     UUID id = table.id();
     return token
         ^ id.getMostSignificantBits()

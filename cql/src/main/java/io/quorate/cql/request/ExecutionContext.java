@@ -439,7 +439,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
   }
 
   public Coordinator coordinator() {
-    return node.coordinator();
+    return receiver.coordinator(node.coordinator());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.cql.request;
 
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.environment.Clock;
 import io.quorate.protocol.CausalContext;
@@ -99,6 +100,11 @@ public interface ResponseReceiver extends Consumer<Response> {
    */
   default long startNanos(Clock clock) {
     return clock.nanos();
+  }
+
+  /** Returns the coordinator for this request. The simulation wraps it, to judge each answer. */
+  default Coordinator coordinator(Coordinator ofNode) {
+    return ofNode;
   }
 
   /** Returns the trace of the request; null for almost all requests, which are not traced. */

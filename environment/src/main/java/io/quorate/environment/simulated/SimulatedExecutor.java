@@ -101,6 +101,10 @@ class SimulatedExecutor implements Executor {
     return Math.max(host.pausedForNanos(), pausedUntilNanos - host.world().nowNanos());
   }
 
+  int queuedTasks() {
+    return tasks.size();
+  }
+
   boolean isInTask() {
     return isInTask;
   }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedHost {
   private static final long DISK_MIN_NANOS = 30_000;
   private static final int DISK_SPREAD_NANOS = 200_000;
+  private static final long BUFFER_BYTES = 256 << 10;
 
   private final SimulatedWorld world;
   private final String name;
@@ -37,6 +38,7 @@ public final class SimulatedHost {
   private long clockOffsetMicros;
   private int diskSlowdown = 1;
   private long syncNanos;
+  private long bufferNanos;
   private long diskHangsUntilNanos;
   private long taskNanos;
   private int labels;
@@ -201,6 +203,7 @@ public final class SimulatedHost {
    */
   public void limitBandwidth(long bytesPerSecond) {
     DiskBandwidth bandwidth = new DiskBandwidth(bytesPerSecond);
+    bufferNanos = bytesPerSecond == 0 ? 0 : BUFFER_BYTES * 1_000_000_000L / bytesPerSecond;
     disk.onTransfer(bytes -> {
       SimulatedExecutor thread = world.current;
       if (bytesPerSecond > 0
@@ -222,7 +225,33 @@ public final class SimulatedHost {
     taskNanos = nanosPerTask;
   }
 
-  long taskNanos() {
+  /** Returns the number of tasks that wait for the busiest shard now. */
+  public int queuedTasks() {
+    return shards.stream().mapToInt(SimulatedExecutor::queuedTasks).max().orElse(0);
+  }
+
+  /** Returns the end of the last pause. */
+  public long pausedUntilNanos() {
+    return pausedUntilNanos;
+  }
+
+  /** Returns the end of the last time in which no sync could end. */
+  public long diskHangsUntilNanos() {
+    return diskHangsUntilNanos;
+  }
+
+  /** Returns how far the wall clock is ahead of the true time. */
+  public long clockOffsetMicros() {
+    return clockOffsetMicros;
+  }
+
+  /** Returns the time that the disk now needs to write and sync a buffer, unless it hangs. */
+  public long longestWriteNanos() {
+    return (DISK_MIN_NANOS + DISK_SPREAD_NANOS) * diskSlowdown + syncNanos + bufferNanos;
+  }
+
+  /** Returns the time for which each task of a shard waits for the processor. */
+  public long taskNanos() {
     return taskNanos;
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.environment.simulated;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,8 @@ public final class SimulatedLinks {
 
   /** The additional delays of the messages from and to some hosts. */
   private final Map<String, Long> hostDelayNanos = new TreeMap<>();
+
+  private final Map<Cut, Long> troubledUntilNanos = new HashMap<>(); // never iterated
 
   private long minLatencyNanos = 100_000;
   private long maxLatencyNanos = 1_000_000;
@@ -148,7 +151,38 @@ public final class SimulatedLinks {
   }
 
   public boolean isCut(String from, String to) {
-    return cuts.contains(new Cut(from, to));
+    return !cuts.isEmpty() && cuts.contains(new Cut(from, to));
+  }
+
+  /** Records that a message is lost or late, and the time for which that matters. */
+  public void noteTrouble(String from, String to, long nanos) {
+    troubledUntilNanos.merge(new Cut(from, to), world.nowNanos() + nanos, Math::max);
+  }
+
+  /** Returns the last time at which a message between two hosts was lost or late; else 0. */
+  public long troubledUntilNanos(String a, String b) {
+    return Math.max(
+        troubledUntilNanos.getOrDefault(new Cut(a, b), 0L),
+        troubledUntilNanos.getOrDefault(new Cut(b, a), 0L));
+  }
+
+  public boolean isCongested(String from, String to) {
+    SimulatedPipe pipe = pipeBetween(from, to);
+    return pipe != null && pipe.isCongested();
+  }
+
+  /** Returns the longest round trip between two hosts, unless a message is late or queued. */
+  public long longestRoundTripNanos(String a, String b) {
+    return longestNanos(a, b) + longestNanos(b, a);
+  }
+
+  private long longestNanos(String from, String to) {
+    SimulatedPipe pipe = pipeBetween(from, to);
+    return maxLatencyNanos + delayNanos(from, to) + (pipe == null ? 0 : pipe.delayNanos());
+  }
+
+  boolean isLate(long latencyNanos) {
+    return latencyNanos > maxLatencyNanos;
   }
 
   boolean loses(String from, String to) {

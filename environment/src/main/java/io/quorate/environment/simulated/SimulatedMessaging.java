@@ -49,6 +49,7 @@ final class SimulatedMessaging implements Messaging {
     links.countSent(bytes.length);
     host.countSent();
     if (links.loses(host.name(), to.host())) {
+      links.noteTrouble(host.name(), to.host(), 0);
       return;
     }
     SimulatedPipe pipe = links.pipeBetween(host.name(), to.host());
@@ -79,13 +80,19 @@ final class SimulatedMessaging implements Messaging {
 
   private void deliverOnce(Identity own, Endpoint to, int lane, byte[] bytes, long delayNanos) {
     SimulatedWorld world = host.world();
+    long latencyNanos = world.links().latencyNanos();
+    if (world.links().isLate(latencyNanos)) {
+      world.links().noteTrouble(host.name(), to.host(), delayNanos + latencyNanos);
+    }
     world.after(
-        delayNanos + world.links().latencyNanos(),
+        delayNanos + latencyNanos,
         bytes.length,
         () -> {
           SimulatedHost target = world.host(world.links().destination(to.host()));
           // A link that breaks while the message is in transit loses the message.
-          if (target != null && !world.links().isCut(host.name(), to.host())) {
+          if (world.links().isCut(host.name(), to.host())) {
+            world.links().noteTrouble(host.name(), to.host(), 0);
+          } else if (target != null) {
             SimulatedMessaging messaging = target.messaging();
             if (messaging != null) {
               messaging.arrived(own, to.port(), lane, bytes);

@@ -59,6 +59,10 @@ public final class SimulatedPipe {
     return sentBytes;
   }
 
+  boolean isCongested() {
+    return bytesPerSecond > 0 || isSending;
+  }
+
   long delayNanos() {
     return delayNanos;
   }

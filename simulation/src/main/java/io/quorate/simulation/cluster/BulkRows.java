@@ -1,6 +1,6 @@
 package io.quorate.simulation.cluster;
 
-import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
@@ -147,7 +147,7 @@ public final class BulkRows {
 
   private <T> void send(
       String count,
-      BiConsumer<RingCoordinator, Callback<T, RequestFailure>> request,
+      BiConsumer<Coordinator, Callback<T, RequestFailure>> request,
       Consumer<T> succeeded,
       Consumer<Boolean> then) {
     Once<Boolean> once =

@@ -2,6 +2,7 @@ package io.quorate.simulation.cluster;
 
 import io.quorate.cql.QueryProcessor;
 import io.quorate.cql.request.ClientState;
+import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -82,13 +83,11 @@ public final class CqlClient {
     ClientState client =
         new ClientState(
             new MemoryBudget(MEMORY_BYTES).open(), role == null ? null : login(host, role));
+    ResponseReceiver receiver =
+        cluster.watch().receiver(host, response -> world.after(0, () -> once.accept(response)));
     cluster
         .shard(host, world.random().nextInt(host.shardCount()))
-        .execute(() ->
-            processor.process(
-                new Request.Query(cql, parameters),
-                client,
-                response -> world.after(0, () -> once.accept(response))));
+        .execute(() -> processor.process(new Request.Query(cql, parameters), client, receiver));
   }
 
   private Login login(SimulatedHost host, String role) {

@@ -21,6 +21,7 @@ public class MessageTap implements Messaging {
   private static final int READ_REGISTERS = 14;
   private static final int TRANSACTION_STEP = 31;
   private static final int CLOCK = 21;
+  private static final int RAFT = 17;
   private static final int READ_FEED = 41;
 
   private final Messaging real;
@@ -44,6 +45,10 @@ public class MessageTap implements Messaging {
 
   public static boolean isClockReading(ByteBuf message) {
     return message.getByte(0) != RESPONSE && message.getByte(1) == CLOCK;
+  }
+
+  public static boolean isOfRaft(ByteBuf message) {
+    return message.getByte(0) != RESPONSE && message.getByte(1) == RAFT;
   }
 
   public static boolean isIncrement(ByteBuf message) {

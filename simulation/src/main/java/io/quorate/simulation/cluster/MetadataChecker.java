@@ -123,7 +123,10 @@ public final class MetadataChecker {
           host.name() + " has different owners at epoch " + metadata.epoch());
     }
     if (other == null && !metadata.isChanging()) {
-      checkRacks(metadata);
+      metadata.nodes().stream()
+          .map(NodeInfo::datacenter)
+          .distinct()
+          .forEach(datacenter -> checkRacks(metadata, datacenter));
     }
     steps.take(metadata, this::serving);
     for (Transition transition : metadata.transitions()) {
@@ -158,13 +161,13 @@ public final class MetadataChecker {
   }
 
   /** Checks that the replicas of each row are in as many racks as possible. */
-  private static void checkRacks(ClusterMetadata metadata) {
-    Set<String> racks = racks(metadata.nodes());
+  private static void checkRacks(ClusterMetadata metadata, String datacenter) {
+    Set<String> racks = racks(within(datacenter, metadata.nodes()));
     for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
       if (keyspace.replication() instanceof Replication.NetworkTopology) {
         for (int range = 0; range < metadata.ring().rangeCount(); range++) {
           List<NodeInfo> replicas =
-              metadata.replicas(keyspace.name(), metadata.ring().token(range));
+              within(datacenter, metadata.replicas(keyspace.name(), metadata.ring().token(range)));
           if (racks(replicas).size() < Math.min(racks.size(), replicas.size())) {
             throw new SafetyChecker.Violation(
                 "at epoch " + metadata.epoch() + " replicas are in too few racks: " + replicas);
@@ -172,6 +175,10 @@ public final class MetadataChecker {
         }
       }
     }
+  }
+
+  private static List<NodeInfo> within(String datacenter, List<NodeInfo> nodes) {
+    return nodes.stream().filter(node -> node.datacenter().equals(datacenter)).toList();
   }
 
   private static Set<String> racks(Collection<NodeInfo> nodes) {

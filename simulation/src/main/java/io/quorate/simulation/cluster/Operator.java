@@ -19,7 +19,9 @@ import io.quorate.raft.RaftStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -53,7 +55,7 @@ public final class Operator {
   private final Randomness random;
   private boolean kills;
   private final Story story;
-  private final int minNodes;
+  private final SortedMap<String, Integer> minNodes;
   private final int racks;
   private final TreeMap<String, UUID> hostIds = new TreeMap<>();
 
@@ -124,12 +126,13 @@ public final class Operator {
   /**
    * Creates the operator without starting it.
    *
-   * @param minNodes the smallest size of the cluster, at least the number of replicas
+   * @param minNodes the smallest size of each data centre, at least its number of replicas
    * @param racks the number of racks for nodes that join or move
    */
-  public Operator(SimulatedCluster cluster, int minNodes, int racks, Randomness random) {
+  public Operator(
+      SimulatedCluster cluster, Map<String, Integer> minNodes, int racks, Randomness random) {
     this.cluster = cluster;
-    this.minNodes = minNodes;
+    this.minNodes = new TreeMap<>(minNodes);
     this.racks = racks;
     this.world = cluster.world();
     this.random = random;
@@ -183,7 +186,7 @@ public final class Operator {
     SimulatedHost victim = members.get(random.nextInt(members.size()));
     if (kind == Transition.Kind.MOVE) {
       add(move(victim));
-    } else if (kind == Transition.Kind.JOIN || staying(cluster.metadata(via)) <= minNodes) {
+    } else if (kind == Transition.Kind.JOIN || spare(victim, cluster.metadata(via)) <= 0) {
       add(join());
     } else if (kind == Transition.Kind.REMOVE && mayDie(List.of(victim), via)) {
       add(kill(kind, List.of(victim)));
@@ -316,7 +319,7 @@ public final class Operator {
         switch (random.nextInt(8)) {
           case 0, 1 -> Stream.generate(this::join).limit(Math.max(0, room)).toList();
           case 2, 3 ->
-              staying(metadata) > minNodes
+              spare(victim, metadata) > 0
                   ? List.of(new Plan(Transition.Kind.LEAVE, List.of(victim)))
                   : List.of();
           case 4 -> kills && removal() == null ? remove(members, via) : List.of();
@@ -347,17 +350,23 @@ public final class Operator {
         .toList();
   }
 
-  /** The number of nodes after all plans are complete, without the nodes that join. */
-  private int staying(ClusterMetadata metadata) {
-    int staying = metadata.nodes().size();
-    for (Plan plan : plans) {
-      staying -= plan.takesOut() ? owners(plan, metadata) : 0;
-    }
-    return staying;
+  private int spare(SimulatedHost host, ClusterMetadata metadata) {
+    return spare(cluster.datacenter(host), metadata);
   }
 
-  private int owners(Plan plan, ClusterMetadata metadata) {
-    return (int) plan.hosts.stream().filter(host -> info(host, metadata) != null).count();
+  /** The nodes that a data centre can spare after all plans, without the nodes that join. */
+  private int spare(String datacenter, ClusterMetadata metadata) {
+    SortedSet<UUID> going = new TreeSet<>();
+    plans.stream().filter(Plan::takesOut).forEach(plan -> going.addAll(ids(plan.hosts)));
+    return nodesExcept(going, datacenter, metadata) - minNodes.getOrDefault(datacenter, 0);
+  }
+
+  private static int nodesExcept(
+      SortedSet<UUID> going, String datacenter, ClusterMetadata metadata) {
+    return (int)
+        metadata.nodes().stream()
+            .filter(node -> node.datacenter().equals(datacenter) && !going.contains(node.hostId()))
+            .count();
   }
 
   private @Nullable Plan removal() {
@@ -374,12 +383,18 @@ public final class Operator {
     return move;
   }
 
+  private String datacenter() {
+    return List.copyOf(minNodes.keySet())
+        .get(minNodes.size() == 1 ? 0 : random.nextInt(minNodes.size()));
+  }
+
   private String rack() {
     return "rack" + (racks == 1 ? 1 : 1 + random.nextInt(racks));
   }
 
   private Plan join() {
     SimulatedHost host = cluster.addHost();
+    cluster.setDatacenter(host, datacenter());
     cluster.setRack(host, rack());
     cluster.giveName(host);
 
@@ -425,11 +440,13 @@ public final class Operator {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Kills one or several nodes. */
+  /** Kills one or several nodes of one data centre. */
   private List<Plan> remove(List<SimulatedHost> members, SimulatedHost via) {
-    int most =
-        Math.min(1 + random.nextInt(MAX_TOGETHER), staying(cluster.metadata(via)) - minNodes);
-    List<SimulatedHost> victims = victims(members, most, via);
+    String datacenter = datacenter();
+    int most = Math.min(1 + random.nextInt(MAX_TOGETHER), spare(datacenter, cluster.metadata(via)));
+    List<SimulatedHost> near =
+        members.stream().filter(host -> cluster.datacenter(host).equals(datacenter)).toList();
+    List<SimulatedHost> victims = victims(near, most, via);
     return victims.isEmpty() ? List.of() : List.of(kill(Transition.Kind.REMOVE, victims));
   }
 
@@ -459,8 +476,9 @@ public final class Operator {
   private void killAnother(SimulatedHost via) {
     ClusterMetadata metadata = cluster.metadata(via);
     Plan ofDead = removal();
-    List<SimulatedHost> others = members(metadata);
-    if (others.isEmpty() || staying(metadata) <= minNodes) {
+    List<SimulatedHost> others =
+        members(metadata).stream().filter(host -> spare(host, metadata) > 0).toList();
+    if (others.isEmpty()) {
       return;
     }
     SimulatedHost victim = others.get(random.nextInt(others.size()));
@@ -589,7 +607,7 @@ public final class Operator {
       }
       case LEAVE -> {
         NodeInfo node = info(now.host(), metadata);
-        if (staying(metadata) < minNodes) {
+        if (spare(now.host(), metadata) < 0) {
           finish(now, "given up"); // the cluster has fewer nodes than when this was planned
         } else if (node != null && cluster.serves(now.host())) {
           propose(
@@ -599,7 +617,9 @@ public final class Operator {
       case REMOVE -> {
         SortedSet<UUID> dead = dead(now, metadata);
         RingCoordinator coordinator = cluster.node(via).coordinator();
-        boolean tooMany = metadata.nodes().size() - dead.size() < minNodes;
+        boolean tooMany =
+            minNodes.entrySet().stream()
+                .anyMatch(least -> nodesExcept(dead, least.getKey(), metadata) < least.getValue());
         if (tooMany || !metadata.possibleDataLoss(dead).isEmpty()) {
           finish(now, "given up"); // the cluster has changed since this was planned
           now.hosts.stream().filter(host -> info(host, metadata) != null).forEach(cluster::start);
@@ -676,6 +696,10 @@ public final class Operator {
     boolean isDone = how.equals("done");
     story.count(isDone ? now.kind.name().toLowerCase(Locale.ROOT) : "cancelled");
     story.count("ownership_changes", isDone ? 1 : 0);
+    if (isDone && minNodes.size() > 1) {
+      story.count(
+          now.kind.name().toLowerCase(Locale.ROOT) + "_in_" + cluster.datacenter(now.host()));
+    }
     plans.remove(now);
     for (SimulatedHost dead : now.isOfDead() && isDone ? now.hosts : List.<SimulatedHost>of()) {
       if (random.nextInt(2) == 0) {

@@ -1,6 +1,7 @@
 package io.quorate.simulation.cluster;
 
 import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
@@ -105,6 +106,7 @@ public final class SimulatedCluster {
   private final TreeMap<String, String> failures = new TreeMap<>();
   private MessagingFilter messagingFilter = (host, messaging) -> messaging;
   private Consumer<SimulatedHost> beforeStart = host -> {};
+  private RequestWatch watch = new RequestWatch() {};
 
   /** Replaces the messaging between a node and its peers. */
   public interface MessagingFilter {
@@ -149,6 +151,7 @@ public final class SimulatedCluster {
   public SimulatedHost addReplacement(SimulatedHost dead) {
     SimulatedHost added = addHost();
     replaced.put(added.name(), dead.name());
+    setDatacenter(added, datacenter(dead));
 
     racks.put(added.name(), racks.getOrDefault(dead.name(), "rack1"));
     return added;
@@ -234,6 +237,7 @@ public final class SimulatedCluster {
   public SimulatedHost addNamesake(SimulatedHost other) {
     SimulatedHost added = addHost();
     names.put(added.name(), Objects.requireNonNull(names.get(other.name())));
+    setDatacenter(added, datacenter(other));
     racks.put(added.name(), racks.getOrDefault(other.name(), "rack1"));
     return added;
   }
@@ -354,6 +358,15 @@ public final class SimulatedCluster {
   /** Adds a task that prepares a host for each start of its node. */
   public void beforeStart(Consumer<SimulatedHost> task) {
     beforeStart = beforeStart.andThen(task);
+  }
+
+  /** Shows all further requests of clients to a checker. */
+  public void watchRequests(RequestWatch checker) {
+    watch = checker;
+  }
+
+  RequestWatch watch() {
+    return watch;
   }
 
   public Story story() {
@@ -556,9 +569,14 @@ public final class SimulatedCluster {
     return world.nowNanos() + limit(usualNanos);
   }
 
+  /** Returns the coordinator of a node that serves, for the requests of a client. */
+  public Coordinator coordinator(SimulatedHost host) {
+    return watch.coordinator(host, node(host).coordinator());
+  }
+
   /** Runs the request of a client on a random shard of a node that serves. */
-  public void request(SimulatedHost host, Consumer<RingCoordinator> request) {
-    RingCoordinator coordinator = node(host).coordinator();
+  public void request(SimulatedHost host, Consumer<Coordinator> request) {
+    Coordinator coordinator = coordinator(host);
     shard(host, world.random().nextInt(host.shardCount()))
         .execute(() -> request.accept(coordinator));
   }

@@ -1,0 +1,49 @@
+package io.quorate.simulation.availability;
+
+/** The exceptions to promise K8. {@code docs/promises.md} prints this list. */
+public enum Exemption {
+  RETURN(
+      "A node that was down, paused or cut off counts again after at most 3 s and six round trips",
+      "Only messages can tell that it is back. Until then, a refusal at once is promised (C4b)"),
+  SILENCE(
+      "A request may wait briefly for each slow or silent node, before it asks another one",
+      "Silence shows only with time. Asking all replicas at once would multiply the load"),
+  METADATA(
+      "A replica counts only if it agrees with the coordinator on the table and its owners, and has"
+          + " not fenced the coordinator's epoch (C5b). Two connected nodes have 6 s to agree",
+      "Otherwise two quorums might not overlap, or a write might bring a purged row back"),
+  LEADER(
+      "An increment or a serial request needs the replica that leads it, until that has been"
+          + " unreachable for 6 s",
+      "An increment that is sent to a second replica may count twice. A second proposer preempts"
+          + " the first one"),
+  CONFLICT(
+      "A serial request, or a read above `ONE`, waits for unfinished serial requests of its"
+          + " partitions. An increment waits for earlier increments",
+      "Their outcome decides its answer"),
+  ADMISSION(
+      "A transaction needs the metadata ring if it is the first of its table, or is paused for a"
+          + " backup or a `DROP`",
+      "A backup can hold whole transactions only if all nodes agree on those that precede it"),
+  CLOCK(
+      "A node whose clock is seconds apart from half of the nodes that it reaches may refuse to give"
+          + " timestamps",
+      "It cannot tell which clock is right, and a timestamp from the future hides later writes");
+
+  private final String rule;
+  private final String reason;
+
+  Exemption(String rule, String reason) {
+    this.rule = rule;
+    this.reason = reason;
+  }
+
+  public String rule() {
+    return rule;
+  }
+
+  /** Returns why a store cannot do better. */
+  public String reason() {
+    return reason;
+  }
+}

@@ -1,0 +1,285 @@
+package io.quorate.simulation.availability;
+
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedLinks;
+import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.node.RunningNode;
+import io.quorate.simulation.cluster.SimulatedCluster;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The faults of all nodes and links, taken from the simulated machines. The opinions of failure
+ * detectors play no part. Each question is about the whole time from some moment until now.
+ */
+final class TrueHealth {
+  /** The time of a step that a fault may prevent. Small multiples of it do not overflow. */
+  static final long NEVER = TimeUnit.HOURS.toNanos(1);
+
+  /** See {@link Exemption#RETURN}. */
+  private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private static final int RETURN_ROUND_TRIPS = 6;
+
+  /** See {@link Exemption#LEADER} and {@link Exemption#METADATA}. */
+  private static final long DETECTION_NANOS = TimeUnit.SECONDS.toNanos(6);
+
+  /** See {@link Exemption#CLOCK}. */
+  private static final long APART_MICROS = TimeUnit.SECONDS.toMicros(4);
+
+  /** The tasks of a shard in one step of a request. Each waits for the queue of its shard. */
+  private static final int TASKS_PER_STEP = 6;
+
+  private static final long SLOW_WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  private final SimulatedCluster cluster;
+  private final SimulatedWorld world;
+  private final Predicate<SimulatedHost> isDamaged;
+  private final BooleanSupplier isRaftSilent;
+  private final Map<String, HostState> states = new LinkedHashMap<>();
+
+  /** The last period in which a node or a link did not work. */
+  private static final class Outage {
+    long firstNanos;
+    long lastNanos;
+    long forgottenNanos;
+    boolean lasts;
+
+    /** No node is taken for dead because of a short outage, so that is soon forgotten. */
+    void note(boolean isOut, long nowNanos) {
+      if (isOut || lasts) {
+        firstNanos = lasts ? firstNanos : nowNanos;
+        lastNanos = nowNanos;
+        forgottenNanos =
+            Math.max(
+                forgottenNanos, nowNanos + Math.min(RETURN_NANOS, 4 * (nowNanos - firstNanos)));
+      }
+      lasts = isOut;
+    }
+
+    boolean isKnownAt(long nanos) {
+      return lasts && firstNanos + DETECTION_NANOS < nanos;
+    }
+  }
+
+  private static final class HostState {
+    final SimulatedHost host;
+    final Outage outage = new Outage();
+    final Map<String, Outage> cuts = new HashMap<>();
+
+    /** The last moment at which a step took a certain time, by that time. */
+    final TreeMap<Long, Long> stepNanos = new TreeMap<>(Comparator.reverseOrder());
+
+    /** The time since which this node could have fetched newer metadata, by their holder. */
+    final Map<String, Long> lagsSinceNanos = new HashMap<>();
+
+    @Nullable RunningNode process;
+    long epoch;
+    long behindAtNanos;
+    long slowDiskAtNanos;
+    long clockApartAtNanos;
+
+    HostState(SimulatedHost host) {
+      this.host = host;
+    }
+
+    Outage cut(String other) {
+      return cuts.computeIfAbsent(other, _ -> new Outage());
+    }
+  }
+
+  TrueHealth(
+      SimulatedCluster cluster, Predicate<SimulatedHost> isDamaged, BooleanSupplier isRaftSilent) {
+    this.isRaftSilent = isRaftSilent;
+    this.cluster = cluster;
+    this.world = cluster.world();
+    this.isDamaged = isDamaged;
+  }
+
+  void start() {
+    cluster.serving().forEach(host -> state(host).process = cluster.process(host));
+  }
+
+  /** Notes the present faults. Restarts, pauses and lost messages between two calls count too. */
+  void sample() {
+    long now = world.nowNanos();
+    for (SimulatedHost host : world.hosts()) {
+      HostState state = state(host);
+      RunningNode process = cluster.serves(host) ? cluster.process(host) : null;
+      if (process != state.process) {
+        state.process = process;
+        state.outage.forgottenNanos = now + RETURN_NANOS;
+      }
+      state.outage.note(process == null || host.pausedUntilNanos() > now, now);
+      state.stepNanos.put(
+          isDamaged.test(host) ? NEVER : processorNanos(host) + 2 * host.longestWriteNanos(), now);
+      if (process != null && process.engine().writePacer().isPacing()) {
+        state.behindAtNanos = now;
+      }
+      if (state.behindAtNanos == now || host.longestWriteNanos() > SLOW_WRITE_NANOS) {
+        state.slowDiskAtNanos = now;
+      }
+      long epoch = process == null ? 0 : process.coordinator().metadata().epoch();
+      if (epoch != state.epoch || isRaftSilent.getAsBoolean()) {
+        state.epoch = epoch;
+        state.lagsSinceNanos.clear();
+      }
+      sampleLinks(state, now);
+    }
+  }
+
+  private static long processorNanos(SimulatedHost host) {
+    return host.taskNanos() == 0 ? 0 : host.taskNanos() * TASKS_PER_STEP * (3 + host.queuedTasks());
+  }
+
+  private void sampleLinks(HostState state, long now) {
+    SimulatedHost host = state.host;
+    int reached = 0;
+    int apart = 0;
+    for (SimulatedHost other : world.hosts()) {
+      if (other != host) {
+        boolean isCut =
+            world.links().isCut(host.name(), other.name())
+                || world.links().isCut(other.name(), host.name());
+        state.cut(other.name()).note(isCut, now);
+        if (state.epoch < state(other).epoch) {
+          state.lagsSinceNanos.putIfAbsent(other.name(), now);
+        }
+        if (Math.abs(host.clockOffsetMicros() - other.clockOffsetMicros()) > APART_MICROS) {
+          apart++;
+        } else if (!isCut && other.isUp()) {
+          reached++;
+        }
+        if (world.links().isCongested(host.name(), other.name())) {
+          world.links().noteTrouble(host.name(), other.name(), RETURN_NANOS);
+        }
+      }
+    }
+    if (apart > 0 && apart >= reached) {
+      state.clockApartAtNanos = now;
+    }
+  }
+
+  private HostState state(SimulatedHost host) {
+    return states.computeIfAbsent(host.name(), _ -> new HostState(host));
+  }
+
+  SimulatedHost host(NodeInfo node) {
+    return Objects.requireNonNull(states.get(node.internode().host())).host;
+  }
+
+  /** Returns the longest time that a node has needed to store or read a row, or {@link #NEVER}. */
+  long stepNanos(SimulatedHost host, long sinceNanos) {
+    HostState state = state(host);
+    if (!cluster.serves(host)
+        || state.outage.lasts
+        || state.outage.forgottenNanos >= sinceNanos
+        || Math.max(host.pausedUntilNanos(), host.diskHangsUntilNanos()) >= sinceNanos) {
+      return NEVER;
+    }
+    for (Map.Entry<Long, Long> each : state.stepNanos.entrySet()) {
+      // The tasks that a slow disk has queued outlast its slowness.
+      if (each.getValue()
+              + Math.min(RETURN_NANOS, 4 * each.getKey())
+              + AvailabilityChecker.SAMPLE_NANOS
+          >= sinceNanos) {
+        return each.getKey();
+      }
+    }
+    return NEVER;
+  }
+
+  /** The same for a step that another node asks for, with the round trip. */
+  long stepNanos(SimulatedHost from, SimulatedHost to, long sinceNanos) {
+    long nanos = Math.max(stepNanos(from, sinceNanos), stepNanos(to, sinceNanos));
+    if (from == to) {
+      return nanos;
+    }
+    SimulatedLinks links = world.links();
+    long roundTripNanos = links.longestRoundTripNanos(from.name(), to.name());
+    Outage cut = state(from).cut(to.name());
+    long backNanos =
+        Math.max(
+            cut.forgottenNanos,
+            Math.max(state(from).outage.forgottenNanos, state(to).outage.forgottenNanos));
+    boolean isFaulty =
+        cut.lasts
+            || backNanos + RETURN_ROUND_TRIPS * roundTripNanos >= sinceNanos
+            || links.troubledUntilNanos(from.name(), to.name()) >= sinceNanos;
+    return isFaulty ? NEVER : Math.min(NEVER, nanos + roundTripNanos);
+  }
+
+  /** Returns whether a node has had the time to notice that another one is unreachable. */
+  boolean isKnownGone(SimulatedHost from, SimulatedHost to, long sinceNanos) {
+    long nanos =
+        sinceNanos
+            - RETURN_ROUND_TRIPS * world.links().longestRoundTripNanos(from.name(), to.name());
+    return state(from).outage.lastNanos + DETECTION_NANOS < nanos
+        && (state(to).outage.isKnownAt(nanos) || state(from).cut(to.name()).isKnownAt(nanos));
+  }
+
+  /** Returns whether a node has had the time to fetch the metadata of another one, and has not. */
+  boolean ignoresMetadata(SimulatedHost host, SimulatedHost of, long sinceNanos) {
+    long nanos = sinceNanos - cluster.limit(DETECTION_NANOS);
+    return state(host).lagsSinceNanos.getOrDefault(of.name(), nanos) < nanos
+        && stepNanos(host, of, nanos) < NEVER;
+  }
+
+  /**
+   * Returns the metadata that a node is about to publish. Its storage engine may have them already.
+   */
+  @Nullable ClusterMetadata comingMetadata(SimulatedHost host) {
+    RunningNode node = cluster.process(host);
+    return node == null ? null : node.core().ring().ordered();
+  }
+
+  /** Returns whether the flushes, the merges or the log of a node were behind its writes. */
+  boolean isBehind(SimulatedHost host, long sinceNanos) {
+    return state(host).behindAtNanos + RETURN_NANOS >= sinceNanos;
+  }
+
+  /** Returns whether all nodes have been healthy and connected, except one that is long dead. */
+  boolean isCalm(long sinceNanos) {
+    List<SimulatedHost> live =
+        cluster.hosts().stream().filter(host -> !state(host).outage.isKnownAt(sinceNanos)).toList();
+    return live.size() >= cluster.hosts().size() - 1
+        && live.stream()
+            .allMatch(
+                from -> live.stream().allMatch(to -> stepNanos(from, to, sinceNanos) < NEVER));
+  }
+
+  /** Returns whether a node may still take its own disk for slow. */
+  boolean hadSlowDisk(SimulatedHost host, long sinceNanos) {
+    return Math.max(state(host).slowDiskAtNanos, host.diskHangsUntilNanos()) + DETECTION_NANOS
+        >= sinceNanos;
+  }
+
+  boolean isClockApart(SimulatedHost host, long sinceNanos) {
+    return state(host).clockApartAtNanos + DETECTION_NANOS >= sinceNanos;
+  }
+
+  /** Returns whether a node has had a peer that was down, unreachable or behind. */
+  boolean hasFaultyPeer(SimulatedHost host, long sinceNanos) {
+    for (SimulatedHost other : cluster.hosts()) {
+      if (state(other).outage.lasts
+          || state(host).cut(other.name()).lasts
+          || state(other).behindAtNanos >= sinceNanos - AvailabilityChecker.SAMPLE_NANOS
+          || other.diskHangsUntilNanos() >= sinceNanos
+          || world.links().troubledUntilNanos(host.name(), other.name()) >= sinceNanos) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

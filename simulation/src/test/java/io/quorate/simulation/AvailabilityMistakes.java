@@ -1,0 +1,81 @@
+package io.quorate.simulation;
+
+import io.quorate.simulation.Mutant.Edit;
+import io.quorate.simulation.PlantedMistake.Trial;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/** The ways in which release 0.3.0 broke promise K8. Plain seeds of a scenario find each one. */
+final class AvailabilityMistakes {
+  static final List<PlantedMistake> ALL =
+      List.of(
+          mistake(
+              "A_LONG_TTL_NEEDS_RAFT",
+              3,
+              Fault.SILENT_RAFT,
+              "WRITE.*would live longer",
+              new Edit(
+                  "metadata.SchemaRules",
+                  "!metadata.features().contains(Feature.UNLIMITED_LIFETIMES)",
+                  "true"),
+              new Edit(
+                  "metadata.ClusterMetadata",
+                  "features.contains(Feature.UNLIMITED_LIFETIMES)",
+                  "false")),
+          mistake(
+              "A_REPAIR_NEEDS_ALL_METADATA",
+              31,
+              Fault.SILENT_RAFT,
+              "(READ|SCAN)",
+              new Edit(
+                  "coordinator.quorum.Replicas",
+                  "Internode.pending(request, answer).about(request.table())",
+                  "(ON && request instanceof WriteRequest write && write.writer() == WriteClass.URGENT"
+                      + " ? Internode.pending(request, answer) : $)")),
+          mistake(
+              "A_REPAIR_NEEDS_ITS_REPLICA",
+              4,
+              Fault.MISSED_WRITES,
+              "READ.*timed out",
+              new Edit(
+                  "coordinator.read.ReadProgress",
+                  "AWAITED.contains(states[i])",
+                  "states[i] == State.ASKED")),
+          mistake(
+              "THE_SLOWEST_REPLICA_SETS_THE_PACE",
+              10,
+              Fault.BACKLOG,
+              "WRITE.*every.large",
+              new Edit("coordinator.quorum.ReplicaWaits", "quorum.answered(each.replica)", "true")),
+          // The read at ALL is gone, so the write of the totals waits for all replicas in its
+          // place.
+          mistake(
+              "AN_INCREMENT_NEEDS_ALL_REPLICAS",
+              6,
+              Fault.DISTANCE,
+              "INCREMENT at .LOCAL",
+              new Edit(
+                  "coordinator.counter.CounterQueue",
+                  "table.keyspace(), token, level",
+                  "table.keyspace(), token, ON ? ConsistencyLevel.ALL : level")));
+
+  private AvailabilityMistakes() {}
+
+  /** Tries those seeds that have a fault. */
+  private static PlantedMistake mistake(
+      String name, long firstSeed, Fault fault, String request, Edit... edits) {
+    List<Long> seeds =
+        LongStream.iterate(firstSeed, seed -> seed + 1)
+            .filter(seed -> Scenario.AVAILABILITY.recipe(seed).has(fault))
+            .limit(15)
+            .boxed()
+            .toList();
+    Trial trial =
+        new Trial(
+            seeds,
+            seed -> RunWithMistake.violations(Scenario.AVAILABILITY.recipe(seed)),
+            "K8, a request is late: " + request,
+            List.of());
+    return new PlantedMistake("availability." + name, trial, edits);
+  }
+}
