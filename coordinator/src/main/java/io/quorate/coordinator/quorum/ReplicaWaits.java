@@ -28,7 +28,7 @@ import java.util.function.ToLongFunction;
  *
  * <p>Example: A, B and C have named waits of 0, 10 and 400 ms. A write at ONE is not held, and one
  * at QUORUM is held for 10 ms. C protects itself by refusing writes, and gets hints. Only batch
- * work waits for all healthy replicas.
+ * work waits for all live replicas.
  *
  * <p>Safe for use from every shard.
  */
@@ -162,9 +162,7 @@ public final class ReplicaWaits {
     long nanos = 0;
     for (Wait each : waits) {
       boolean holdsBatch =
-          writer == WriteClass.BATCH
-              && (isGlobal || each.replica.datacenter().equals(datacenter))
-              && !replicas.internode().peers().isSick(each.replica);
+          writer == WriteClass.BATCH && (isGlobal || each.replica.datacenter().equals(datacenter));
       if (quorum.answered(each.replica) || holdsBatch) {
         nanos = each.nanos;
       }
