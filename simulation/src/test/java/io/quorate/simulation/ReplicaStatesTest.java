@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * If this breaks, one bad replica of three fails or delays a request at QUORUM (promise K8).
  *
  * <p>Each {@link Kind} of statement meets each {@link State} of a replica. It does so eight times:
- * with equal rows and with each replica stale, through a replica and through a fourth node.
+ * with equal rows and with each replica stale, through the first replica and through a fourth node.
  */
 class ReplicaStatesTest {
   private static final long MILLISECOND = 1_000_000;
@@ -92,7 +92,8 @@ class ReplicaStatesTest {
     SILENT,
     SILENT_AFTER_1,
     SILENT_AFTER_2,
-    SILENT_AFTER_3;
+    SILENT_AFTER_3,
+    SILENT_AFTER_4;
 
     boolean isLasting() {
       return compareTo(LATE) <= 0;
@@ -104,8 +105,11 @@ class ReplicaStatesTest {
     boolean isUnheard = state == State.LATE || state.compareTo(State.SILENT) >= 0;
     return switch (trial.kind) {
       // One replica decides. A second proposer disturbs it, so it is replaced only after a wait.
-      case SERIAL_READ, CONDITIONAL_UPDATE, TRANSACTION ->
-          isUnheard ? Promise.SUCCEEDS : Promise.IS_QUICK;
+      case SERIAL_READ, CONDITIONAL_UPDATE ->
+          isUnheard && !trial.isAtReplica ? Promise.SUCCEEDS : Promise.IS_QUICK;
+      // Each step visits the proposer, so one that is late but not yet sick uses up the time.
+      case TRANSACTION ->
+          state == State.LATE ? Promise.NONE : isUnheard ? Promise.SUCCEEDS : Promise.IS_QUICK;
       // The replica that has got the increment may have applied it, so no other one may.
       case INCREMENT -> isUnheard && !trial.isAtReplica ? Promise.NONE : Promise.IS_QUICK;
       // A new cursor wants a position on each live node (rule F7).
@@ -190,7 +194,7 @@ class ReplicaStatesTest {
         boolean isAtReplica = i < 4;
         do {
           key++;
-        } while (replicas(key).contains(story.first) != isAtReplica
+        } while (replicas(key).indexOf(story.first) != (isAtReplica ? 0 : -1)
             || !replicas(key).contains(story.last));
         prepare(new Trial(kind, key, isAtReplica, i % 4 - 1));
       }
