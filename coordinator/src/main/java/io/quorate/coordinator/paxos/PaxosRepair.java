@@ -9,14 +9,13 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.sstable.row.FragmentDiff;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
  * Makes sure that a majority has the rows on which a proposer evaluates statements. Replicas that
- * have returned older rows get what they lack. If one of them refuses it, for example because its
- * disk is full, the replicas that have not answered get all rows.
+ * have returned older rows get what they lack. The replicas that have not answered then get all
+ * rows, so that any majority suffices.
  *
  * <p>Owned by the shard of the proposer.
  */
@@ -26,7 +25,6 @@ final class PaxosRepair {
   private final PartitionRead read;
   private final long deadlineNanos;
   private final Callback<Done, ReplicaRefusal> answer;
-  private final List<NodeInfo> spare = new ArrayList<>();
   private boolean ended;
 
   /**
@@ -51,29 +49,32 @@ final class PaxosRepair {
    * @param replies the rows of a majority
    */
   void start(byte[] rows, Map<NodeInfo, PaxosReply> replies) {
-    // The spare replicas come first, because this node may refuse before its request returns.
-    quorum.targets().stream()
-        .filter(each -> quorum.weight(each) > 0 && !replies.containsKey(each))
-        .forEach(spare::add);
-    replies.forEach((replica, reply) -> {
-      byte[] missing = FragmentDiff.missing(rows, ((PaxosReply.Rows) reply).result().fragment());
+    Map<NodeInfo, byte[]> repairs = new LinkedHashMap<>();
+    for (NodeInfo replica : quorum.targets()) {
+      byte[] missing =
+          replies.get(replica) instanceof PaxosReply.Rows its
+              ? FragmentDiff.missing(rows, its.result().fragment())
+              : rows;
       if (missing == null) {
         has(replica);
-      } else {
-        send(replica, missing, rows);
+      } else if (quorum.weight(replica) > 0) {
+        repairs.put(replica, missing);
       }
-    });
+    }
+    repairs.forEach(this::send);
   }
 
-  private void send(NodeInfo replica, byte[] missing, byte[] rows) {
-    replicas.repair(
-        replica,
-        read,
-        missing,
-        quorum.epoch(),
-        deadlineNanos,
-        WriteClass.URGENT,
-        Callback.of(done -> has(replica), refusal -> lacks(replica, refusal, rows)));
+  private void send(NodeInfo replica, byte[] missing) {
+    if (!ended) {
+      replicas.repair(
+          replica,
+          read,
+          missing,
+          quorum.epoch(),
+          deadlineNanos,
+          WriteClass.URGENT,
+          Callback.of(done -> has(replica), refusal -> lacks(replica, refusal)));
+    }
   }
 
   private void has(NodeInfo replica) {
@@ -83,17 +84,10 @@ final class PaxosRepair {
     }
   }
 
-  private void lacks(NodeInfo replica, ReplicaRefusal refusal, byte[] rows) {
+  private void lacks(NodeInfo replica, ReplicaRefusal refusal) {
     if (quorum.refused(replica) && !ended) {
       ended = true;
       answer.failed(refusal);
-    }
-    List<NodeInfo> others = List.copyOf(spare);
-    spare.clear();
-    for (NodeInfo other : others) {
-      if (!ended) {
-        send(other, rows, rows);
-      }
     }
   }
 }

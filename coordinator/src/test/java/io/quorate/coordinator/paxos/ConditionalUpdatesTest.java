@@ -17,6 +17,7 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Messaging.Traffic;
 import io.quorate.environment.simulated.RecordingCallback;
@@ -123,6 +124,36 @@ public class ConditionalUpdatesTest {
             .start(rows, replies));
     nodes.run(LONG_NANOS);
     assertThat(repaired.isOpen()).isFalse();
+  }
+
+  @Test
+  void aRepairDoesNotWaitForTheStaleReplica() {
+    long token = Murmur3.token(new byte[] {1});
+    TableMetadata table = nodes.metadata().table(SimulatedReplicas.TABLE_ID);
+    RequestQuorum quorum =
+        RequestQuorum.ofWrite(
+            nodes.metadata(), table.keyspace(), token, ConsistencyLevel.SERIAL, "");
+    Peer proposer = nodes.peers.get(0);
+    Peer stale = nodes.peers.get(1);
+    byte[] rows = SerialRows.fragment(nodes.mutation(1));
+    Map<NodeInfo, PaxosReply> replies =
+        Map.of(
+            proposer.info, new PaxosReply.Rows(List.of(), new ReadResult(rows, 1, null)),
+            stale.info, new PaxosReply.Rows(List.of(), new ReadResult(new byte[] {0}, 0, null)));
+    stale.host.crash();
+
+    List<Done> repaired = new ArrayList<>();
+    PartitionRead read = new PartitionRead(table, token, new byte[] {1}, ReadLimits.all(0));
+    proposer.onShard(() ->
+        new PaxosRepair(
+                proposer.replicas,
+                quorum,
+                read,
+                proposer.deadline(),
+                Callback.of(repaired::add, _ -> {}))
+            .start(rows, replies));
+    nodes.run(50_000_000);
+    assertThat(repaired).hasSize(1);
   }
 
   /** Returns why a statement fails. */
