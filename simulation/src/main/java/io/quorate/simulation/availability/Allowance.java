@@ -253,10 +253,14 @@ final class Allowance {
     }
     need(nanos, Exemption.METADATA);
     if (!request.kind.isPlainRead()) {
+      boolean isGlobal =
+          request.levels.contains(ConsistencyLevel.QUORUM)
+              || request.levels.contains(ConsistencyLevel.EACH_QUORUM);
       if (request.isBatchWork
           && sets.stream()
               .flatMap(each -> each.nodes.stream())
-              .anyMatch(node -> isNear(node) && health.isBehind(health.host(node), sinceNanos))) {
+              .anyMatch(node ->
+                  (isGlobal || isNear(node)) && health.isBehind(health.host(node), sinceNanos))) {
         need(NEVER, null);
       }
       boolean isLocal = request.levels.stream().allMatch(ConsistencyLevel::isDatacenterLocal);
@@ -348,7 +352,8 @@ final class Allowance {
   }
 
   private long stepNanos(SimulatedHost from, SimulatedHost to) {
-    return !request.kind.isPlainRead() && health.isBehind(to, sinceNanos)
+    // Like a write, a causal read waits for the commit log.
+    return (!request.kind.isPlainRead() || request.isCausal) && health.isBehind(to, sinceNanos)
         ? NEVER
         : health.stepNanos(from, to, sinceNanos);
   }
