@@ -12,7 +12,7 @@ public record ReplicaRefusal(Kind kind, String why, long neededEpoch) {
   public static final ReplicaRefusal NO_ANSWER =
       new ReplicaRefusal(Kind.TIMEOUT, "no answer in time");
 
-  /** The kinds of refusals. The later ones give less hope for another attempt. */
+  /** The kinds of refusals. The later ones give less hope for the same request again. */
   public enum Kind {
     /** The replica has not answered in time. It may have executed the request. */
     TIMEOUT,

@@ -147,7 +147,7 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
       this.replica = replica;
       this.ranges = ranges;
       this.taker = taker;
-      hasAsked = true;
+      hasAsked |= !isScan || !slowReplicas().isSilent(replica);
       hasNewRequests |= !ranges.isEmpty();
     }
 
