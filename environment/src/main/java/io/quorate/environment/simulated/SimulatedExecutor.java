@@ -151,6 +151,7 @@ class SimulatedExecutor implements Executor {
       if (pauseNanos > 0) {
         isInTask = true;
         blockedNanos += pauseNanos;
+        host.notePreemption(blockedNanos);
         tasks.addFirst(task);
       }
     } catch (PowerLoss e) {

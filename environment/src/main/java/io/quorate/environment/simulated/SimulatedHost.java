@@ -35,11 +35,16 @@ public final class SimulatedHost {
   private int incarnation;
   private boolean up;
   private long pausedUntilNanos;
+  private long preemptedUntilNanos;
   private long clockOffsetMicros;
   private int diskSlowdown = 1;
   private long syncNanos;
   private long bufferNanos;
   private long diskHangsUntilNanos;
+
+  /** A shorter hang replaces a longer one, but frees no thread that waits already. */
+  private long latestHangEndNanos;
+
   private long taskNanos;
   private int labels;
   private int longestQueue;
@@ -218,6 +223,7 @@ public final class SimulatedHost {
   /** Lets no sync end for some time from now on. */
   public void hangDisk(long durationNanos) {
     diskHangsUntilNanos = world.nowNanos() + durationNanos;
+    latestHangEndNanos = Math.max(latestHangEndNanos, diskHangsUntilNanos);
   }
 
   /** Makes each task of a shard wait for the processor for some time. */
@@ -230,6 +236,15 @@ public final class SimulatedHost {
     return shards.stream().mapToInt(SimulatedExecutor::queuedTasks).max().orElse(0);
   }
 
+  void notePreemption(long nanos) {
+    preemptedUntilNanos = Math.max(preemptedUntilNanos, world.nowNanos() + nanos);
+  }
+
+  /** Returns the end of the last pause that a thread has made in the middle of a task. */
+  public long preemptedUntilNanos() {
+    return preemptedUntilNanos;
+  }
+
   /** Returns the end of the last pause. */
   public long pausedUntilNanos() {
     return pausedUntilNanos;
@@ -237,7 +252,7 @@ public final class SimulatedHost {
 
   /** Returns the end of the last time in which no sync could end. */
   public long diskHangsUntilNanos() {
-    return diskHangsUntilNanos;
+    return latestHangEndNanos;
   }
 
   /** Returns how far the wall clock is ahead of the true time. */

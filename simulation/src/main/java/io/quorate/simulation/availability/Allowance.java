@@ -312,6 +312,7 @@ final class Allowance {
     boolean leadsItself =
         request.kind == Kind.INCREMENT
             && sets.size() == 1
+            && !health.isClockApart(coordinator, sinceNanos)
             && !health.hadSlowDisk(coordinator, sinceNanos)
             && leaders.stream().anyMatch(node -> health.host(node) == coordinator);
     return leadsItself ? List.of() : leaders;
@@ -365,9 +366,20 @@ final class Allowance {
         _ ->
             (agrees(request.metadata.get(host), table)
                     && agrees(present.get(host), table)
-                    && agrees(health.comingMetadata(host), table))
+                    && agrees(health.comingMetadata(host), table)
+                    && hasFirstEpochs(host))
                 || health.ignoresMetadata(host, coordinator, sinceNanos)
                 || health.ignoresMetadata(coordinator, host, sinceNanos));
+  }
+
+  private boolean hasFirstEpochs(SimulatedHost host) {
+    long epoch = request.metadata.getOrDefault(host, ClusterMetadata.EMPTY).epoch();
+    // An increment or a serial request is planned again by its leader. For a feed, each node
+    // checks the coordinator.
+    boolean hasLeader = request.kind.isSerial() || request.kind == Kind.INCREMENT;
+    return epoch >= health.firstEpoch(coordinator)
+        && (!(hasLeader || request.kind == Kind.FEED)
+            || present.keySet().stream().allMatch(each -> epoch >= health.firstEpoch(each)));
   }
 
   private boolean agrees(@Nullable ClusterMetadata other, TableMetadata table) {
@@ -375,6 +387,8 @@ final class Allowance {
         && (other.epoch() == metadata.epoch()
             || (other.fence() <= metadata.epoch()
                 && other.topology().equals(metadata.topology())
+                && other.transactions().equals(metadata.transactions())
+                && other.feeds().equals(metadata.feeds())
                 && Objects.equals(other.table(table.id()), metadata.table(table.id()))
                 && other.truncatedAt(table) == metadata.truncatedAt(table)));
   }

@@ -3,15 +3,17 @@ package io.quorate.simulation.availability;
 /** The exceptions to promise K8. {@code docs/promises.md} prints this list. */
 public enum Exemption {
   RETURN(
-      "A node that was down, paused or cut off counts again after at most 3 s and six round trips",
+      "A node that was down, stalled or cut off counts again after at most 3 s and six round trips",
       "Only messages can tell that it is back. Until then, a refusal at once is promised (C4b)"),
   SILENCE(
       "A request may wait briefly for each slow or silent node, before it asks another one",
       "Silence shows only with time. Asking all replicas at once would multiply the load"),
   METADATA(
-      "A replica counts only if it agrees with the coordinator on the table and its owners, and has"
-          + " not fenced the coordinator's epoch (C5b). Two connected nodes have 6 s to agree",
-      "Otherwise two quorums might not overlap, or a write might bring a purged row back"),
+      "A replica counts only if it agrees with the coordinator on the table, the owners, the feeds"
+          + " and the state of transactions. It must have the epoch with which the coordinator has"
+          + " started, and not have fenced its present one (C5b). Connected nodes have 6 s to agree",
+      "Otherwise two quorums might not overlap, or a write might bring a purged row back. A store"
+          + " that kept the history of each table could narrow this rule, but not drop it"),
   LEADER(
       "An increment or a serial request needs the replica that leads it, until that has been"
           + " unreachable for 6 s",

@@ -86,6 +86,7 @@ final class TrueHealth {
 
     @Nullable RunningNode process;
     long epoch;
+    long firstEpoch;
     long behindAtNanos;
     long slowDiskAtNanos;
     long clockApartAtNanos;
@@ -119,6 +120,7 @@ final class TrueHealth {
       RunningNode process = cluster.serves(host) ? cluster.process(host) : null;
       if (process != state.process) {
         state.process = process;
+        state.firstEpoch = process == null ? 0 : process.coordinator().metadata().epoch();
         state.outage.forgottenNanos = now + RETURN_NANOS;
       }
       state.outage.note(process == null || host.pausedUntilNanos() > now, now);
@@ -184,8 +186,10 @@ final class TrueHealth {
     HostState state = state(host);
     if (!cluster.serves(host)
         || state.outage.lasts
+        || host.preemptedUntilNanos() >= sinceNanos
         || state.outage.forgottenNanos >= sinceNanos
-        || Math.max(host.pausedUntilNanos(), host.diskHangsUntilNanos()) >= sinceNanos) {
+        || Math.max(host.pausedUntilNanos(), host.diskHangsUntilNanos() + RETURN_NANOS)
+            >= sinceNanos) {
       return NEVER;
     }
     for (Map.Entry<Long, Long> each : state.stepNanos.entrySet()) {
@@ -242,6 +246,11 @@ final class TrueHealth {
   @Nullable ClusterMetadata comingMetadata(SimulatedHost host) {
     RunningNode node = cluster.process(host);
     return node == null ? null : node.core().ring().ordered();
+  }
+
+  /** Returns the epoch with which a node has restarted. It cannot tell what led up to it. */
+  long firstEpoch(SimulatedHost host) {
+    return state(host).firstEpoch;
   }
 
   /** Returns whether the flushes, the merges or the log of a node were behind its writes. */
