@@ -353,8 +353,8 @@ final class Allowance {
   }
 
   private long stepNanos(SimulatedHost from, SimulatedHost to) {
-    // Like a write, a causal read waits for the commit log.
-    return (!request.kind.isPlainRead() || request.isCausal) && health.isBehind(to, sinceNanos)
+    // Like a write, a causal read and the repair of a read wait for the commit log.
+    return !readsOneReplica(request) && health.isBehind(to, sinceNanos)
         ? NEVER
         : health.stepNanos(from, to, sinceNanos);
   }
