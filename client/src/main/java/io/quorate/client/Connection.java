@@ -339,6 +339,7 @@ final class Connection {
     if (!config.applicationName().isEmpty()) {
       options.put(Request.Startup.APPLICATION_NAME, config.applicationName());
     }
+    options.put(Request.Startup.ERROR_REASONS, "");
     if (config.batchWorkload()) {
       options.put(Request.Startup.WORKLOAD, Request.Startup.BATCH);
     }

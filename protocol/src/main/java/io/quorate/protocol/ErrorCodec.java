@@ -23,7 +23,8 @@ import java.util.Map;
  * reasons := i32 n | v5: n times: u8 length, address, u16 code
  * </pre>
  *
- * <p>Clients ignore unknown bytes at the end of a body (section 1). So each client gets the name.
+ * <p>Only a client that has asked for reasons may get the name. In version 5, Apache's Java driver
+ * takes further bytes for the next message.
  */
 final class ErrorCodec {
   private ErrorCodec() {}

@@ -14,7 +14,7 @@ public sealed interface ErrorDetails {
 
   /**
    * The cause of an error whose code says too little for a decision. It is an addition of Quorate,
-   * which other drivers ignore. The names are part of the protocol.
+   * for clients that ask for it at STARTUP. The names are part of the protocol.
    */
   enum Reason implements ErrorDetails {
     /** OVERLOADED: the node has no memory for the rows of the answer. */

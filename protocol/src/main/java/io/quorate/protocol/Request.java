@@ -29,6 +29,9 @@ public sealed interface Request {
 
     public static final String BATCH = "batch";
 
+    /** Asks for the {@link ErrorDetails.Reason} of each error. Other servers ignore it. */
+    public static final String ERROR_REASONS = "QUORATE_ERROR_REASONS";
+
     public Startup {
       options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
     }

@@ -298,7 +298,6 @@ public final class Replicas {
       send(replica.internode(), request, epoch, deadlineNanos, pending(request, answer));
     } else if (isStale(epoch) && !(request instanceof WriteRequest)) {
       answer.failed(STALE); // not a write: that of a committed transaction cannot be planned again
-
     } else {
       request.serve(local, ring.metadata(), deadlineNanos, answer);
     }

@@ -169,6 +169,8 @@ final class CqlConnection implements Handler {
   /** True if the driver knows the mark of conditional statements. */
   private boolean wantsMarks;
 
+  private boolean wantsReasons;
+
   private boolean hasAskedForOptions;
   private boolean isGocql;
   private boolean declaresBatch;
@@ -508,6 +510,7 @@ final class CqlConnection implements Handler {
     }
     started = true;
     wantsMarks = startup.options().containsKey(ConditionalMark.OPTION);
+    wantsReasons = startup.options().containsKey(Request.Startup.ERROR_REASONS);
     driver = label(startup.options().get(Request.Startup.DRIVER_NAME));
     driverVersion = label(startup.options().get(Request.Startup.DRIVER_VERSION));
     version = envelope.version();
@@ -1038,6 +1041,11 @@ final class CqlConnection implements Handler {
     if (closed) {
       noteMemory();
       return;
+    }
+    if (!wantsReasons
+        && response instanceof Response.Failure failure
+        && failure.details() instanceof ErrorDetails.Reason) {
+      response = new Response.Failure(failure.code(), failure.message());
     }
     try {
       encoder.add(spoken, stream, response, traceId, warnings, payload);
