@@ -89,8 +89,10 @@ final class LinkWatch {
     final Finding finding = new Finding();
     NodeInfo node;
 
-    /** Null before the first message. */
-    @Nullable Condition condition;
+    /** True from the time that the node is down until its next message. */
+    boolean wasDown;
+
+    Condition condition = Condition.UNKNOWN;
 
     Watched(NodeInfo node, LinkProbe probe) {
       this.node = node;
@@ -147,12 +149,16 @@ final class LinkWatch {
       NodeInfo from, LinkProbe.Stamp stamp, Condition its, long nowMicros) {
     Watched link = watch(from, nowMicros);
     link.condition = its;
+    link.wasDown = false;
     return link.probe.received(stamp, nowMicros);
   }
 
   /** Drops the findings about a node that is down. */
   void forget(UUID hostId) {
-    watched.remove(hostId);
+    Watched gone = watched.remove(hostId);
+    if (gone != null) {
+      watch(gone.node, tickMicros).wasDown = true;
+    }
   }
 
   /**
@@ -192,15 +198,18 @@ final class LinkWatch {
     Map<UUID, Link> links = new LinkedHashMap<>();
     links.put(self.hostId(), link(self, 0, syncMicros, own));
     for (Watched each : watched.values()) {
-      Condition its = each.condition;
-      if (its != null) {
-        long nearestMicros = nearest.getOrDefault(each.node.datacenter(), 0L);
-        each.finding.update(symptom(each.probe, nearestMicros, nowMicros), nowMicros);
-        if (each.probe.hasRoundTrip() || each.finding.trouble != null) {
-          links.put(
-              each.node.hostId(),
-              link(each.node, each.probe.roundTripMicros(), its.syncMicros(), each.finding));
-        }
+      long nearestMicros = nearest.getOrDefault(each.node.datacenter(), 0L);
+      each.finding.update(symptom(each.probe, nearestMicros, nowMicros), nowMicros);
+      if (each.probe.hasRoundTrip() || each.finding.trouble != null) {
+        links.put(
+            each.node.hostId(),
+            link(
+                each.node,
+                each.probe.roundTripMicros(),
+                each.condition.syncMicros(),
+                each.finding));
+      } else if (each.wasDown && each.isAmong(regular)) { // only third nodes say that it is up
+        links.put(each.node.hostId(), new Link(each.node, 0, 0, Trouble.SILENT, 0));
       }
     }
     return links;
@@ -248,8 +257,7 @@ final class LinkWatch {
     }
     List<Long> others = new ArrayList<>();
     for (Watched each : watched.values()) {
-      if (each.condition != null
-          && each.node.datacenter().equals(self.datacenter())
+      if (each.node.datacenter().equals(self.datacenter())
           && figure.applyAsLong(each.condition) > 0) {
         others.add(figure.applyAsLong(each.condition));
       }
