@@ -63,7 +63,12 @@ public final class Fanout extends TimeoutWheel.Entry {
             group.stream().map(each -> each.replica.internode()).toList(),
             request,
             group.stream().map(Target::answer).toList());
-        writeNanos = Math.max(writeNanos, usualNanos(group.getFirst().replica));
+        // The fastest replica sets the wait: a slow relay must not prolong it.
+        long leastNanos = Long.MAX_VALUE;
+        for (Target each : group) {
+          leastNanos = Math.min(leastNanos, usualNanos(each.replica));
+        }
+        writeNanos = Math.max(writeNanos, leastNanos);
         first = end;
       }
     }
@@ -80,10 +85,9 @@ public final class Fanout extends TimeoutWheel.Entry {
     return targets.get(index).replica.datacenter();
   }
 
-  private long usualNanos(NodeInfo relay) {
+  private long usualNanos(NodeInfo node) {
     Internode internode = replicas.internode();
-    return Math.max(
-        internode.peers().writeNanos(relay), internode.usualNanos(relay, request.verb()));
+    return Math.max(internode.peers().writeNanos(node), internode.usualNanos(node, request.verb()));
   }
 
   @Override
