@@ -66,7 +66,7 @@ final class CounterCoordination extends TimeoutWheel.Entry {
     this.quorum = quorum;
     this.deadlineNanos = context.deadlineNanos();
     this.trace = CoordinationTrace.of(context);
-    this.leaders = ReplicaOrder.forRead(replicas, quorum);
+    this.leaders = ReplicaOrder.ofLeaders(replicas, quorum);
     this.waiting = answer;
     // Unlike a read, an increment must also avoid this node if its disk is slow. A slow network
     // would delay the way to another leader just as much.

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaOrder {
   private static final int SLOW_AT_SCANS = 2;
   private static final int SLOW = 4;
-  private static final int PER_DISTANCE = 8;
+  private static final int SICK_READER = 8;
+  private static final int PER_DISTANCE = 16;
   private static final int SICK = 1 << 11;
   private static final int IN_ONE_SET = 1 << 12;
 
@@ -22,16 +23,23 @@ public final class ReplicaOrder {
 
   /**
    * Returns the replicas for a read: this node, its rack, its data centre, and then the nearest
-   * other ones. In each data centre, {@link SlowReplicas} and cold nodes come last. Sick nodes
-   * follow all others. Nodes whose answers count in several sets come first unless they are slow.
-   * While ownership changes, these are both old and new owners.
+   * other ones. In each data centre, {@link SlowReplicas} and cold nodes come late, and sick nodes
+   * last. Nodes whose answers count in several sets come first unless they are slow. While
+   * ownership changes, these are both old and new owners.
+   *
+   * @param isScan also avoids the replicas that are slow only at scans and lookups
    */
-  public static List<NodeInfo> forRead(Replicas replicas, RequestQuorum quorum) {
-    return forRead(replicas, quorum, false);
+  public static List<NodeInfo> forRead(Replicas replicas, RequestQuorum quorum, boolean isScan) {
+    return nearestFirst(replicas, quorum, isScan, SICK_READER);
   }
 
-  /** The same, but a scan or a lookup also avoids the replicas that are slow only at such work. */
-  public static List<NodeInfo> forRead(Replicas replicas, RequestQuorum quorum, boolean isScan) {
+  /** The same for an increment. It cannot ask two replicas, so sick nodes follow all others. */
+  public static List<NodeInfo> ofLeaders(Replicas replicas, RequestQuorum quorum) {
+    return nearestFirst(replicas, quorum, false, SICK);
+  }
+
+  private static List<NodeInfo> nearestFirst(
+      Replicas replicas, RequestQuorum quorum, boolean isScan, int sickRank) {
     Peers peers = replicas.internode().peers();
     SlowReplicas slow = replicas.internode().slowReplicas();
     long now = replicas.nowNanos();
@@ -49,10 +57,10 @@ public final class ReplicaOrder {
                 isScan && replicas.internode().slowScanners().contains(replica, now)
                     ? SLOW_AT_SCANS
                     : 0;
-            rank += peers.isSick(replica) ? SICK : 0;
+            rank += peers.isSick(replica) ? sickRank : 0;
           }
           boolean isFastInSeveralSets =
-              quorum.weight(replica) > 1 && (rank & (SLOW_AT_SCANS | SLOW | SICK)) == 0;
+              quorum.weight(replica) > 1 && (rank & (SLOW_AT_SCANS | SLOW | sickRank)) == 0;
           return isFastInSeveralSets ? rank : rank + IN_ONE_SET;
         });
   }

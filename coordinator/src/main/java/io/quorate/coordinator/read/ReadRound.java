@@ -76,10 +76,15 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
   }
 
   final ReadProgress progress(TableMetadata table, RequestQuorum quorum, ReadProgress.Steps steps) {
-    ReadProgress progress =
-        new ReadProgress(table, quorum, ReplicaOrder.forRead(replicas, quorum, isScan), steps);
-    // A silent replica may still rank before a distant one. A scan would wait for it in each piece.
-    return isScan ? progress.distrusting(slowReplicas()::isSilent) : progress;
+    return new ReadProgress(table, quorum, ReplicaOrder.forRead(replicas, quorum, isScan), steps)
+        .distrusting(this::isDoubtful);
+  }
+
+  /** Such a replica is asked before a distant one, but the read does not wait for it. */
+  private boolean isDoubtful(NodeInfo replica) {
+    return !replicas.isLocal(replica)
+        && (replicas.internode().peers().isSick(replica)
+            || (isScan && slowReplicas().isSilent(replica)));
   }
 
   final void begin(List<ReadProgress> ranges) {
@@ -147,7 +152,7 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
       this.replica = replica;
       this.ranges = ranges;
       this.taker = taker;
-      hasAsked |= !isScan || !slowReplicas().isSilent(replica);
+      hasAsked |= !isDoubtful(replica);
       hasNewRequests |= !ranges.isEmpty();
     }
 
@@ -169,7 +174,7 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
 
     private void measure(long now) {
       slowReplicas().answered(replica, now, now - sentNanos);
-      if (!isScan && !ranges.isEmpty()) {
+      if (!isScan && !ranges.isEmpty() && !isDoubtful(replica)) {
         long workNanos = Math.max(0, now - sentNanos - replicas.travelNanos(replica));
         replicas.internode().readTimes().add(now, workNanos);
       }
