@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, a request needs more than the replicas that its level names, or nobody notices.
@@ -49,6 +51,14 @@ class AvailabilityCheckerTest {
     assertThat(verdict.violations())
         .isNotEmpty()
         .allMatch(each -> each.startsWith("K8, a request is late"));
+  }
+
+  /** A proposer that only third nodes hear, a slow relay, and a near replica that was sick. */
+  @ParameterizedTest
+  @ValueSource(longs = {5000110, 5000390, 5001171})
+  @Tag("soak")
+  void pastFailuresStayFixed(long seed) {
+    assertThat(Simulation.run(Scenario.AVAILABILITY.recipe(seed)).violations()).isEmpty();
   }
 
   @Test
