@@ -110,6 +110,18 @@ class LostFilesTest {
     assertHasBothRowsAlone();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"storage/commitlog/", "TABLE/.*sst"})
+  void writesBetweenADeletionAndTheNextCheckAreKept(String prefix) throws IOException {
+    lose(prefix);
+    write(3);
+    nodes.runFor(3);
+    host.disk().replace(Path.of("/data/ACCEPT_LOSS"), new byte[0]);
+    assertHasBothRowsAlone();
+    Response rows = nodes.run(host, ConsistencyLevel.ONE, "SELECT k FROM k.t WHERE k = 3");
+    assertThat(((Response.Rows) rows).rowCount()).isEqualTo(1);
+  }
+
   @Test
   void aFailedStartForgetsNoFile() throws IOException {
     host.kill();
