@@ -78,6 +78,10 @@ final class FeedMistakes {
               "ONE_SERIES_FOR_ALL_STARTS",
               () -> new OldCopyTest().aCursorFromAfterTheCopiesNeverBecomesValidAgain(true),
               new Edit(LOG, "state().series().current()", "state().first()")),
+          byStory(
+              "A_COPY_COUNTS_AS_A_POWER_LOSS",
+              () -> new OldCopyTest().aCursorThatHasPassedALostChangeIsInvalidAtOnce(2),
+              new Edit(TAIL, "rows.liveRows() == 0", "false")),
           // F3
           byStory(
               "HEAD_TAKEN_LAST",

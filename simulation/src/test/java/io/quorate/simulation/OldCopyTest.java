@@ -55,11 +55,7 @@ class OldCopyTest {
     List<SimulatedHost> hosts = nodes.cluster.hosts();
     nodes.catchUp(nodes.c);
     byte[] earlier = nodes.cursor;
-    Map<SimulatedHost, SimulatedFileSystem> copies = new HashMap<>();
-    for (SimulatedHost host : hosts) {
-      copies.put(host, new SimulatedFileSystem(nodes.world.random(), "copy"));
-      copies.get(host).copy(host.disk());
-    }
+    Runnable rollBack = copyDisks(nodes);
     if (restarts) {
       hosts.forEach(SimulatedHost::kill);
       nodes.start(nodes.a, nodes.b, nodes.c);
@@ -67,9 +63,7 @@ class OldCopyTest {
     nodes.run(30_000);
     nodes.catchUp(nodes.c);
 
-    hosts.forEach(SimulatedHost::kill);
-    hosts.forEach(host -> host.disk().copy(copies.get(host)));
-    nodes.start(nodes.a, nodes.b, nodes.c);
+    rollBack.run();
     nodes.execute(nodes.a, "UPDATE ks.t SET v = 1 WHERE k = 1");
     nodes.run(60_000);
 
@@ -77,5 +71,55 @@ class OldCopyTest {
     nodes.cursor = earlier;
     nodes.catchUp(nodes.c);
     assertThat(nodes.copy).containsEntry(1, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void aCursorThatHasPassedALostChangeIsInvalidAtOnce(int emptyPages) {
+    FeedCluster nodes = new FeedCluster();
+    nodes.catchUp(nodes.c);
+    deliver(nodes, 1);
+    Runnable rollBack = copyDisks(nodes);
+    deliver(nodes, 2);
+    for (int page = 0; page < emptyPages; page++) {
+      nodes.catchUp(nodes.c);
+    }
+    rollBack.run();
+    assertThat(nodes.page(nodes.c)).startsWith(Response.Failure.INVALID_CURSOR);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"group", "periodic"})
+  void aPowerLossOfAllNodesKeepsTheCursor(String sync) {
+    FeedCluster nodes = new FeedCluster();
+    nodes.execute(nodes.a, "ALTER KEYSPACE ks WITH commitlog_sync = '" + sync + "'");
+    nodes.catchUp(nodes.c);
+    for (int k = 0; k < 3; k++) {
+      deliver(nodes, k);
+      nodes.cluster.hosts().forEach(SimulatedHost::crash);
+      nodes.start(nodes.a, nodes.b, nodes.c);
+    }
+    nodes.catchUp(nodes.c);
+  }
+
+  private static void deliver(FeedCluster nodes, int k) {
+    nodes.execute(nodes.a, "UPDATE ks.t SET v = 1 WHERE k = " + k);
+    nodes.catchUp(nodes.c);
+    assertThat(nodes.copy).containsEntry(k, 1);
+  }
+
+  /** Copies the disks of the running nodes. The result restarts all nodes on these copies. */
+  private static Runnable copyDisks(FeedCluster nodes) {
+    List<SimulatedHost> hosts = nodes.cluster.hosts();
+    Map<SimulatedHost, SimulatedFileSystem> copies = new HashMap<>();
+    for (SimulatedHost host : hosts) {
+      copies.put(host, new SimulatedFileSystem(nodes.world.random(), "copy"));
+      copies.get(host).copy(host.disk());
+    }
+    return () -> {
+      hosts.forEach(SimulatedHost::kill);
+      hosts.forEach(host -> host.disk().copy(copies.get(host)));
+      nodes.start(nodes.a, nodes.b, nodes.c);
+    };
   }
 }

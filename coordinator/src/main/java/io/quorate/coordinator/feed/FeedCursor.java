@@ -28,10 +28,13 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * cursor   := version u8 (1) | origin | epoch i64 | ownership epoch i64 | removed i32 | quorum i32
  *           | pace i32 | list of (node id | position) | list of the ids of lost nodes
- *           | has scan u8 | [token i64 | key bytes16 | row key bytes32] | crc32c u32 of all before
+ *           | has scan u8 | [token i64 | key bytes16 | row key bytes32]
+ *           | [last entry i64 of each position] | crc32c u32 of all before
  * origin   := consumer i64 | table id | since i64 | data centre text | tokens range
  * position := stamp i64 | series i64 | place bytes32
  * </pre>
+ *
+ * <p>Release 0.3.0 neither writes nor reads the last entries.
  *
  * @param epoch of the metadata of the last page
  * @param covered the ownership at the last covering page
@@ -80,14 +83,19 @@ record FeedCursor(
    *
    * @param series see {@link FeedSeries}; 0 if the node has not answered yet
    * @param place the rows below this bound were also delivered of an entry with the next stamp
+   * @param lastEntry the stamp of the last entry that was delivered in this series; 0 if none was
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Position(long stamp, long series, byte[] place) {
+  record Position(long stamp, long series, byte[] place, long lastEntry) {
     static final Position OF_NEW_NODE = new Position(TailRequest.OF_NEW_NODE, 0);
     static final Position UNKNOWN = new Position(TailRequest.UNKNOWN, 0);
 
     Position(long stamp, long series) {
-      this(stamp, series, RowKeys.LOWEST);
+      this(stamp, series, RowKeys.LOWEST, 0);
+    }
+
+    Position withLastEntry(long entry) {
+      return new Position(stamp, series, place, entry);
     }
   }
 
@@ -107,7 +115,7 @@ record FeedCursor(
   }
 
   byte[] encode() {
-    ByteBuf out = Unpooled.buffer(128 + 40 * positions.size()).writeByte(VERSION);
+    ByteBuf out = Unpooled.buffer(128 + 48 * positions.size()).writeByte(VERSION);
     origin.write(out);
     out.writeLong(epoch).writeLong(covered.epoch()).writeInt(covered.removed());
     out.writeInt(covered.quorum()).writeInt(pace);
@@ -121,6 +129,9 @@ record FeedCursor(
     if (scan != null) {
       Wire.writeBytes16(out.writeLong(scan.token()), scan.key());
       Wire.writeBytes32(out, scan.afterRow());
+    }
+    if (positions.values().stream().anyMatch(position -> position.lastEntry != 0)) {
+      positions.values().forEach(position -> out.writeLong(position.lastEntry));
     }
     return ByteBufUtil.getBytes(out.writeInt(checksum(out.array(), out.writerIndex())));
   }
@@ -150,11 +161,14 @@ record FeedCursor(
     for (int left = in.readUnsignedShort(); left > 0; left--) {
       UUID node = Wire.readId(in);
       long stamp = Math.max(TailRequest.UNKNOWN, in.readLong());
-      positions.put(node, new Position(stamp, in.readLong(), bound(in)));
+      positions.put(node, new Position(stamp, in.readLong(), bound(in), 0));
     }
     SortedSet<UUID> lost = new TreeSet<>(Wire.readList(in, Wire::readId));
     RangePosition scan =
         in.readBoolean() ? new RangePosition(in.readLong(), Wire.readBytes16(in), bound(in)) : null;
+    if (in.isReadable()) {
+      positions.replaceAll((_, position) -> position.withLastEntry(in.readLong()));
+    }
     return new FeedCursor(origin, epoch, covered, pace, positions, lost, scan);
   }
 

@@ -118,8 +118,8 @@ final class PageCoordination implements NamedRows.Listener {
     long memoryBytes = replicas.memory().limitBytes() / 4 / live.size();
     int maxBytes = (int) Math.min(memoryBytes, TailRequest.MAX_BYTES);
     for (NodeInfo node : live) {
-      long series = cursor.position(node.hostId()).series();
-      long position = cursor.position(node.hostId()).stamp();
+      FeedCursor.Position before = cursor.position(node.hostId());
+      long position = before.stamp();
       if (isFirst()) {
         position = read.withRows() ? TailRequest.RECENT : TailRequest.HEAD;
       }
@@ -129,10 +129,11 @@ final class PageCoordination implements NamedRows.Listener {
               node.hostId(),
               cursor.origin(),
               position,
-              series,
+              before.series(),
               limit,
               maxBytes,
-              quorum.awaitedUpdates(timeoutNanos)),
+              quorum.awaitedUpdates(timeoutNanos),
+              before.lastEntry()),
           epoch,
           replicas.nowNanos() + timeoutNanos,
           Callback.of(tail -> answered(node, tail), why -> refused(node, why)));

@@ -123,16 +123,21 @@ final class PageEntries {
   FeedCursor.Position position(UUID node, FeedCursor.Position before) {
     Source source = Objects.requireNonNull(sources.get(node));
     List<FeedEntry> entries = source.tail.entries();
+    // A node that answers in a new series has checked the entry, and now the series stands for it.
+    boolean continues = source.tail.series() == before.series() && !source.tail.isLost();
+    long lastEntry = continues ? before.lastEntry() : 0;
     for (int i = 0; i < entries.size(); i++) {
       byte[] place = i < source.taken.size() ? source.taken.get(i).deliveredBelow : RowKeys.LOWEST;
+      lastEntry = place.length == 0 ? lastEntry : entries.get(i).stamp();
       if (!entries.get(i).isBelow(place)) {
         long stamp = entries.get(i).stamp() - 1;
         return new FeedCursor.Position(
             stamp,
             source.tail.series(),
-            stamp == before.stamp() ? RowKeys.greater(place, before.place()) : place);
+            stamp == before.stamp() ? RowKeys.greater(place, before.place()) : place,
+            lastEntry);
       }
     }
-    return source.tail.end();
+    return source.tail.end().withLastEntry(lastEntry);
   }
 }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -67,6 +68,7 @@ final class TailRead {
   private @Nullable ReplicaRefusal refusal;
   private boolean hasGivenUp;
   private boolean lacksUpdates;
+  private boolean lacksLastEntry;
   private long head;
 
   /** Entries of earlier epochs are hidden from each cursor, also from a forged one. */
@@ -183,6 +185,32 @@ final class TailRead {
       return;
     }
     historyEpoch = ChangeFeeds.historyEpoch(metadata, table);
+    // A copy that lacks an earlier entry has a ceiling below the position, which the series shows.
+    long entry = request.lastEntry();
+    boolean isRecent = entry > Math.max(0, request.position() - FeedState.MARGIN_NANOS);
+    lacksLastEntry = isRecent && entry < head && request.series() != feed.log.series();
+    findLastEntry(feed.log.state().lanes().iterator());
+  }
+
+  /**
+   * Tells a copy of the running node from a power loss, after a restart. A delivered entry was
+   * synced (F4), so only a copy lacks it.
+   */
+  private void findLastEntry(Iterator<Integer> unread) {
+    if (!lacksLastEntry || !unread.hasNext()) {
+      readLanes();
+      return;
+    }
+    Consumer<ReadResult> next =
+        rows -> {
+          lacksLastEntry = rows.liveRows() == 0;
+          findLastEntry(unread);
+        };
+    long entry = request.lastEntry();
+    read(unread.next(), entry, entry, Callback.of(next, answer::failed));
+  }
+
+  private void readLanes() {
     // Other replicas stand in for a lost node until a page covers, so it needs no older entries.
     long position = isForgotten() ? TailRequest.UNKNOWN : request.position();
     start = isLost() ? Math.max(position, head - feed.marginNanos()) : position;
@@ -197,7 +225,8 @@ final class TailRead {
 
   /** Returns whether the position is from a time that the disk of this node has forgotten. */
   private boolean isForgotten() {
-    return request.position() > head
+    return lacksLastEntry
+        || request.position() > head
         || (request.series() != 0 && !feed.log.knows(request.series(), request.position()));
   }
 
@@ -215,20 +244,22 @@ final class TailRead {
             .limit(Math.min(Math.ceilDiv(lanes.size(), 2), MAX_LANES_AT_ONCE))
             .toList();
     openReads = behind.size();
-    behind.forEach(lane -> read(lane.getKey(), lane.getValue()));
+    for (Map.Entry<Integer, Long> each : behind) {
+      int lane = each.getKey();
+      read(lane, each.getValue() + 1, head, Callback.of(rows -> add(lane, rows), this::refuse));
+    }
   }
 
-  private void read(int lane, long upTo) {
+  private void read(int lane, long first, long last, Callback<ReadResult, ReplicaRefusal> rows) {
     byte[] key = FeedLog.keyOf(lane);
-    Slice rest = new Slice(FeedLog.rowKey(table, upTo + 1), FeedLog.rowKey(table, head + 1));
-    int entries = Math.max(MIN_STEP_ENTRIES, request.limit() / lanes.size() / 2);
+    Slice rest = new Slice(FeedLog.rowKey(table, first), FeedLog.rowKey(table, last + 1));
+    int entries = Math.max(MIN_STEP_ENTRIES, request.limit() / feed.log.state().lanes().size() / 2);
     ReadLimits limits = new ReadLimits(List.of(rest), false, false, entries, 0);
     replicas
         .local()
         .read(
             new ReadCommand(InternalTable.FEED.id(), Murmur3.token(key), key, limits),
-            Callback.<ReadResult, ReplicaRefusal>of(rows -> add(lane, rows), this::refuse)
-                .on(shard));
+            rows.on(shard));
   }
 
   private void refuse(ReplicaRefusal why) {

@@ -13,6 +13,7 @@ import java.util.UUID;
  * <pre>
  * READ_FEED := node id | consumer i64 | table id | since i64 | data centre text | tokens range
  *            | position i64 | series i64 | limit i32 | max bytes i32 | awaited updates
+ *            | [last entry i64]
  * </pre>
  *
  * @param node the asked node. Its replacement may have the same address
@@ -20,6 +21,7 @@ import java.util.UUID;
  * @param series as in {@link FeedCursor.Position}
  * @param limit the number of entries after which the answer may end
  * @param maxBytes the size after which the answer ends. It has at least one entry
+ * @param lastEntry as in {@link FeedCursor.Position}. Release 0.3.0 neither writes nor reads it
  */
 record TailRequest(
     UUID node,
@@ -28,7 +30,8 @@ record TailRequest(
     long series,
     int limit,
     int maxBytes,
-    AwaitedUpdates updates) {
+    AwaitedUpdates updates,
+    long lastEntry) {
 
   static final int MAX_BYTES = 1 << 20;
 
@@ -60,6 +63,9 @@ record TailRequest(
     origin.write(out);
     out.writeLong(position).writeLong(series).writeInt(limit).writeInt(maxBytes);
     ReadCodec.writeUpdates(out, updates);
+    if (lastEntry != 0) {
+      out.writeLong(lastEntry);
+    }
   }
 
   static TailRequest read(ByteBuf in) {
@@ -70,6 +76,7 @@ record TailRequest(
         in.readLong(),
         in.readInt(),
         in.readInt(),
-        ReadCodec.readUpdates(in));
+        ReadCodec.readUpdates(in),
+        in.isReadable() ? in.readLong() : 0);
   }
 }

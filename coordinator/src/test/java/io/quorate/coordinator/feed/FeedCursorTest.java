@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -27,7 +28,7 @@ class FeedCursorTest {
           new TreeMap<>(
               Map.of(
                   A,
-                  new FeedCursor.Position(77, 11, new byte[] {0x41, 3}),
+                  new FeedCursor.Position(77, 11, new byte[] {0x41, 3}, 0),
                   B,
                   FeedCursor.Position.UNKNOWN)),
           new TreeSet<>(List.of(B)),
@@ -36,6 +37,15 @@ class FeedCursorTest {
   @Test
   void aCursorSurvivesARoundTrip() {
     assertThat(FeedCursor.decode(CURSOR.encode())).usingRecursiveComparison().isEqualTo(CURSOR);
+  }
+
+  @Test
+  void theLastEntriesFollowTheBytesThatOlderNodesRead() {
+    byte[] older = CURSOR.encode();
+    FeedCursor cursor = Objects.requireNonNull(FeedCursor.decode(older));
+    cursor.positions().put(A, cursor.position(A).withLastEntry(70));
+    assertThat(cursor.encode()).startsWith(Arrays.copyOf(older, older.length - Integer.BYTES));
+    assertThat(FeedCursor.decode(cursor.encode())).usingRecursiveComparison().isEqualTo(cursor);
   }
 
   @Test

@@ -83,7 +83,7 @@ class PageEntriesTest {
     Position inside = first.position(A, START);
     assertThat(inside)
         .usingRecursiveComparison()
-        .isEqualTo(new Position(19, SERIES, RowKeys.after(row(0))));
+        .isEqualTo(new Position(19, SERIES, RowKeys.after(row(0)), 20));
 
     PageEntries second = delivered(1, whole.after(inside), tail(false));
     assertThat(second.partitions().getFirst().names)
