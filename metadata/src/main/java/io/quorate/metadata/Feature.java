@@ -114,6 +114,9 @@ public final class Feature {
   /** No node relies on lifetime limits, so no write or import has to raise one. */
   public static final String UNLIMITED_LIFETIMES = "unlimited-lifetimes";
 
+  /** A proposer names the reason for which it refuses a statement, beside the text. */
+  public static final String SERIAL_REASONS = "serial-reasons";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -141,6 +144,7 @@ public final class Feature {
                   REGIONS,
                   RESTORES,
                   CLOCK_REWINDS,
+                  SERIAL_REASONS,
                   SUPERSEDED_LOGS,
                   CHANGE_FEED,
                   FEED_SERIES,

@@ -162,12 +162,7 @@ final class ErrorCodec {
     while (name.length() < length && in.remaining() > 0) {
       name.append((char) in.unsignedByte());
     }
-    for (ErrorDetails.Reason reason : ErrorDetails.Reason.values()) {
-      if (reason.name().contentEquals(name)) {
-        return reason;
-      }
-    }
-    return ErrorDetails.None.INSTANCE;
+    return ErrorDetails.Reason.named(name.toString());
   }
 
   private static ErrorDetails failure(ErrorCode code, MessageReader in, ProtocolVersion version) {

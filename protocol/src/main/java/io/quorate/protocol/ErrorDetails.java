@@ -30,6 +30,16 @@ public sealed interface ErrorDetails {
     /** INVALID: the request id was used before. No other INVALID request may have been applied. */
     EXECUTED_BEFORE;
 
+    /** Returns the reason with a name. A later version may have others, which count as none. */
+    public static ErrorDetails named(String name) {
+      for (Reason reason : values()) {
+        if (reason.name().equals(name)) {
+          return reason;
+        }
+      }
+      return None.INSTANCE;
+    }
+
     /** For decoders only: finds the reason in an error of version 0.3.0, which has only a text. */
     public static ErrorDetails ofOldMessage(ErrorCode code, String message) {
       for (Reason reason : values()) {

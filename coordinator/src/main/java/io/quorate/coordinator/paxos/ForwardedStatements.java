@@ -15,6 +15,7 @@ import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Endpoint;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -193,7 +194,7 @@ public final class ForwardedStatements {
     public void failed(RequestFailure failure) {
       release();
       ByteBuf message = reply.begin(128);
-      SerialCodec.writeFailure(message, failure);
+      SerialCodec.writeFailure(message, failure, replicas.has(Feature.SERIAL_REASONS));
       reply.send(message);
     }
   }

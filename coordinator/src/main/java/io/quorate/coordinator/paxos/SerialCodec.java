@@ -2,6 +2,7 @@ package io.quorate.coordinator.paxos;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.lock.Hop;
 import io.quorate.coordinator.replica.ReadCodec;
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  *                                         a function has failed
  *            | 8 | applied u8 | result of a transaction, to the end
  *            | 9 | host id | was proposed u8                 another proposer decides
+ *            | 10 | is overloaded u8 | name reason | message
+ *                                         replaces 2 and 3 with {@code Feature.SERIAL_REASONS}
  *   name    := length u32 | text
  * </pre>
  */
@@ -140,7 +143,7 @@ final class SerialCodec {
     }
   }
 
-  static void writeFailure(ByteBuf out, RequestFailure failure) {
+  static void writeFailure(ByteBuf out, RequestFailure failure, boolean namesReason) {
     switch (failure.details()) {
       case ErrorDetails.Unavailable it ->
           out.writeByte(4)
@@ -161,17 +164,17 @@ final class SerialCodec {
       case ErrorDetails.WriteFailure it ->
           writeUnknown(out, it.consistency(), it.received(), it.required());
       default -> {
+        boolean isOverload = failure.code() == ErrorCode.OVERLOADED;
         if (!failure.hasNoEffect()) {
           writeUnknown(out, ConsistencyLevel.SERIAL, 0, 1);
-        } else {
-          int kind =
-              switch (failure.code()) {
-                case OVERLOADED -> 3;
-                case SERVER_ERROR -> 6;
-                default -> 2;
-              };
-          out.writeByte(kind);
+        } else if (failure.code() == ErrorCode.SERVER_ERROR) {
+          writeText(out.writeByte(6), failure.message());
+        } else if (namesReason) {
+          out.writeByte(10).writeBoolean(isOverload);
+          writeName(out, failure.details() instanceof ErrorDetails.Reason it ? it.name() : "");
           writeText(out, failure.message());
+        } else {
+          writeText(out.writeByte(isOverload ? 3 : 2), failure.message());
         }
       }
     }
@@ -209,14 +212,14 @@ final class SerialCodec {
     return switch (kind) {
       case 0 -> succeeded(new Outcome(false, ReadCodec.readResult(in)));
       case 1 -> succeeded(new Outcome(true, new ReadResult(new byte[] {0}, 0, null)));
-      case 2 -> failed(readRefusal(ErrorCode.INVALID, in));
-      case 3 -> failed(readRefusal(ErrorCode.OVERLOADED, in));
+      case 2 -> failed(readOldRefusal(ErrorCode.INVALID, in));
+      case 3 -> failed(readOldRefusal(ErrorCode.OVERLOADED, in));
       case 4 ->
           failed(
               RequestFailure.unavailable(
                   ConsistencyLevel.ofCode(in.readUnsignedShort()), in.readInt(), in.readInt()));
       case 5 -> failed(readTimeout(in));
-      case 6 -> failed(RequestFailure.notEvaluated(in.toString(StandardCharsets.UTF_8)));
+      case 6 -> failed(RequestFailure.notEvaluated(Internode.text(in)));
       case 7 -> failed(readFunctionFailure(in));
       case 8 ->
           succeeded(
@@ -225,13 +228,18 @@ final class SerialCodec {
         var redirect = new Submission.Redirect(Wire.readId(in), in.readBoolean());
         yield (answer, redirected) -> redirected.accept(redirect);
       }
+      case 10 -> {
+        ErrorCode code = in.readBoolean() ? ErrorCode.OVERLOADED : ErrorCode.INVALID;
+        ErrorDetails reason = ErrorDetails.Reason.named(readName(in));
+        yield failed(new RequestFailure(code, Internode.text(in), reason, true));
+      }
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
     };
   }
 
   /** The format is that of version 0.3.0, which has no field for a reason. */
-  private static RequestFailure readRefusal(ErrorCode code, ByteBuf in) {
-    String message = in.toString(StandardCharsets.UTF_8);
+  private static RequestFailure readOldRefusal(ErrorCode code, ByteBuf in) {
+    String message = Internode.text(in);
     return new RequestFailure(code, message, ErrorDetails.Reason.ofOldMessage(code, message), true);
   }
 
@@ -242,7 +250,7 @@ final class SerialCodec {
             in.readInt(),
             in.readInt(),
             WriteType.CAS);
-    return in.isReadable() ? timeout.withMessage(in.toString(StandardCharsets.UTF_8)) : timeout;
+    return in.isReadable() ? timeout.withMessage(Internode.text(in)) : timeout;
   }
 
   private static RequestFailure readFunctionFailure(ByteBuf in) {
@@ -251,8 +259,7 @@ final class SerialCodec {
     String function = readName(in);
     List<String> types = Wire.readList(in, count, SerialCodec::readName);
     return RequestFailure.ofFunction(
-        in.toString(StandardCharsets.UTF_8),
-        new ErrorDetails.FunctionFailure(keyspace, function, types));
+        Internode.text(in), new ErrorDetails.FunctionFailure(keyspace, function, types));
   }
 
   private static Reply succeeded(Outcome outcome) {

@@ -19,8 +19,26 @@ class SerialCodecTest {
         RequestFailure.ofFunction(
             "/ by zero",
             new ErrorDetails.FunctionFailure("system", "_divide", List.of("int", "bigint")));
+    assertArrives(failure, true);
+  }
+
+  @Test
+  void aReasonDoesNotDependOnTheText() {
+    for (ErrorDetails.Reason reason : ErrorDetails.Reason.values()) {
+      assertArrives(RequestFailure.invalid("other words").because(reason), true);
+      assertArrives(RequestFailure.overloaded("other words").because(reason), true);
+    }
+    assertArrives(RequestFailure.overloaded(RequestFailure.noMemory().message()), true);
+  }
+
+  @Test
+  void theSentenceOfAnOldProposerIsRecognized() {
+    assertArrives(RequestFailure.noMemory(), false);
+  }
+
+  private static void assertArrives(RequestFailure failure, boolean namesReason) {
     ByteBuf message = Unpooled.buffer();
-    SerialCodec.writeFailure(message, failure);
+    SerialCodec.writeFailure(message, failure, namesReason);
     List<Object> told = new ArrayList<>();
     SerialCodec.readReply(message).tell(Callback.of(told::add, told::add), told::add);
     assertThat(told).containsExactly(failure);
