@@ -231,6 +231,22 @@ class GainedRangesTest {
   /** With two replicas, each decision needs the new one. */
   @Test
   void conditionalUpdatesDoNotWaitForTheRemovalOfRows() {
+    decideBeforeTheRowsAreRemoved();
+  }
+
+  /** The fetch may not bring the vote back: the old owners may get the proposal only later. */
+  @Test
+  void aRestartBeforeTheFetchKeepsTheVotes() {
+    int key = decideBeforeTheRowsAreRemoved();
+    nodes.fetches.stall(Long.MAX_VALUE / 2);
+    last.kill();
+    nodes.restart(last);
+    nodes.world.runFor(SECONDS.toNanos(10));
+    assertThat(hasRegister(last, key)).isTrue();
+  }
+
+  /** Returns the key of a conditional update for which the last node has voted. */
+  private int decideBeforeTheRowsAreRemoved() {
     writeOldRows();
     Maintenance maintenance = nodes.cluster.node(last).engine().maintenance();
     maintenance.configure(new CompactionOptions(1, 0, Double.MIN_NORMAL, 1_000));
@@ -252,6 +268,7 @@ class GainedRangesTest {
 
     assertThat(execute(insertion(key))).containsExactly("true");
     assertThat(nodes.trouble(last)).contains("outdated rows");
+    return key;
   }
 
   /** Its catch-up will remove its registers, and may fetch them from a replica that lacks some. */

@@ -47,14 +47,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The node also removes all its Paxos registers of these ranges. Until then, it decides no
  * conditional update there. The other replicas may have deleted their registers, so a proposer
- * would take an old proposal of this node for the latest one, and apply it again.
+ * would take an old proposal of this node for the latest one, and apply it again. A marker on the
+ * disk keeps a restart from removing them a second time, together with the votes since then.
  *
  * <p>Nothing is removed once the fetch has begun, because fetched rows look like outdated ones. A
  * report of the complete fetch may commit at any time, even after a restart of this node. The
  * {@link StreamingLog} of the change exists from the end of the removal on.
  *
  * <p>A node that has started without data removes nothing in its first join, and this guard refuses
- * nothing. After a restart or a cancelled join it is like any other node.
+ * no read. After a restart or a cancelled join it is like any other node.
  *
  * <p>Owned by the first shard. The guard and {@link #troubles} are safe for concurrent use.
  */
@@ -114,7 +115,7 @@ public final class OutdatedRows implements GainGuard {
   public @Nullable Predicate<PartitionRows> outdatedIn(UUID tableId) {
     ClusterMetadata now = node.metadata();
     TableMetadata table = now.isChanging() ? now.table(tableId) : null;
-    if (table == null || !awaitsRemoval(now, table, removedFor)) {
+    if (table == null || !awaitsRemoval(now, table, false)) {
       return null;
     }
     return rows ->
@@ -146,7 +147,7 @@ public final class OutdatedRows implements GainGuard {
     TableMetadata table = now.isChanging() ? now.table(tableId) : null;
     // A node that is left out loses its registers again when it catches up.
     return table != null
-        && (awaitsRemoval(now, table, registersRemovedFor) || isLeftOut(now))
+        && (awaitsRemoval(now, table, true) || isLeftOut(now))
         && !now.hasRows(hostId, table.keyspace(), token);
   }
 
@@ -160,13 +161,14 @@ public final class OutdatedRows implements GainGuard {
   }
 
   private boolean awaitsRemoval(
-      ClusterMetadata metadata, TableMetadata table, Set<Long> completeFor) {
+      ClusterMetadata metadata, TableMetadata table, boolean ofRegisters) {
+    Set<Long> completeFor = ofRegisters ? registersRemovedFor : removedFor;
     for (Transition transition : metadata.transitions()) {
       boolean hasNotFetched =
           transition.receivers().contains(hostId) || transition.absent().contains(hostId);
       Transition.Alteration altered = transition.alteration();
       if (hasNotFetched
-          && !isFirstJoin(transition)
+          && (ofRegisters || !isFirstJoin(transition))
           && (altered == null || altered.keyspace().equals(table.keyspace()))
           && transition.step() == Transition.Step.WRITE_BOTH
           && !completeFor.contains(transition.number())) {
@@ -224,14 +226,17 @@ public final class OutdatedRows implements GainGuard {
     long number = transition.number();
     // After a restart, this node may not know that the change has ended. Its log is deleted then,
     // so it would remove the fetched rows. The flush lets the commit log go of the old rows, too.
-    Procedure beforeRows =
+    Procedure preparation =
         untilDone(number, node.catchUp())
-            .then(untilDone(number, steps().io(node.engine()::flushAll)))
-            .then(untilDone(number, removeRegisters(tokens)))
-            .await(acceptor::forgetRegisters);
+            .then(untilDone(number, steps().io(node.engine()::flushAll)));
+    Procedure registers =
+        untilDone(number, removeRegisters(tokens)).await(acceptor::forgetRegisters);
+    StreamingLog voting = fetchLog.votingMarker();
     return steps()
         .await(node.engine().maintenance()::cancelCleanups)
-        .then(tokens.isEmpty() ? NOTHING : beforeRows)
+        .then(tokens.isEmpty() ? NOTHING : preparation)
+        .then(tokens.isEmpty() || voting.exists() ? NOTHING : registers)
+        .then(untilDone(number, steps().io(voting::create)))
         .run(() -> registersRemovedFor.add(number))
         .forEach(
             tokens.entrySet(),

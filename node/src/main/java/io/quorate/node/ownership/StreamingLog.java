@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
 final class StreamingLog {
   private static final Logger log = LoggerFactory.getLogger(StreamingLog.class);
   private static final String NAME = "streaming-";
+  private static final String VOTING = ".voting";
 
   private final FileSystem files;
   private final Executor background;
@@ -137,7 +138,9 @@ final class StreamingLog {
 
   private static @Nullable Long number(String file) {
     try {
-      return file.startsWith(NAME) ? Long.valueOf(file.substring(NAME.length())) : null;
+      return file.startsWith(NAME)
+          ? Long.valueOf(file.substring(NAME.length()).replace(VOTING, ""))
+          : null;
     } catch (NumberFormatException e) {
       return null; // another file
     }
@@ -172,6 +175,11 @@ final class StreamingLog {
     CRC32C crc = new CRC32C();
     crc.update(body.getBytes(StandardCharsets.UTF_8));
     return Long.toHexString(crc.getValue()) + " " + body;
+  }
+
+  /** Returns an empty file beside this one. It exists before this node votes in the new ranges. */
+  StreamingLog votingMarker() {
+    return new StreamingLog(files, background, Path.of(file + VOTING), transition);
   }
 
   boolean exists() {

@@ -43,6 +43,7 @@ class StreamingLogTest {
     for (long change : List.of(5L, 7L, 12L)) {
       files.replace(DATA.resolve(StreamingLog.name(change)), new byte[] {1});
     }
+    files.replace(DATA.resolve("streaming-1.voting"), new byte[0]);
     files.replace(DATA.resolve("streaming-notes"), new byte[] {1});
     // Transition 12 is newer than the metadata of the node.
     StreamingLog.deleteObsolete(files, Runnable::run, DATA, 10, List.of(7L));
