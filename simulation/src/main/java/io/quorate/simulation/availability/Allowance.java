@@ -252,6 +252,16 @@ final class Allowance {
       need(quorumNanos(sets, node -> stepNanos(coordinator, health.host(node))), null);
     }
     need(nanos, Exemption.METADATA);
+    if (!request.newVoters.isEmpty()) {
+      need(
+          quorumNanos(
+              sets,
+              node ->
+                  request.newVoters.contains(node.hostId())
+                      ? NEVER
+                      : ask(coordinator, node, table)),
+          Exemption.NEW_VOTER);
+    }
     if (!request.kind.isPlainRead()) {
       boolean isGlobal =
           request.levels.contains(ConsistencyLevel.QUORUM)

@@ -1,5 +1,6 @@
 package io.quorate.simulation.availability;
 
+import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.cql.request.ResponseReceiver;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -54,6 +56,7 @@ public final class AvailabilityChecker implements RequestWatch {
   private final Story story;
   private final TrueHealth health;
   private final Set<WatchedRequest> open = new LinkedHashSet<>();
+  private final List<WatchedRequest> begunSerial = new ArrayList<>();
   private final List<WatchedRequest> ended = new ArrayList<>();
   private final List<Unfinished> unfinished = new ArrayList<>();
   private final List<Supplier<String>> violations = new ArrayList<>();
@@ -130,6 +133,9 @@ public final class AvailabilityChecker implements RequestWatch {
     request.metadata = metadata;
     request.dueNanos = request.beginNanos + Allowance.SLACK_NANOS;
     open.add(request);
+    if (request.kind.isSerial()) {
+      begunSerial.add(request);
+    }
     if (request.kind.isSerial() || request.kind == Kind.INCREMENT) {
       unfinished.add(new Unfinished(request));
     }
@@ -160,6 +166,9 @@ public final class AvailabilityChecker implements RequestWatch {
       metadata.keySet().retainAll(cluster.hosts());
       metadata.put(host, node.coordinator().metadata());
     }
+    while (!begunSerial.isEmpty()) {
+      findNewVoters(begunSerial.removeLast());
+    }
     long now = world.nowNanos();
     boolean isDue = now - sampledNanos >= SAMPLE_NANOS;
     if (isDue || (!ended.isEmpty() && ended.stream().anyMatch(AvailabilityChecker::isSuspect))) {
@@ -175,6 +184,27 @@ public final class AvailabilityChecker implements RequestWatch {
       long oldestNanos = open.isEmpty() ? now : open.iterator().next().beginNanos;
       unfinished.forEach(this::finishIfPossible);
       unfinished.removeIf(each -> each.untilNanos < oldestNanos);
+    }
+  }
+
+  /** Only a node that has yet to fetch the rows can be excused, whatever its guard says. */
+  private void findNewVoters(WatchedRequest request) {
+    for (SimulatedHost host : cluster.serving()) {
+      Replicas node = cluster.node(host).parts().data().replicas();
+      ClusterMetadata its = node.ring().metadata();
+      UUID id = node.localHostId();
+      for (WatchedRequest.Rows rows : request.rows) {
+        String keyspace = rows.table().keyspace();
+        long token = rows.tokens().first();
+        if (its.isChanging()
+            && its.table(rows.table().id()) != null
+            && !its.hasRows(id, keyspace, token)
+            && its.holders(keyspace, token).contains(id)
+            && (!its.isKnownReplica(id, keyspace, token)
+                || node.local().guard().mayHaveOutdatedRegisters(rows.table().id(), token))) {
+          request.newVoters.add(id);
+        }
+      }
     }
   }
 

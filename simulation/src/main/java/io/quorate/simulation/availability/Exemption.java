@@ -27,6 +27,11 @@ public enum Exemption {
       "A transaction needs the metadata ring if it is the first of its table, or is paused for a"
           + " backup or a `DROP`",
       "A backup can hold whole transactions only if all nodes agree on those that precede it"),
+  NEW_VOTER(
+      "A node that gains a range votes on its serial requests only when the old owners know of it,"
+          + " and it has dropped its earlier votes there. Both need the metadata ring",
+      "The voters of a consensus must agree on who votes. An outdated vote would apply an old"
+          + " update again"),
   CLOCK(
       "A node whose clock is seconds apart from half of the nodes that it reaches may refuse to give"
           + " timestamps",

@@ -7,8 +7,11 @@ import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.sstable.row.TokenRange;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** One request of a client to its coordinator. A CQL statement may make several of them. */
@@ -94,6 +97,9 @@ final class WatchedRequest {
 
   /** The metadata of each node when the request began. */
   Map<SimulatedHost, ClusterMetadata> metadata = Map.of();
+
+  /** The nodes that could not vote yet when the request began: see {@link Exemption#NEW_VOTER}. */
+  final Set<UUID> newVoters = new HashSet<>();
 
   /** The time at which the request is judged, if it has not ended by then. */
   long dueNanos;
