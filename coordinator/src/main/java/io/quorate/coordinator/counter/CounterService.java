@@ -31,7 +31,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * for the increments of other nodes. Safe for use from every shard.
  */
 public final class CounterService {
-  /** A leader waits this long for metadata. Then the coordinator asks the next one. */
+  /**
+   * A leader waits this long for metadata. Then the coordinator asks the next one. Over a slow link
+   * the wait is in vain, which costs one round trip more.
+   */
   private static final long METADATA_WAIT_NANOS = 20_000_000;
 
   private final Randomness random;

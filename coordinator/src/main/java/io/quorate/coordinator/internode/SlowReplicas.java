@@ -34,6 +34,7 @@ public final class SlowReplicas {
   /** A smaller difference shows nothing. Scans differ more in their work than reads by key. */
   private static final long MARGIN_NANOS = 1_000_000;
 
+  /** Like the margin above, it only orders the replicas: no request fails because of it. */
   private static final long SCAN_MARGIN_NANOS = 10_000_000;
 
   /** The response times of one replica. */

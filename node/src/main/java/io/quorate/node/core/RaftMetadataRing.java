@@ -61,7 +61,10 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   /** The time limit of an attempt of {@link #awaitRecovery}. */
   private static final long RECOVERY_NANOS = 10_000_000_000L;
 
-  /** The first attempt usually fails at once, because the node has not heard the leader yet. */
+  /**
+   * The pause between attempts; slow links only need more of them. The first attempt usually fails
+   * at once, because the node has not heard the leader yet.
+   */
   private static final long RECOVERY_PAUSE_NANOS = 500_000_000;
 
   private final Environment environment;

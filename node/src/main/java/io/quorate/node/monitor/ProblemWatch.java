@@ -53,7 +53,10 @@ public final class ProblemWatch {
   private static final long REPORTED_NANOS = TimeUnit.SECONDS.toNanos(25);
   private static final long DISK_ERROR_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final long LONG_COMPACTION_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  /** Far more than any link or sync takes. Only an alert depends on it. */
   private static final long LAG_MILLIS = TimeUnit.MINUTES.toMillis(2);
+
   private static final long OLD_HINT_MILLIS = TimeUnit.HOURS.toMillis(1);
   private static final long FUTURE_MICROS = TimeUnit.HOURS.toMicros(1);
   private static final double LITTLE_SPACE = 0.1;
