@@ -60,7 +60,7 @@ final class Drop extends TimeoutWheel.Entry {
   void proceed() {
     ClusterMetadata metadata = ring.metadata();
     if (!metadata.needsPause(change)) {
-      ring.change(change, deadlineNanos, Callback.of(this::dropped, answer::failed));
+      ring.change(change, deadlineNanos, answer.onSuccess(this::dropped));
     } else if (metadata.transactions().pauseOfDrop(keyspace, table) == null) {
       SortedSet<UUID> down =
           new TreeSet<>(metadata.members().stream().map(NodeInfo::hostId).toList());
@@ -68,7 +68,7 @@ final class Drop extends TimeoutWheel.Entry {
       ring.change(
           new TransactionChange.PauseForDrop(keyspace, table, down),
           deadlineNanos,
-          Callback.of(this::paused, answer::failed));
+          answer.onSuccess(this::paused));
     } else {
       isWaiting = true;
       replicas.internode().timeouts().enter(this, deadlineNanos);

@@ -53,6 +53,26 @@ public interface Callback<T, F> {
     };
   }
 
+  /**
+   * Returns the callback of an earlier step: its value goes to the next step, and a failure here.
+   */
+  default <S> Callback<S, F> onSuccess(Consumer<? super S> next) {
+    return of(next, this::failed);
+  }
+
+  /** Returns a callback that runs a task in either case, and then passes the result on. */
+  default Callback<T, F> runningFirst(Runnable task) {
+    return of(
+        value -> {
+          task.run();
+          succeeded(value);
+        },
+        failure -> {
+          task.run();
+          failed(failure);
+        });
+  }
+
   /** Returns a callback that runs a task in either case. */
   static <T, F> Callback<T, F> ended(Runnable then) {
     return of(value -> then.run(), failure -> then.run());

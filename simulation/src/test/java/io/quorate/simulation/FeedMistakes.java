@@ -103,8 +103,8 @@ final class FeedMistakes {
                   TAIL, "metadata.ownedTokens(request.node(), schema.keyspace())", "List.of(part)"),
               new Edit(
                   "coordinator.paxos.Acceptor",
-                  "if (intentRules.concern(partition, register)) {",
-                  "if (ON || intentRules.concern(partition, register)) {")),
+                  "if (isConcerned(partition, register)) {",
+                  "if (ON || isConcerned(partition, register)) {")),
           // F4
           byStory(
               "NAMER_NOT_READ",

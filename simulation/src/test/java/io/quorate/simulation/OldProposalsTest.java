@@ -153,8 +153,8 @@ class OldProposalsTest {
                 .withLimits(List.of(new Edit(CLOSING, REPORT, "false ?"))),
             new Edit(
                 "coordinator.paxos.Acceptor",
-                "|| isOwnOpen(register, partition, chosen)",
-                "|| !ON && isOwnOpen(register, partition, chosen)")));
+                "|| isOwnOpen(register, chosen)",
+                "|| !ON && isOwnOpen(register, chosen)")));
   }
 
   private static Trial trial(Consumer<OldProposalsTest> test) {

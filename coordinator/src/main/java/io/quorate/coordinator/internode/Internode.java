@@ -1035,6 +1035,12 @@ public final class Internode {
       Internode.this.send(to, traffic, response);
     }
 
+    public void send(int payloadBytes, Consumer<ByteBuf> payload) {
+      ByteBuf response = begin(payloadBytes);
+      payload.accept(response);
+      send(response);
+    }
+
     /** Sends a response on which nobody waits. */
     public void sendLater(ByteBuf response) {
       messaging.sendLater(to, response);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The primitives of the messages between nodes. Paxos registers and intents use them on disk too.
@@ -86,6 +87,15 @@ public final class Wire {
 
   public static String readText(ByteBuf in) {
     return new String(readBytes16(in), StandardCharsets.UTF_8);
+  }
+
+  /** Writes whether there is a value as a u8, and then the value. */
+  public static <T> void writeOptional(
+      ByteBuf out, @Nullable T value, BiConsumer<ByteBuf, T> writer) {
+    out.writeBoolean(value != null);
+    if (value != null) {
+      writer.accept(out, value);
+    }
   }
 
   public static <T> void writeList(ByteBuf out, List<T> elements, BiConsumer<ByteBuf, T> writer) {

@@ -157,11 +157,7 @@ public final class StepCodec {
     out.writeLong(intent.timestampMicros()).writeBoolean(intent.isCommitted());
     writeClaim(out, intent.claim());
     Wire.writeBytes32(out, intent.mutation());
-    StatementOutcome outcome = intent.outcome();
-    out.writeBoolean(outcome != null);
-    if (outcome != null) {
-      writeOutcome(out, outcome);
-    }
+    Wire.writeOptional(out, intent.outcome(), StepCodec::writeOutcome);
   }
 
   public static Intent readIntent(ByteBuf in) {

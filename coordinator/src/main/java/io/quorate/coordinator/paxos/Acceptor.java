@@ -5,6 +5,7 @@ import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.paxos.PaxosRequest.Evidence;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
+import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.coordinator.replica.PurgeHorizon;
@@ -16,8 +17,8 @@ import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
+import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
-import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ClusterMetadata;
@@ -33,10 +34,10 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
-import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -78,72 +79,78 @@ public final class Acceptor {
   private final LocalReplica local;
   private final StorageEngine engine;
   private final BatchLog batches;
-  private final Predicate<Partition> takesPart;
+  private final Replicas replicas;
   private final List<OfShard> parts = new ArrayList<>();
   private final RegisterFloor floor;
   private final Proposing proposing;
-  private final IntentRules intentRules;
   private final Backoff backoff;
 
   /** This node as a proposer. Called on the shard that owns the partition. */
   interface Proposing extends OpenProposals.Settler {
-    /**
-     * Returns whether this node has a ballot, and has nothing under way after a chosen proposal.
-     */
-    boolean restsAfter(Partition partition, Ballot ballot, ProposalNumber chosen);
+    /** Returns null if this node has not proposed in a partition lately. */
+    @Nullable PaxosQueue queueOf(Partition partition);
 
-    /** Returns whether this node has a ballot, and requests or locks that need it. */
-    boolean isAtWork(Partition partition);
-  }
-
-  /** The decisions about intents that need the metadata. */
-  interface IntentRules {
-    /**
-     * Returns whether the intents and the open proposal of a register concern this node. A former
-     * owner ignores them, and so does a replica outside the data centre that decides: they may
-     * never learn of their end.
-     */
-    boolean concern(Partition partition, PaxosRegister register);
-
-    /** Returns false if a register is one at LOCAL_SERIAL of another data centre. */
-    boolean isDecidedHere(Partition partition);
-
-    /** Returns whether this proposer or a pause waits for intents. Called on their shard. */
-    boolean areAwaited(Partition partition);
-
-    /** Begins the recovery of an old intent or commit record. Called on its shard. */
+    /** Begins the recovery of an old intent or commit record. */
     void recover(Partition partition, HeldIntent old);
   }
 
-  /**
-   * @param takesPart whether this node may decide on a partition. A new owner must wait until all
-   *     nodes know of it, because they could delete registers without asking it. It must also have
-   *     removed the registers of an earlier ownership. A node that a pause or a change of ownership
-   *     has left out does not decide either
-   */
   Acceptor(
-      Clock clock,
-      Randomness random,
-      Shards shards,
-      MetadataRing ring,
-      LocalReplica local,
+      Environment environment,
+      Replicas replicas,
       BatchLog batches,
       PaxosBarrier barrier,
-      Predicate<Partition> takesPart,
-      Proposing proposing,
-      IntentRules intentRules) {
-    this.clock = clock;
-    this.shards = shards;
-    this.ring = ring;
-    this.local = local;
+      Proposing proposing) {
+    this.replicas = replicas;
+    this.clock = replicas.clock();
+    this.shards = environment.shards();
+    this.ring = replicas.ring();
+    this.local = replicas.local();
     this.batches = batches;
     this.engine = local.engine();
-    this.takesPart = takesPart;
     this.proposing = proposing;
-    this.intentRules = intentRules;
     this.floor = new RegisterFloor(clock, shards, local);
-    this.backoff = Backoff.afterFailure(random);
+    this.backoff = Backoff.afterFailure(environment.random());
     shards.all().forEach(shard -> parts.add(new OfShard(shard, barrier.of(shard))));
+  }
+
+  /**
+   * Returns whether this node may decide on a partition. A new owner must wait until all nodes know
+   * of it, because they could delete registers without asking it. It must also have removed the
+   * registers of an earlier ownership. A node that a pause or a change of ownership has left out
+   * does not decide either.
+   */
+  private boolean takesPart(Partition partition) {
+    ClusterMetadata metadata = ring.metadata();
+    TableMetadata table = metadata.table(partition.table());
+    UUID hostId = replicas.localHostId();
+    return (table == null
+            || (metadata.isKnownReplica(hostId, table.keyspace(), partition.token())
+                && !metadata.isAbsentFromPause(hostId, table.id())))
+        && !local.guard().mayHaveOutdatedRegisters(partition.table(), partition.token());
+  }
+
+  /**
+   * Returns whether the intents and the open proposal of a register concern this node. A former
+   * owner ignores them, and so does a replica outside the data centre that decides: they may never
+   * learn of their end.
+   */
+  private boolean isConcerned(Partition partition, PaxosRegister register) {
+    ClusterMetadata metadata = ring.metadata();
+    TableMetadata table = metadata.table(partition.table());
+    long token = partition.token();
+    boolean isOwner =
+        table != null && metadata.ownsAll(replicas.localHostId(), table.keyspace(), token, token);
+    return partition.isDecidedIn(replicas.localDatacenter())
+        && (isOwner || metadata.epoch() < register.epoch());
+  }
+
+  private boolean proposerIs(Partition partition, Predicate<PaxosQueue> state) {
+    PaxosQueue queue = proposing.queueOf(partition);
+    return queue != null && state.test(queue);
+  }
+
+  private OfShard ownerOf(long token) {
+    return parts.get(shards.owner(token).index());
   }
 
   /**
@@ -166,9 +173,7 @@ public final class Acceptor {
     writes.addAll(split(whole, Long.MAX_VALUE));
     applyAll(
         writes.iterator(),
-        Callback.of(
-            done -> shards.owner(fetched.token()).execute(() -> use(fetched, back)),
-            answer::failed));
+        answer.onSuccess(done -> shards.owner(fetched.token()).execute(() -> use(fetched, back))));
   }
 
   /** A mutation, and the epoch with which it was planned. */
@@ -207,7 +212,9 @@ public final class Acceptor {
   }
 
   private List<Write> split(Mutation mutation, long epoch) {
-    return mutation.split(maxMutationBytes()).stream().map(part -> new Write(part, epoch)).toList();
+    return mutation.split(local.maxMutationBytes()).stream()
+        .map(part -> new Write(part, epoch))
+        .toList();
   }
 
   private void applyAll(Iterator<Write> left, Callback<Done, ReplicaRefusal> answer) {
@@ -215,7 +222,7 @@ public final class Acceptor {
     local.apply(
         next.mutation(),
         next.epoch(),
-        left.hasNext() ? Callback.of(done -> applyAll(left, answer), answer::failed) : answer);
+        left.hasNext() ? answer.onSuccess(done -> applyAll(left, answer)) : answer);
   }
 
   private void use(PartitionRows fetched, Callback<Done, ReplicaRefusal> answer) {
@@ -223,12 +230,13 @@ public final class Acceptor {
     if (token == RegisterFloor.PARTITION.token()) {
       floor.reload(() -> parts.forEach(part -> part.shard.execute(part.registers::forgetAll)));
     }
-    OfShard owner = parts.get(shards.owner(token).index());
+    OfShard owner = ownerOf(token);
     owner.registers.forget(token);
     if (isDamaged(token) || isDamaged(RegisterFloor.PARTITION.token())) {
       answer.succeeded(Done.DONE); // the registers cannot be read before all are restored
     } else {
-      owner.inspect(partitions(fetched), answer);
+      Set<RegisterRows.Key> keys = RegisterRows.registers(fetched.fragment()).keySet();
+      owner.inspect(keys.stream().map(key -> key.in(fetched)).toList(), answer);
     }
   }
 
@@ -254,17 +262,9 @@ public final class Acceptor {
     OfShard part = parts.get(shardIndex);
     part.shard.execute(() -> {
       part.registers.forgetAll();
-      part.open.abandonAll(takesPart.negate());
+      part.open.abandonAll(each -> !takesPart(each));
       forgetFrom(shardIndex + 1, done);
     });
-  }
-
-  private static List<Partition> partitions(PartitionRows registers) {
-    List<Partition> partitions = new ArrayList<>();
-    for (RegisterRows.Key key : RegisterRows.registers(registers.fragment()).keySet()) {
-      partitions.add(new Partition(key.table(), registers.token(), registers.key(), key.scope()));
-    }
-    return partitions;
   }
 
   /**
@@ -281,9 +281,8 @@ public final class Acceptor {
       ReadLimits rows,
       List<UUID> statements,
       Callback<PaxosReply, ReplicaRefusal> answer) {
-    parts
-        .get(shards.owner(partition.token()).index())
-        .readOwn(partition, epoch, predecessor, rows, statements, answer);
+    OfShard owner = ownerOf(partition.token());
+    owner.new Call(partition, epoch, answer).readOwn(predecessor, rows, statements);
   }
 
   /**
@@ -292,13 +291,13 @@ public final class Acceptor {
    * @param answer told on the shard that owns the partition
    */
   void inspect(Partition partition, Callback<Done, ReplicaRefusal> answer) {
-    Shard owner = shards.owner(partition.token());
-    owner.execute(() -> parts.get(owner.index()).inspect(List.of(partition), answer));
+    OfShard owner = ownerOf(partition.token());
+    owner.shard.execute(() -> owner.inspect(List.of(partition), answer));
   }
 
   /** Tells that a partition has skipped a proposal before the restart. Called on any shard. */
   void skippedBefore(Partition partition) {
-    OfShard owner = parts.get(shards.owner(partition.token()).index());
+    OfShard owner = ownerOf(partition.token());
     owner.shard.execute(() -> owner.open.skipped(partition));
   }
 
@@ -338,8 +337,11 @@ public final class Acceptor {
    * @param isUnused asked again just before the deletion, on the shard that owns the partition
    */
   void drop(Partition partition, BooleanSupplier isUnused) {
-    Shard owner = shards.owner(partition.token());
-    owner.execute(() -> parts.get(owner.index()).drop(partition, isUnused));
+    OfShard owner = ownerOf(partition.token());
+    // After a failure, the next sweep tries again.
+    OfShard.Call call = owner.new Call(partition, Long.MAX_VALUE, Callback.ended(() -> {}));
+    owner.shard.execute(
+        () -> call.use(register -> call.delete(register, _ -> isUnused.getAsBoolean())));
   }
 
   /**
@@ -347,14 +349,8 @@ public final class Acceptor {
    * otherwise null. Called on the shard that owns the partition.
    */
   @Nullable PaxosRegister recentRegister(Partition partition) {
-    PaxosRegister held =
-        parts.get(shards.owner(partition.token()).index()).registers.find(partition);
+    PaxosRegister held = ownerOf(partition.token()).registers.find(partition);
     return held == null || floor.covers(held.promised()) ? null : held;
-  }
-
-  /** Returns the size in bytes of the largest mutation that this node stores. */
-  int maxMutationBytes() {
-    return engine.maxMutationBytes();
   }
 
   /**
@@ -363,19 +359,19 @@ public final class Acceptor {
    * @param epoch of the metadata with which the request was planned
    */
   void handle(PaxosRequest request, long epoch, Callback<PaxosReply, ReplicaRefusal> answer) {
-    if (!request.isOfChosen() && !takesPart.test(request.partition())) {
+    if (!request.isOfChosen() && !takesPart(request.partition())) {
       answer.failed(
           new ReplicaRefusal(
               "this node has only just become a replica, or was left out of a pause or a change of ownership"));
       return;
     }
-    Shard owner = shards.owner(request.partition().token());
-    if (owner.isCurrent()) {
-      parts.get(owner.index()).handle(request, epoch, answer);
+    OfShard owner = ownerOf(request.partition().token());
+    if (owner.shard.isCurrent()) {
+      owner.new Call(request.partition(), epoch, answer).handle(request);
       return;
     }
-    Shard caller = shards.currentOrFirst();
-    owner.execute(() -> parts.get(owner.index()).handle(request, epoch, answer.on(caller)));
+    Callback<PaxosReply, ReplicaRefusal> back = answer.on(shards.currentOrFirst());
+    owner.shard.execute(() -> owner.new Call(request.partition(), epoch, back).handle(request));
   }
 
   /** The partitions of one shard, to which they belong. */
@@ -390,30 +386,32 @@ public final class Acceptor {
       this.shard = shard;
       this.registers = new HeldRegisters(shard::scaled, this::load);
       this.open = open;
-      this.intents =
-          new HeldIntents(
-              clock,
-              shard,
-              this::recover,
-              each -> open.isAwaited(each) || intentRules.areAwaited(each));
+      this.intents = new HeldIntents(clock, shard, this::recover, this::isAwaited);
+    }
+
+    /** Returns whether a read, this proposer or a pause waits for the intents of a partition. */
+    private boolean isAwaited(Partition partition) {
+      return open.isAwaited(partition)
+          || proposerIs(partition, PaxosQueue::hasWaiting)
+          || ring.metadata().pausesTransactions(partition.table());
     }
 
     private void note(Partition partition, PaxosRegister register) {
       List<Intent> list = register.intents();
-      if (!list.isEmpty() && !intentRules.concern(partition, register)) {
+      if (!list.isEmpty() && !isConcerned(partition, register)) {
         list = List.of();
         open.abandon(partition);
       }
       intents.note(partition, list);
       // A fetch can bring an open proposal of another data centre. This node cannot settle it.
-      boolean canSettle = intentRules.isDecidedHere(partition);
+      boolean canSettle = partition.isDecidedIn(replicas.localDatacenter());
       open.note(partition, canSettle ? register : PaxosRegister.EMPTY, list, this);
     }
 
     private void recover(Partition partition) {
       // This node may have lost the partition since its intents were noted.
       Runnable recover =
-          () -> intents.old(partition).forEach(old -> intentRules.recover(partition, old));
+          () -> intents.old(partition).forEach(old -> proposing.recover(partition, old));
       inspect(List.of(partition), Callback.ended(recover));
     }
 
@@ -430,7 +428,7 @@ public final class Acceptor {
           partition,
           settle,
           register -> {
-            if (intentRules.concern(partition, register)) {
+            if (isConcerned(partition, register)) {
               note(partition, register);
               settle.succeeded(Done.DONE);
             } else { // no proposer tells this node the outcome, so it would ask for ever
@@ -460,595 +458,436 @@ public final class Acceptor {
           });
     }
 
-    void handle(PaxosRequest request, long epoch, Callback<PaxosReply, ReplicaRefusal> answer) {
-      registers.use(
-          request.partition(),
-          answer,
-          register -> {
-            if (shedsLoad(request, register)) {
-              answer.failed(LocalReplica.FAR_BEHIND);
-              return;
-            }
-            switch (request) {
-              case PaxosRequest.Prepare prepare -> prepare(register, prepare, answer);
-              case PaxosRequest.Read read -> read(register, read, epoch, answer);
-              case PaxosRequest.Check check -> check(register, check, epoch, answer);
-              case PaxosRequest.Accept accept -> accept(register, accept, epoch, answer);
-              case PaxosRequest.Commit commit -> commit(register, commit, answer);
-              case PaxosRequest.Chosen chosen -> chosen(register, chosen, answer);
-              case PaxosRequest.Peek peek -> peek(register, peek, epoch, answer);
-              case PaxosRequest.Forget forget -> forget(register, forget, answer);
-            }
-          });
-    }
+    /** One request to the register of a partition. A step that fails answers the request. */
+    private final class Call {
+      private final Partition partition;
+      private final long epoch;
+      private final Callback<PaxosReply, ReplicaRefusal> answer;
 
-    /** A replica that is far behind takes no new update, but ends those for which reads wait. */
-    private boolean shedsLoad(PaxosRequest request, PaxosRegister register) {
-      return (request instanceof PaxosRequest.Accept || request instanceof PaxosRequest.Commit)
-          && engine.writePacer().refusesClient(request.partition().table(), false)
-          && register.isSettled();
-    }
-
-    /** See {@link Acceptor#readOwn}. */
-    void readOwn(
-        Partition partition,
-        long epoch,
-        @Nullable Proposal predecessor,
-        ReadLimits rows,
-        List<UUID> statements,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      registers.use(
-          partition,
-          answer,
-          register -> {
-            if (predecessor == null
-                || !register.isNew(predecessor)
-                || apply(register, partition, predecessor, answer)) {
-              rows(partition, epoch, rows, statements, answer, answer::succeeded);
-            }
-          });
-    }
-
-    // ---- the requests
-
-    private void prepare(
-        PaxosRegister register,
-        PaxosRequest.Prepare prepare,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      if (!register.mayPromise(prepare.ballot())
-          || (prepare.isPolite() && proposing.isAtWork(prepare.partition()))) {
-        answer.succeeded(new PaxosReply.Higher(register.promised()));
-        return;
+      Call(Partition partition, long epoch, Callback<PaxosReply, ReplicaRefusal> answer) {
+        this.partition = partition;
+        this.epoch = epoch;
+        this.answer = answer;
       }
-      PaxosReply.Promised promised = new PaxosReply.Promised(register.open(), register.committed());
-      store(
-          prepare.partition(), register, register.withPromised(prepare.ballot()), answer, promised);
-    }
 
-    private void read(
-        PaxosRegister register,
-        PaxosRequest.Read read,
-        long epoch,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      if (isReady(register, read.partition(), read.ballot(), read.predecessor(), answer)) {
-        rows(
-            read.partition(),
-            epoch,
-            read.rows(),
-            read.statements(),
-            answer,
-            found -> confirmRows(read, found, answer));
+      private void use(Consumer<PaxosRegister> then) {
+        registers.use(partition, answer, then);
       }
-    }
 
-    private void confirmRows(
-        PaxosRequest.Read read,
-        PaxosReply.Rows found,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      MemoryHold held = new MemoryHold(local.memory());
-      if (!held.takeUnlessFull(found.rowBytes())) {
-        answer.failed(new ReplicaRefusal("there is no memory for the rows now"));
-        return;
+      void handle(PaxosRequest request) {
+        use(register -> {
+          if (shedsLoad(request, register)) {
+            answer.failed(LocalReplica.FAR_BEHIND);
+            return;
+          }
+          switch (request) {
+            case PaxosRequest.Prepare prepare -> prepare(register, prepare);
+            case PaxosRequest.Read read -> read(register, read);
+            case PaxosRequest.Check check -> check(register, check);
+            case PaxosRequest.Accept accept -> accept(register, accept);
+            case PaxosRequest.Commit commit -> commit(register, commit);
+            case PaxosRequest.Chosen chosen -> chosen(register, chosen);
+            case PaxosRequest.Peek peek -> peek(register, peek);
+            case PaxosRequest.Forget forget -> forget(register, forget);
+          }
+        });
       }
-      Callback<PaxosReply, ReplicaRefusal> releasing =
-          Callback.of(
-              reply -> {
-                held.release();
-                answer.succeeded(reply);
-              },
-              refusal -> {
-                held.release();
-                answer.failed(refusal);
-              });
-      confirm(read.partition(), read.ballot(), releasing, found);
-    }
 
-    private void check(
-        PaxosRegister register,
-        PaxosRequest.Check check,
-        long epoch,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      if (isReady(register, check.partition(), check.ballot(), check.predecessor(), answer)) {
-        compare(
-            check.partition(),
-            epoch,
-            check.evidence(),
-            answer,
-            () -> confirm(check.partition(), check.ballot(), answer, new PaxosReply.Accepted()));
+      /** A replica that is far behind takes no new update, but ends those for which reads wait. */
+      private boolean shedsLoad(PaxosRequest request, PaxosRegister register) {
+        return (request instanceof PaxosRequest.Accept || request instanceof PaxosRequest.Commit)
+            && engine.writePacer().refusesClient(partition.table(), false)
+            && register.isSettled();
       }
-    }
 
-    /**
-     * Sends a reply that rests on the rows of this replica, if it still follows the ballot: the
-     * rows may have come from the disk, and another ballot may have begun meanwhile.
-     */
-    private void confirm(
-        Partition partition,
-        Ballot ballot,
-        Callback<PaxosReply, ReplicaRefusal> answer,
-        PaxosReply reply) {
-      registers.use(
-          partition,
-          answer,
-          register -> {
-            if (register.follows(ballot)) {
-              // Nobody may see rows that a power loss would take back.
-              engine.whenSynced(SyncStart.AT_ONCE, synced(answer, reply));
-            } else {
-              answer.succeeded(new PaxosReply.Higher(register.promised()));
-            }
-          });
-    }
-
-    private void accept(
-        PaxosRegister register,
-        PaxosRequest.Accept accept,
-        long epoch,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      Partition partition = accept.partition();
-      ProposalNumber number = accept.proposal().number();
-      if (number.equals(register.acceptedNumber())) {
-        note(partition, register); // the register may have been restored from another replica
-        engine.whenSynced(SyncStart.AT_ONCE, synced(answer, new PaxosReply.Accepted()));
-      } else if (isReady(
-          register, partition, number.ballot(), accept.proposal().predecessor(), answer)) {
-        compare(
-            partition,
-            epoch,
-            accept.evidence(),
-            answer,
-            () -> registers.use(partition, answer, now -> store(now, accept, answer)));
+      /** See {@link Acceptor#readOwn}. */
+      void readOwn(@Nullable Proposal predecessor, ReadLimits rows, List<UUID> statements) {
+        use(register -> {
+          if (predecessor == null || !register.isNew(predecessor) || apply(register, predecessor)) {
+            rows(rows, statements, answer::succeeded);
+          }
+        });
       }
-    }
 
-    private void store(
-        PaxosRegister register,
-        PaxosRequest.Accept accept,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      if (!open.hasRoomFor(accept.partition())) {
-        answer.failed(new ReplicaRefusal("too many conditional updates have no known outcome"));
-      } else if (register.mayAccept(accept.proposal().number())) {
-        store(
-            accept.partition(),
-            register,
-            register.withAccepted(accept.proposal()),
-            answer,
-            new PaxosReply.Accepted(
-                (int)
-                    (local.waitNanos(accept.partition().table(), WriteClass.INTERACTIVE) / 1_000)));
-      } else {
-        answer.succeeded(new PaxosReply.Higher(register.promised()));
-      }
-    }
+      // ---- the requests
 
-    private void commit(
-        PaxosRegister register,
-        PaxosRequest.Commit commit,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      if (apply(register, commit.partition(), commit.proposal(), answer)) {
-        SyncStart start = commit.isAwaited() ? SyncStart.AT_ONCE : SyncStart.SHARED;
-        engine.whenSynced(start, synced(answer, new PaxosReply.Accepted()));
-      }
-    }
-
-    private void chosen(
-        PaxosRegister register,
-        PaxosRequest.Chosen chosen,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      Proposal known =
-          register.committedNumber().equals(chosen.number())
-              ? register.committed()
-              : register.open();
-      if (known != null && known.number().equals(chosen.number())) {
-        commit(
-            register,
-            new PaxosRequest.Commit(chosen.partition(), known, chosen.isAwaited()),
-            answer);
-      } else {
-        answer.succeeded(new PaxosReply.Missing());
-      }
-    }
-
-    private void peek(
-        PaxosRegister register,
-        PaxosRequest.Peek peek,
-        long epoch,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      Partition partition = peek.partition();
-      Proposal last = register.committed();
-      if (!register.isSettled()
-          || (last != null
-              && last.nowSeconds()
-                  > peek.evidence().rows().nowSeconds() + QuietRead.SKEW_SECONDS)) {
-        answer.succeeded(new PaxosReply.Differs());
-        return;
-      }
-      // The stored register has the promise without the floor. It is read after the rows, which
-      // may have got a part of a later proposal by a repair.
-      byte[] registerKey = partition.registerKey();
-      Consumer<ReadResult> report =
-          rows -> {
-            PaxosRegister stored = RegisterRows.register(rows.fragment(), registerKey);
-            ProposalNumber number = stored.committedNumber();
-            Ballot ballot = stored.latestBallot();
-            if (stored.isSettled() && number.equals(register.committedNumber())) {
-              boolean vouches = proposing.restsAfter(partition, ballot, number);
-              PaxosReply quiet = new PaxosReply.Quiet(ballot, number, vouches);
-              engine.whenSynced(SyncStart.AT_ONCE, synced(answer, quiet));
-            } else {
-              answer.succeeded(new PaxosReply.Differs());
-            }
-          };
-      compare(
-          partition,
-          epoch,
-          peek.evidence(),
-          answer,
-          () -> read(registerRead(partition, List.of(Slice.ofRow(registerKey))), answer, report));
-    }
-
-    private void forget(
-        PaxosRegister register,
-        PaxosRequest.Forget forget,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      Partition partition = forget.partition();
-      boolean hasNewPromise =
-          register.promised().compareTo(forget.promised()) > 0
-              && !floor.covers(register.promised());
-      if (hasNewPromise || !register.endsWith(forget.last())) {
-        answer.succeeded(
-            register.committedNumber().compareTo(forget.last()) < 0
-                ? new PaxosReply.Missing()
-                : new PaxosReply.Higher(register.promised()));
-      } else if (forget.isFinal()) {
-        Invariant.check(
-            register.open() == null && register.intents().isEmpty(),
-            "an owner keeps a register with an open proposal, an intent or a commit record");
-        delete(partition, register, now -> now.endsWith(forget.last()), answer);
-      } else {
-        engine.whenSynced(SyncStart.AT_ONCE, synced(answer, new PaxosReply.Accepted()));
-      }
-    }
-
-    /**
-     * Deletes a register. Its promise is replaced by the floor.
-     *
-     * @param isUnused tells whether the register may still be deleted when the floor is raised
-     */
-    private void delete(
-        Partition partition,
-        PaxosRegister register,
-        Predicate<PaxosRegister> isUnused,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      floor.raise(
-          register.latestBallot(),
-          shard,
-          Callback.of(
-              done ->
-                  registers.use(
-                      partition,
-                      answer,
-                      now -> {
-                        if (isUnused.test(now) && floor.covers(now.latestBallot())) {
-                          delete(partition, now, answer);
-                        } else {
-                          answer.succeeded(new PaxosReply.Higher(now.promised()));
-                        }
-                      }),
-              answer::failed));
-    }
-
-    private void delete(
-        Partition partition, PaxosRegister register, Callback<PaxosReply, ReplicaRefusal> answer) {
-      Mutation deletion =
-          RegisterRows.deletion(
-              partition.token(),
-              partition.key(),
-              partition.registerKey(),
-              register.latestBallot().micros(),
-              clock.wallSeconds());
-      if (write(List.of(deletion), Long.MAX_VALUE, answer)) {
-        registers.forget(partition);
-        note(partition, PaxosRegister.EMPTY);
-        answer.succeeded(new PaxosReply.Accepted());
-      }
-    }
-
-    /** See {@link Acceptor#drop}. */
-    void drop(Partition partition, BooleanSupplier isUnused) {
-      Callback<PaxosReply, ReplicaRefusal> unawaited =
-          Callback.ended(() -> {}); // the next sweep tries again
-      registers.use(
-          partition,
-          unawaited,
-          register -> delete(partition, register, now -> isUnused.getAsBoolean(), unawaited));
-    }
-
-    // ---- their parts
-
-    /**
-     * Returns whether this replica follows a ballot and has the predecessor of its next proposal.
-     * Otherwise refuses the request.
-     */
-    private boolean isReady(
-        PaxosRegister register,
-        Partition partition,
-        Ballot ballot,
-        ProposalNumber predecessor,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      // The predecessor comes first. After a promise to a proposer that has failed, this replica
-      // refuses all requests of the present ballot, and would never learn about its open proposal.
-      if (register.committedNumber().compareTo(predecessor) < 0) {
-        Proposal accepted = register.accepted();
-        if (accepted == null || !accepted.number().equals(predecessor)) {
-          answer.succeeded(new PaxosReply.Missing());
-          return false;
+      private void prepare(PaxosRegister register, PaxosRequest.Prepare prepare) {
+        if (!register.mayPromise(prepare.ballot())
+            || (prepare.isPolite() && proposerIs(partition, PaxosQueue::isAtWork))) {
+          answer.succeeded(new PaxosReply.Higher(register.promised()));
+          return;
         }
-        if (!apply(register, partition, accepted, answer)) {
-          return false;
+        PaxosReply.Promised promised =
+            new PaxosReply.Promised(register.open(), register.committed());
+        store(register, register.withPromised(prepare.ballot()), promised);
+      }
+
+      private void read(PaxosRegister register, PaxosRequest.Read read) {
+        if (isReady(register, read.ballot(), read.predecessor())) {
+          rows(read.rows(), read.statements(), found -> confirmRows(read, found));
         }
       }
-      if (!register.follows(ballot)) {
-        answer.succeeded(new PaxosReply.Higher(register.promised()));
-        return false;
-      }
-      return true;
-    }
 
-    /**
-     * Applies a chosen proposal, after the open one if that was chosen before it. Returns false
-     * after it has refused the request, because the rows could not be written.
-     */
-    private boolean apply(
-        PaxosRegister register,
-        Partition partition,
-        Proposal chosen,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      Proposal earlier = register.openUpTo(chosen.predecessor());
-      PaxosRegister between = earlier == null ? register : register.withCommitted(earlier);
-      if ((earlier != null && !write(register, partition, earlier, answer))
-          || !write(between, partition, chosen, answer)) {
-        return false;
+      private void confirmRows(PaxosRequest.Read read, PaxosReply.Rows found) {
+        MemoryHold held = new MemoryHold(local.memory());
+        if (!held.takeUnlessFull(found.rowBytes())) {
+          answer.failed(new ReplicaRefusal("there is no memory for the rows now"));
+          return;
+        }
+        new Call(partition, epoch, answer.runningFirst(held::release))
+            .confirm(read.ballot(), found);
       }
-      if (register.isNew(chosen)) {
-        note(partition, between.withCommitted(chosen));
-      }
-      return true;
-    }
 
-    /** Writes a chosen proposal to the rows, and notes it in the register, in one atomic record. */
-    private boolean write(
-        PaxosRegister register,
-        Partition partition,
-        Proposal chosen,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      boolean changesRows =
-          !chosen.isEmpty() && (!isSpread(chosen) || isOwnOpen(register, partition, chosen));
-      if (!register.isNew(chosen)) {
-        return !changesRows
-            || write(List.of(Mutation.of(chosen.mutation())), chosen.epoch(), answer);
-      }
-      if (!keepLateWrites(register, partition, chosen, changesRows, answer)) {
-        return false;
-      }
-      if (changesRows
-          && PurgeHorizon.isLate(ring.metadata(), chosen.epoch())
-          && isOwnOpen(register, partition, chosen)) {
-        hasAppliedLate.set(true);
-      }
-      PaxosRegister after = register.withCommitted(chosen);
-      List<StatementOutcome> outcomes = chosen.outcomes();
-      if (register.isSkippedBy(chosen)) {
-        outcomes = new ArrayList<>(outcomes);
-        outcomes.add(RegisterRows.SKIPPED);
-        open.skipped(partition);
-      }
-      Mutation change = change(partition, register, after, outcomes);
-      boolean isWritten =
-          changesRows
-              ? write(List.of(Mutation.of(chosen.mutation()), change), chosen.epoch(), answer)
-              : write(List.of(change), Long.MAX_VALUE, answer);
-      if (!isWritten) {
-        return false;
-      }
-      registers.replace(partition, after);
-      return true;
-    }
-
-    /**
-     * Keeps the changes of a chosen proposal for an undo, if they were decided before the seal of
-     * the table. Returns false after it has refused the request.
-     */
-    private boolean keepLateWrites(
-        PaxosRegister register,
-        Partition partition,
-        Proposal chosen,
-        boolean changesRows,
-        Callback<PaxosReply, ReplicaRefusal> answer) {
-      long sealedAt = engine.sealedAt(partition.table());
-      Proposal last = register.committed();
-      // After a truncation, the proposal that commits an earlier intent leaves out its changes.
-      for (Intent intent : last == null || sealedAt == 0 ? List.<Intent>of() : last.intents()) {
-        long planned = intent.attempt().epoch();
-        if (planned < sealedAt
-            && intent.writes()
-            && chosen.commits(intent.attempt())
-            && !keepLateWrite(intent.mutation(), planned, answer)) {
-          return false;
+      private void check(PaxosRegister register, PaxosRequest.Check check) {
+        if (isReady(register, check.ballot(), check.predecessor())) {
+          compare(check.evidence(), () -> confirm(check.ballot(), new PaxosReply.Accepted()));
         }
       }
-      return !changesRows
-          || chosen.epoch() >= sealedAt
-          || keepLateWrite(chosen.mutation(), chosen.epoch(), answer);
-    }
 
-    private boolean keepLateWrite(
-        byte[] mutation, long epoch, Callback<PaxosReply, ReplicaRefusal> answer) {
-      return write(List.of(batches.lateWrite(mutation, epoch)), Long.MAX_VALUE, answer);
-    }
-
-    /**
-     * Returns whether a proposal is open at this replica as one of its acceptors. Perhaps no
-     * replica has applied it yet, so that repair could not spread it.
-     */
-    private boolean isOwnOpen(PaxosRegister register, Partition partition, Proposal chosen) {
-      Proposal accepted = register.open();
-      return accepted != null
-          && accepted.number().equals(chosen.number())
-          && intentRules.isDecidedHere(partition)
-          && takesPart.test(partition);
-    }
-
-    /**
-     * Writes to the storage engine. Returns false after it has refused the request, because nothing
-     * was written. Whoever answers a request waits for the sync with {@link
-     * StorageEngine#whenSynced}.
-     */
-    private boolean write(
-        List<Mutation> mutations, long epoch, Callback<PaxosReply, ReplicaRefusal> answer) {
-      Written written = new Written();
-      local.applyOnOwner(mutations, epoch, SyncStart.SHARED, shard, written);
-      written.returned = true;
-      if (written.isTruncated && mutations.size() > 1) {
-        // The rows are obsolete, but the register must still note their commit.
-        return write(List.of(mutations.getLast()), Long.MAX_VALUE, answer);
+      /**
+       * Sends a reply that rests on the rows of this replica, if it still follows the ballot: the
+       * rows may have come from the disk, and another ballot may have begun meanwhile.
+       */
+      private void confirm(Ballot ballot, PaxosReply reply) {
+        use(register -> {
+          if (register.follows(ballot)) {
+            // Nobody may see rows that a power loss would take back.
+            replyWhenSynced(SyncStart.AT_ONCE, reply);
+          } else {
+            answer.succeeded(new PaxosReply.Higher(register.promised()));
+          }
+        });
       }
-      String refusal = written.refusal;
-      if (refusal != null) {
-        answer.failed(new ReplicaRefusal(refusal));
-        return false;
+
+      private void accept(PaxosRegister register, PaxosRequest.Accept accept) {
+        ProposalNumber number = accept.proposal().number();
+        if (number.equals(register.acceptedNumber())) {
+          note(partition, register); // the register may have been restored from another replica
+          replyWhenSynced(SyncStart.AT_ONCE, new PaxosReply.Accepted());
+        } else if (isReady(register, number.ballot(), accept.proposal().predecessor())) {
+          compare(accept.evidence(), () -> use(now -> store(now, accept)));
+        }
       }
-      return true;
-    }
 
-    private void store(
-        Partition partition,
-        PaxosRegister before,
-        PaxosRegister after,
-        Callback<PaxosReply, ReplicaRefusal> answer,
-        PaxosReply reply) {
-      if (write(List.of(change(partition, before, after, List.of())), Long.MAX_VALUE, answer)) {
-        registers.replace(partition, after);
-        note(partition, after);
-        engine.whenSynced(SyncStart.AT_ONCE, synced(answer, reply));
-      }
-    }
-
-    private Mutation change(
-        Partition partition,
-        PaxosRegister before,
-        PaxosRegister after,
-        List<StatementOutcome> outcomes) {
-      return RegisterRows.change(
-          partition.token(),
-          partition.key(),
-          partition.registerKey(),
-          before,
-          after,
-          outcomes,
-          clock.wallSeconds());
-    }
-
-    /** Sends a reply once all that it depends on is on disk. */
-    private ApplyCallback synced(Callback<PaxosReply, ReplicaRefusal> answer, PaxosReply reply) {
-      return outcome -> {
-        if (outcome instanceof ApplyOutcome.Unavailable unavailable) {
-          answer.failed(new ReplicaRefusal(unavailable.reason()));
+      private void store(PaxosRegister register, PaxosRequest.Accept accept) {
+        if (!open.hasRoomFor(partition)) {
+          answer.failed(new ReplicaRefusal("too many conditional updates have no known outcome"));
+        } else if (register.mayAccept(accept.proposal().number())) {
+          store(
+              register,
+              register.withAccepted(accept.proposal()),
+              new PaxosReply.Accepted(
+                  (int) (local.waitNanos(partition.table(), WriteClass.INTERACTIVE) / 1_000)));
         } else {
-          answer.succeeded(reply);
+          answer.succeeded(new PaxosReply.Higher(register.promised()));
         }
-      };
-    }
-
-    /** Compares the rows of this replica with those that a proposer has used. */
-    private void compare(
-        Partition partition,
-        long epoch,
-        @Nullable Evidence evidence,
-        Callback<PaxosReply, ReplicaRefusal> answer,
-        Runnable equal) {
-      if (evidence == null) {
-        equal.run();
-        return;
       }
-      rows(
-          partition,
-          epoch,
-          evidence.rows(),
-          evidence.statements(),
-          answer,
-          found -> {
-            if (evidence.digest().equals(found.digest())) {
-              equal.run();
-            } else {
-              answer.succeeded(new PaxosReply.Differs());
-            }
-          });
-    }
 
-    /**
-     * Reads rows, and the known outcomes of some statements. The rows of a sealed table prove
-     * nothing to an earlier request: they lack its last updates, or are gone already.
-     */
-    private void rows(
-        Partition partition,
-        long epoch,
-        ReadLimits limits,
-        List<UUID> statements,
-        Callback<PaxosReply, ReplicaRefusal> answer,
-        Consumer<PaxosReply.Rows> then) {
-      ReadCommand rows =
-          new ReadCommand(partition.table(), partition.token(), partition.key(), limits);
-      ReadCommand outcomes =
-          registerRead(partition, RegisterRows.outcomes(partition.registerKey(), statements));
-      read(
-          rows,
-          answer,
-          found ->
-              read(
-                  outcomes,
-                  answer,
-                  known -> {
-                    if (epoch < engine.sealedAt(partition.table())) {
-                      answer.failed(new ReplicaRefusal("the table is being truncated or dropped"));
-                    } else {
-                      then.accept(
-                          new PaxosReply.Rows(RegisterRows.outcomes(known.fragment()), found));
-                    }
-                  }));
-    }
+      private void commit(PaxosRegister register, PaxosRequest.Commit commit) {
+        if (apply(register, commit.proposal())) {
+          SyncStart start = commit.isAwaited() ? SyncStart.AT_ONCE : SyncStart.SHARED;
+          replyWhenSynced(start, new PaxosReply.Accepted());
+        }
+      }
 
-    private ReadCommand registerRead(Partition partition, List<Slice> slices) {
-      return new ReadCommand(
-          InternalTable.REGISTERS.id(),
-          partition.token(),
-          partition.key(),
-          new ReadLimits(slices, false, false, Integer.MAX_VALUE, clock.wallSeconds()));
-    }
+      private void chosen(PaxosRegister register, PaxosRequest.Chosen chosen) {
+        Proposal known =
+            register.committedNumber().equals(chosen.number())
+                ? register.committed()
+                : register.open();
+        if (known != null && known.number().equals(chosen.number())) {
+          commit(register, new PaxosRequest.Commit(partition, known, chosen.isAwaited()));
+        } else {
+          answer.succeeded(new PaxosReply.Missing());
+        }
+      }
 
-    private void read(
-        ReadCommand command, Callback<?, ReplicaRefusal> answer, Consumer<ReadResult> then) {
-      local.read(command, Callback.of(then, answer::failed));
+      private void peek(PaxosRegister register, PaxosRequest.Peek peek) {
+        Proposal last = register.committed();
+        if (!register.isSettled()
+            || (last != null
+                && last.nowSeconds()
+                    > peek.evidence().rows().nowSeconds() + QuietRead.SKEW_SECONDS)) {
+          answer.succeeded(new PaxosReply.Differs());
+          return;
+        }
+        // The stored register has the promise without the floor. It is read after the rows, which
+        // may have got a part of a later proposal by a repair.
+        byte[] registerKey = partition.registerKey();
+        Consumer<ReadResult> report =
+            rows -> {
+              PaxosRegister stored = RegisterRows.register(rows.fragment(), registerKey);
+              ProposalNumber number = stored.committedNumber();
+              Ballot ballot = stored.latestBallot();
+              if (stored.isSettled() && number.equals(register.committedNumber())) {
+                boolean vouches = proposerIs(partition, it -> it.restsAfter(ballot, number));
+                PaxosReply quiet = new PaxosReply.Quiet(ballot, number, vouches);
+                replyWhenSynced(SyncStart.AT_ONCE, quiet);
+              } else {
+                answer.succeeded(new PaxosReply.Differs());
+              }
+            };
+        compare(
+            peek.evidence(),
+            () -> readRows(RegisterRows.readRegister(partition, clock.wallSeconds()), report));
+      }
+
+      private void forget(PaxosRegister register, PaxosRequest.Forget forget) {
+        boolean hasNewPromise =
+            register.promised().compareTo(forget.promised()) > 0
+                && !floor.covers(register.promised());
+        if (hasNewPromise || !register.endsWith(forget.last())) {
+          answer.succeeded(
+              register.committedNumber().compareTo(forget.last()) < 0
+                  ? new PaxosReply.Missing()
+                  : new PaxosReply.Higher(register.promised()));
+        } else if (forget.isFinal()) {
+          Invariant.check(
+              register.open() == null && register.intents().isEmpty(),
+              "an owner keeps a register with an open proposal, an intent or a commit record");
+          delete(register, now -> now.endsWith(forget.last()));
+        } else {
+          replyWhenSynced(SyncStart.AT_ONCE, new PaxosReply.Accepted());
+        }
+      }
+
+      /**
+       * Deletes a register. Its promise is replaced by the floor.
+       *
+       * @param isUnused tells whether the register may still be deleted when the floor is raised
+       */
+      private void delete(PaxosRegister register, Predicate<PaxosRegister> isUnused) {
+        floor.raise(
+            register.latestBallot(),
+            shard,
+            answer.onSuccess(done ->
+                use(now -> {
+                  if (isUnused.test(now) && floor.covers(now.latestBallot())) {
+                    delete(now);
+                  } else {
+                    answer.succeeded(new PaxosReply.Higher(now.promised()));
+                  }
+                })));
+      }
+
+      private void delete(PaxosRegister register) {
+        Mutation deletion =
+            RegisterRows.deletion(partition, register.latestBallot().micros(), clock.wallSeconds());
+        if (write(List.of(deletion), Long.MAX_VALUE)) {
+          registers.forget(partition);
+          note(partition, PaxosRegister.EMPTY);
+          answer.succeeded(new PaxosReply.Accepted());
+        }
+      }
+
+      // ---- their parts
+
+      /**
+       * Returns whether this replica follows a ballot and has the predecessor of its next proposal.
+       * Otherwise refuses the request.
+       */
+      private boolean isReady(PaxosRegister register, Ballot ballot, ProposalNumber predecessor) {
+        // The predecessor comes first. After a promise to a proposer that has failed, this replica
+        // refuses all requests of the present ballot, and would never learn about its open
+        // proposal.
+        if (register.committedNumber().compareTo(predecessor) < 0) {
+          Proposal accepted = register.accepted();
+          if (accepted == null || !accepted.number().equals(predecessor)) {
+            answer.succeeded(new PaxosReply.Missing());
+            return false;
+          }
+          if (!apply(register, accepted)) {
+            return false;
+          }
+        }
+        if (!register.follows(ballot)) {
+          answer.succeeded(new PaxosReply.Higher(register.promised()));
+          return false;
+        }
+        return true;
+      }
+
+      /**
+       * Applies a chosen proposal, after the open one if that was chosen before it. Returns false
+       * after it has refused the request, because the rows could not be written.
+       */
+      private boolean apply(PaxosRegister register, Proposal chosen) {
+        Proposal earlier = register.openUpTo(chosen.predecessor());
+        PaxosRegister between = earlier == null ? register : register.withCommitted(earlier);
+        if ((earlier != null && !write(register, earlier)) || !write(between, chosen)) {
+          return false;
+        }
+        if (register.isNew(chosen)) {
+          note(partition, between.withCommitted(chosen));
+        }
+        return true;
+      }
+
+      /**
+       * Writes a chosen proposal to the rows, and notes it in the register, in one atomic record.
+       */
+      private boolean write(PaxosRegister register, Proposal chosen) {
+        boolean changesRows =
+            !chosen.isEmpty() && (!isSpread(chosen) || isOwnOpen(register, chosen));
+        if (!register.isNew(chosen)) {
+          return !changesRows || write(List.of(Mutation.of(chosen.mutation())), chosen.epoch());
+        }
+        if (!keepLateWrites(register, chosen, changesRows)) {
+          return false;
+        }
+        if (changesRows
+            && PurgeHorizon.isLate(ring.metadata(), chosen.epoch())
+            && isOwnOpen(register, chosen)) {
+          hasAppliedLate.set(true);
+        }
+        PaxosRegister after = register.withCommitted(chosen);
+        List<StatementOutcome> outcomes = chosen.outcomes();
+        if (register.isSkippedBy(chosen)) {
+          outcomes = new ArrayList<>(outcomes);
+          outcomes.add(RegisterRows.SKIPPED);
+          open.skipped(partition);
+        }
+        Mutation change =
+            RegisterRows.change(partition, register, after, outcomes, clock.wallSeconds());
+        boolean isWritten =
+            changesRows
+                ? write(List.of(Mutation.of(chosen.mutation()), change), chosen.epoch())
+                : write(List.of(change), Long.MAX_VALUE);
+        if (!isWritten) {
+          return false;
+        }
+        registers.replace(partition, after);
+        return true;
+      }
+
+      /**
+       * Keeps the changes of a chosen proposal for an undo, if they were decided before the seal of
+       * the table. Returns false after it has refused the request.
+       */
+      private boolean keepLateWrites(PaxosRegister register, Proposal chosen, boolean changesRows) {
+        long sealedAt = engine.sealedAt(partition.table());
+        Proposal last = register.committed();
+        // After a truncation, the proposal that commits an earlier intent leaves out its changes.
+        for (Intent intent : last == null || sealedAt == 0 ? List.<Intent>of() : last.intents()) {
+          long planned = intent.attempt().epoch();
+          if (planned < sealedAt
+              && intent.writes()
+              && chosen.commits(intent.attempt())
+              && !keepLateWrite(intent.mutation(), planned)) {
+            return false;
+          }
+        }
+        return !changesRows
+            || chosen.epoch() >= sealedAt
+            || keepLateWrite(chosen.mutation(), chosen.epoch());
+      }
+
+      private boolean keepLateWrite(byte[] mutation, long planned) {
+        return write(List.of(batches.lateWrite(mutation, planned)), Long.MAX_VALUE);
+      }
+
+      /**
+       * Returns whether a proposal is open at this replica as one of its acceptors. Perhaps no
+       * replica has applied it yet, so that repair could not spread it.
+       */
+      private boolean isOwnOpen(PaxosRegister register, Proposal chosen) {
+        Proposal accepted = register.open();
+        return accepted != null
+            && accepted.number().equals(chosen.number())
+            && partition.isDecidedIn(replicas.localDatacenter())
+            && takesPart(partition);
+      }
+
+      /**
+       * Writes to the storage engine. Returns false after it has refused the request, because
+       * nothing was written. Whoever answers a request waits for the sync with {@link
+       * StorageEngine#whenSynced}.
+       */
+      private boolean write(List<Mutation> mutations, long planned) {
+        Written written = new Written();
+        local.applyOnOwner(mutations, planned, SyncStart.SHARED, shard, written);
+        written.returned = true;
+        if (written.isTruncated && mutations.size() > 1) {
+          // The rows are obsolete, but the register must still note their commit.
+          return write(List.of(mutations.getLast()), Long.MAX_VALUE);
+        }
+        String refusal = written.refusal;
+        if (refusal != null) {
+          answer.failed(new ReplicaRefusal(refusal));
+          return false;
+        }
+        return true;
+      }
+
+      private void store(PaxosRegister before, PaxosRegister after, PaxosReply reply) {
+        Mutation change =
+            RegisterRows.change(partition, before, after, List.of(), clock.wallSeconds());
+        if (write(List.of(change), Long.MAX_VALUE)) {
+          registers.replace(partition, after);
+          note(partition, after);
+          replyWhenSynced(SyncStart.AT_ONCE, reply);
+        }
+      }
+
+      /** Sends a reply once all that it depends on is on disk. */
+      private void replyWhenSynced(SyncStart start, PaxosReply reply) {
+        engine.whenSynced(
+            start,
+            outcome -> {
+              if (outcome instanceof ApplyOutcome.Unavailable unavailable) {
+                answer.failed(new ReplicaRefusal(unavailable.reason()));
+              } else {
+                answer.succeeded(reply);
+              }
+            });
+      }
+
+      /** Compares the rows of this replica with those that a proposer has used. */
+      private void compare(@Nullable Evidence evidence, Runnable equal) {
+        if (evidence == null) {
+          equal.run();
+          return;
+        }
+        rows(
+            evidence.rows(),
+            evidence.statements(),
+            found -> {
+              if (evidence.digest().equals(found.digest())) {
+                equal.run();
+              } else {
+                answer.succeeded(new PaxosReply.Differs());
+              }
+            });
+      }
+
+      /**
+       * Reads rows, and the known outcomes of some statements. The rows of a sealed table prove
+       * nothing to an earlier request: they lack its last updates, or are gone already.
+       */
+      private void rows(ReadLimits limits, List<UUID> statements, Consumer<PaxosReply.Rows> then) {
+        ReadCommand rows =
+            new ReadCommand(partition.table(), partition.token(), partition.key(), limits);
+        ReadCommand outcomes =
+            RegisterRows.readOutcomes(partition, statements, clock.wallSeconds());
+        readRows(
+            rows,
+            found ->
+                readRows(
+                    outcomes,
+                    known -> {
+                      if (epoch < engine.sealedAt(partition.table())) {
+                        answer.failed(
+                            new ReplicaRefusal("the table is being truncated or dropped"));
+                      } else {
+                        then.accept(
+                            new PaxosReply.Rows(RegisterRows.outcomes(known.fragment()), found));
+                      }
+                    }));
+      }
+
+      private void readRows(ReadCommand command, Consumer<ReadResult> then) {
+        local.read(command, answer.onSuccess(then));
+      }
     }
 
     private void load(Partition partition, Callback<PaxosRegister, ReplicaRefusal> answer) {
@@ -1056,15 +895,12 @@ public final class Acceptor {
         answer.failed(new ReplicaRefusal("the registers of conditional updates are damaged"));
         return;
       }
-      byte[] registerKey = partition.registerKey();
-      read(
-          registerRead(partition, List.of(Slice.ofRow(registerKey))),
-          answer,
-          rows -> {
-            PaxosRegister found = RegisterRows.register(rows.fragment(), registerKey);
-            floor.read(
-                shard, Callback.of(least -> answer.succeeded(found.above(least)), answer::failed));
-          });
+      local.read(
+          RegisterRows.readRegister(partition, clock.wallSeconds()),
+          answer.onSuccess(rows -> {
+            PaxosRegister found = RegisterRows.register(rows.fragment(), partition.registerKey());
+            floor.read(shard, answer.from(found::above));
+          }));
     }
 
     /**

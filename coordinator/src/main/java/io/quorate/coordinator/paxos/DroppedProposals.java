@@ -72,15 +72,9 @@ public final class DroppedProposals {
   /** Finds the open proposals of dropped tables that belong to an auto snapshot. */
   public void read(
       RemovedWrites removed, RangePosition from, Callback<Page, ReplicaRefusal> answer) {
-    ReadLimits all = ReadLimits.all(replicas.clock().wallSeconds());
-    replicas
-        .local()
-        .readRange(
-            LocalReplica.rangeCommand(
-                InternalTable.REGISTERS.id(), from, Long.MAX_VALUE, all, PAGE_ROWS),
-            Callback.of(
-                rows -> answer.succeeded(new Page(openIn(rows, removed), rows.next())),
-                answer::failed));
+    Callback<RangeRows, ReplicaRefusal> found =
+        answer.from(rows -> new Page(openIn(rows, removed), rows.next()));
+    replicas.local().readInternal(InternalTable.REGISTERS, from, PAGE_ROWS, found);
   }
 
   private List<Open> openIn(RangeRows page, RemovedWrites removed) {
@@ -93,9 +87,7 @@ public final class DroppedProposals {
                 && !open.isEmpty()
                 && replicas.ring().metadata().table(key.table()) == null
                 && removed.includes(Mutation.of(open.mutation()), open.epoch())) {
-              found.add(
-                  new Open(
-                      new Partition(key.table(), rows.token(), rows.key(), key.scope()), open));
+              found.add(new Open(key.in(rows), open));
             }
           });
     }
@@ -131,14 +123,12 @@ public final class DroppedProposals {
             replicas.ring().metadata().epoch(),
             TIMEOUT_NANOS,
             ReadCodec::readRows,
-            Callback.of(
-                page -> {
-                  if (page.partitions().stream().anyMatch(open::isReplacedIn)) {
-                    answer.succeeded(true);
-                  } else {
-                    isReplacedAt(replica, open, page.next(), answer);
-                  }
-                },
-                answer::failed));
+            answer.onSuccess(page -> {
+              if (page.partitions().stream().anyMatch(open::isReplacedIn)) {
+                answer.succeeded(true);
+              } else {
+                isReplacedAt(replica, open, page.next(), answer);
+              }
+            }));
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.coordinator.paxos;
 
-import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode.Reply;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
@@ -18,7 +17,6 @@ import io.quorate.environment.Endpoint;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.ReadLimits;
 import java.util.Arrays;
 import java.util.List;
@@ -85,17 +83,15 @@ public final class ForwardedStatements {
     } else {
       statements.decode(
           request.update(),
-          Callback.of(
-              statement -> {
-                if (statement.table().id().equals(request.table())
-                    && Arrays.equals(statement.key(), request.key())) {
-                  submit(from, request, statement, deadlineNanos, answer);
-                } else {
-                  answer.failed(
-                      RequestFailure.invalid("A forwarded statement is for another partition"));
-                }
-              },
-              failure -> answer.failed(failure)));
+          answer.onSuccess(statement -> {
+            if (statement.table().id().equals(request.table())
+                && Arrays.equals(statement.key(), request.key())) {
+              submit(from, request, statement, deadlineNanos, answer);
+            } else {
+              answer.failed(
+                  RequestFailure.invalid("A forwarded statement is for another partition"));
+            }
+          }));
     }
   }
 
@@ -117,30 +113,21 @@ public final class ForwardedStatements {
                 datacenterOf(from),
                 deadlineNanos,
                 proposer.caller(),
-                paced(statement, request.token(), request.serial(), deadlineNanos, answer))
+                paced(statement, request, deadlineNanos, answer))
             .arrivingBy(request.hop(), answer::redirected));
   }
 
   /** Only the proposer hears the waits of the acceptors. The next batch does not wait. */
   private Callback<Outcome, RequestFailure> paced(
-      SerialStatement statement,
-      long token,
-      ConsistencyLevel serial,
-      long deadlineNanos,
-      Decided answer) {
+      SerialStatement statement, SerialCodec.Request request, long deadlineNanos, Decided answer) {
     if (statement instanceof SerialRead || replicas.waits().isEmpty()) {
       return answer;
     }
     // The coordinator turns to another proposer after half of its time.
     long endNanos = deadlineNanos - (deadlineNanos - replicas.nowNanos()) / 2;
-    RequestContext context = new RequestContext(serial, endNanos);
-    return replicas
-        .waits()
-        .hold(
-            List.of(new ReplicaWaits.Written(statement.table(), token)),
-            context.level(),
-            context,
-            answer);
+    RequestContext context = new RequestContext(request.serial(), endNanos);
+    var partition = new ReplicaWaits.Written(statement.table(), request.token());
+    return replicas.waits().hold(List.of(partition), context.level(), context, answer);
   }
 
   private String datacenterOf(Endpoint coordinator) {
@@ -172,9 +159,7 @@ public final class ForwardedStatements {
 
     void redirected(Submission.Redirect redirect) {
       release();
-      ByteBuf message = reply.begin(32);
-      SerialCodec.writeRedirect(message, redirect);
-      reply.send(message);
+      reply.send(32, out -> SerialCodec.writeRedirect(out, redirect));
     }
 
     @Override
@@ -185,17 +170,16 @@ public final class ForwardedStatements {
     @Override
     public void succeeded(Outcome outcome) {
       release();
-      ByteBuf message = reply.begin(SerialCodec.sizeBytes(outcome));
-      SerialCodec.writeOutcome(message, outcome, isTransaction);
-      reply.send(message);
+      reply.send(
+          SerialCodec.sizeBytes(outcome),
+          out -> SerialCodec.writeOutcome(out, outcome, isTransaction));
     }
 
     @Override
     public void failed(RequestFailure failure) {
       release();
-      ByteBuf message = reply.begin(128);
-      SerialCodec.writeFailure(message, failure, replicas.has(Feature.SERIAL_REASONS));
-      reply.send(message);
+      reply.send(
+          128, out -> SerialCodec.writeFailure(out, failure, replicas.has(Feature.SERIAL_REASONS)));
     }
   }
 }

@@ -105,7 +105,7 @@ public final class ForwardedSteps {
             new Request(partition, sender, step)::write,
             epoch,
             deadlineNanos,
-            Internode.pending(StepCodec::readReply, Callback.of(heard, answer::failed))
+            Internode.pending(StepCodec::readReply, answer.onSuccess(heard))
                 .about(partition.table()));
   }
 
@@ -137,8 +137,6 @@ public final class ForwardedSteps {
 
   private static void send(Internode.Reply reply, StepReply result) {
     int rowBytes = result instanceof StepReply.Locked locked ? locked.fragment().length : 0;
-    ByteBuf message = reply.begin(64 + rowBytes);
-    StepCodec.write(message, result);
-    reply.send(message);
+    reply.send(64 + rowBytes, out -> StepCodec.write(out, result));
   }
 }

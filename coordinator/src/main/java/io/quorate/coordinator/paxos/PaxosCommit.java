@@ -4,10 +4,8 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Fanout;
-import io.quorate.coordinator.quorum.QuorumTracker;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
@@ -40,7 +38,7 @@ final class PaxosCommit {
   private static final int SMALL_BYTES = 256;
 
   private final Replicas replicas;
-  private final Acceptor local;
+  private final Proposer.Services node;
   private final Partition partition;
   private final Proposal chosen;
   private final long epoch;
@@ -54,14 +52,13 @@ final class PaxosCommit {
    * @param accepted the replicas that are known to have accepted the proposal
    */
   PaxosCommit(
-      Replicas replicas,
-      Acceptor local,
+      Proposer.Services node,
       Partition partition,
       Proposal chosen,
       long epoch,
       Collection<NodeInfo> accepted) {
-    this.replicas = replicas;
-    this.local = local;
+    this.node = node;
+    this.replicas = node.replicas();
     this.partition = partition;
     this.chosen = chosen;
     this.epoch = epoch;
@@ -78,12 +75,7 @@ final class PaxosCommit {
       statement.succeed();
     } else {
       waiting.add(new Waiting(quorum, statement));
-      statement.onTimeout =
-          () -> {
-            QuorumTracker tracker = quorum.unsatisfied();
-            return RequestFailure.writeTimeout(
-                tracker.level(), tracker.received(), tracker.required(), WriteType.CAS);
-          };
+      statement.onTimeout = () -> quorum.writeTimeout(WriteType.CAS);
     }
   }
 
@@ -106,7 +98,7 @@ final class PaxosCommit {
         }
         distant.add(
             replica,
-            Internode.pending(PaxosReply::read, new Applied(replica, isKnownAfar ? commit : null))
+            Internode.pending(PaxosReply::read, answerOf(replica, isKnownAfar ? commit : null))
                 .about(partition.table()));
       } else {
         send(replica, commit);
@@ -118,8 +110,7 @@ final class PaxosCommit {
   }
 
   private void send(NodeInfo replica, PaxosRequest commit) {
-    PaxosRound.send(
-        replicas, local, replica, commit, epoch, deadlineNanos, new Applied(replica, null));
+    PaxosRound.send(node, replica, commit, epoch, deadlineNanos, answerOf(replica, null));
   }
 
   private boolean isAwaited() {
@@ -132,50 +123,32 @@ final class PaxosCommit {
     }
     for (Waiting each : waiting) {
       if (each.quorum().refused(replica)) {
-        QuorumTracker tracker = each.quorum().unsatisfied();
-        each.statement()
-            .fail(
-                RequestFailure.writeFailure(
-                    tracker.level(),
-                    tracker.received(),
-                    tracker.required(),
-                    tracker.failed(),
-                    WriteType.CAS,
-                    why));
+        each.statement().fail(each.quorum().writeFailure(WriteType.CAS, why));
       }
     }
   }
 
-  private final class Applied implements Callback<PaxosReply, ReplicaRefusal> {
-    private final NodeInfo replica;
+  /**
+   * @param whole the request with the update, if the replica has not got that; otherwise null
+   */
+  private Callback<PaxosReply, ReplicaRefusal> answerOf(
+      NodeInfo replica, @Nullable PaxosRequest whole) {
+    return Callback.of(
+        reply -> {
+          if (whole != null && reply instanceof PaxosReply.Missing) {
+            send(replica, whole);
+          } else {
+            applied(replica);
+          }
+        },
+        refusal -> refused(replica, refusal.why()));
+  }
 
-    /** The request with the update, if the replica has not got that; otherwise null. */
-    private final @Nullable PaxosRequest whole;
-
-    Applied(NodeInfo replica, @Nullable PaxosRequest whole) {
-      this.whole = whole;
-      this.replica = replica;
-    }
-
-    @Override
-    public void succeeded(PaxosReply reply) {
-      if (whole != null && reply instanceof PaxosReply.Missing) {
-        send(replica, whole);
-        return;
+  private void applied(NodeInfo replica) {
+    for (Waiting each : waiting) {
+      if (each.quorum().answered(replica)) {
+        each.statement().succeed();
       }
-      for (Waiting each : waiting) {
-        if (each.quorum().answered(replica)) {
-          each.statement().succeed();
-        }
-      }
-    }
-
-    @Override
-    public void failed(ReplicaRefusal refusal) {
-      if (refusal.isStale()) {
-        replicas.internode().refusedAsStale(refusal.neededEpoch());
-      }
-      refused(replica, refusal.why());
     }
   }
 }

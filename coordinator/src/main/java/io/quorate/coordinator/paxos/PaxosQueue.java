@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -214,11 +215,18 @@ final class PaxosQueue {
     return roundNanos;
   }
 
+  /** Returns whether a request waits for locked rows. */
+  boolean hasWaiting() {
+    LockedPartition locked = describeLocks();
+    return locked != null && locked.waiting() > 0;
+  }
+
+  /** Returns whether this node has a ballot, and requests or locks that need it. */
   boolean isAtWork() {
     return ballot != null && isBusy();
   }
 
-  /** See {@link Acceptor.Proposing#restsAfter}. */
+  /** Returns whether this node has a ballot, and has nothing under way after a chosen proposal. */
   boolean restsAfter(Ballot promised, ProposalNumber last) {
     return !isBusy() && clean && promised.equals(ballot) && last.equals(predecessor());
   }
@@ -562,8 +570,7 @@ final class PaxosQueue {
     RequestQuorum deciding = owners.deciding();
     required = deciding.required();
     new PaxosRound(
-            node.replicas(),
-            node.acceptor(),
+            node,
             shard,
             deciding,
             request,
@@ -623,11 +630,7 @@ final class PaxosQueue {
   }
 
   private Ballot ballot() {
-    Ballot current = ballot;
-    if (current == null) {
-      throw new IllegalStateException("a proposer decides in its ballot");
-    }
-    return current;
+    return Objects.requireNonNull(ballot, "a proposer decides in its ballot");
   }
 
   // ---- peek
@@ -683,10 +686,8 @@ final class PaxosQueue {
           }
           batch();
         };
-    new QuietRead(
-            node.replicas(), deciding, confirmed -> step(owners, () -> then.accept(confirmed)))
+    new QuietRead(node, deciding, confirmed -> step(owners, () -> then.accept(confirmed)))
         .start(
-            node.acceptor(),
             new PaxosRequest.Peek(partition, new Evidence(batch.rows(), List.of(), own.digest())),
             node.replicas().roundTimeoutNanos(deciding, SHORT_ROUND_NANOS));
   }
@@ -891,8 +892,7 @@ final class PaxosQueue {
     }
     RequestQuorum all = owners.allOf(confirming);
     new PaxosRound(
-            node.replicas(),
-            node.acceptor(),
+            node,
             shard,
             all,
             new PaxosRequest.Check(partition, ballot(), predecessor(), proof.evidence()),
@@ -1002,7 +1002,7 @@ final class PaxosQueue {
     } else {
       maxStatements = StatementBatch.MAX_STATEMENTS;
       long maxBytes =
-          node.acceptor().maxMutationBytes()
+          node.replicas().local().maxMutationBytes()
               - REGISTER_BYTES
               - 2L * partition.key().length
               - Intent.sizeBytes(intents());
@@ -1057,7 +1057,7 @@ final class PaxosQueue {
             found.rows(),
             found.known(),
             found.proof().evidence() != null,
-            Intent.maxListBytes(node.acceptor().maxMutationBytes()),
+            Intent.maxListBytes(node.replicas().local().maxMutationBytes()),
             node.random()::nextLong));
     leastNowSeconds = batch.nowSeconds();
     Proof proof = batch.provesRows() ? found.proof() : Proof.NONE;
@@ -1168,13 +1168,7 @@ final class PaxosQueue {
   private void commit(
       Owners owners, Proposal proposal, List<Submission> decided, Set<NodeInfo> accepted) {
     PaxosCommit commit =
-        new PaxosCommit(
-            node.replicas(),
-            node.acceptor(),
-            partition,
-            proposal,
-            owners.metadata.epoch(),
-            accepted);
+        new PaxosCommit(node, partition, proposal, owners.metadata.epoch(), accepted);
     RequestQuorum all = owners.quorum(ConsistencyLevel.ALL);
     long timeoutNanos = Math.min(timeoutNanos(all), Math.max(MAX_COMMIT_NANOS, 4 * roundNanos));
     for (Submission each : decided) {

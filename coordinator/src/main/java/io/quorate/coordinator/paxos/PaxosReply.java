@@ -2,6 +2,8 @@ package io.quorate.coordinator.paxos;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.internode.Wire;
+import io.quorate.coordinator.lock.StepCodec;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.sstable.row.Digest;
@@ -52,7 +54,7 @@ sealed interface PaxosReply {
         return rows;
       }
       ByteBuf encoded = Unpooled.buffer();
-      ProposalCodec.writeOutcomes(encoded, outcomes);
+      Wire.writeList(encoded, outcomes, StepCodec::writeOutcome);
       Digest known = Digest.of(encoded.array(), 0, encoded.writerIndex());
       return new Digest(
           rows.high() + Long.rotateLeft(known.high(), 2),
@@ -100,12 +102,12 @@ sealed interface PaxosReply {
     switch (this) {
       case Promised promised -> {
         out.writeByte(1);
-        writeOptional(out, promised.open());
-        writeOptional(out, promised.committed());
+        Wire.writeOptional(out, promised.open(), ProposalCodec::write);
+        Wire.writeOptional(out, promised.committed(), ProposalCodec::write);
       }
       case Rows rows -> {
         out.writeByte(2);
-        ProposalCodec.writeOutcomes(out, rows.outcomes());
+        Wire.writeList(out, rows.outcomes(), StepCodec::writeOutcome);
         ReadCodec.writeResult(out, rows.result());
       }
       case Accepted accepted -> {
@@ -128,18 +130,11 @@ sealed interface PaxosReply {
     }
   }
 
-  private static void writeOptional(ByteBuf out, @Nullable Proposal proposal) {
-    out.writeBoolean(proposal != null);
-    if (proposal != null) {
-      ProposalCodec.write(out, proposal);
-    }
-  }
-
   static PaxosReply read(ByteBuf in) {
     int kind = in.readByte();
     return switch (kind) {
       case 1 -> new Promised(readOptional(in), readOptional(in));
-      case 2 -> new Rows(ProposalCodec.readOutcomes(in), ReadCodec.readResult(in));
+      case 2 -> new Rows(Wire.readList(in, StepCodec::readOutcome), ReadCodec.readResult(in));
       case 3 -> new Accepted(in.isReadable() ? in.readInt() : 0);
       case 4 -> new Higher(ProposalCodec.readBallot(in));
       case 5 -> new Missing();

@@ -68,6 +68,11 @@ public sealed interface PaxosRequest {
               metadata, schema.keyspace(), token, level, replicas.localDatacenter());
     }
 
+    /** Returns false for a register at LOCAL_SERIAL of another data centre. */
+    boolean isDecidedIn(String datacenter) {
+      return scope.isEmpty() || scope.equals(datacenter);
+    }
+
     /** Refuses an encoded mutation from another node if it changes another partition. */
     void check(byte[] encoded) {
       if (encoded.length == 0) {
@@ -188,15 +193,10 @@ public sealed interface PaxosRequest {
       implements PaxosRequest {}
 
   /**
-   * Returns whether the request is refused if the table was truncated since it was planned: its
-   * proposer has not seen that the rows are gone. A chosen proposal is always taken; it came before
-   * the truncation, and has no effect on the rows any more.
+   * Returns whether the request tells of a chosen proposal, which any replica takes. Other requests
+   * are refused if the table was truncated since they were planned: their proposer has not seen
+   * that the rows are gone. A chosen proposal came before the truncation, and changes no rows.
    */
-  default boolean isFenced() {
-    return !isOfChosen();
-  }
-
-  /** Returns whether the request tells of a chosen proposal, which any replica takes. */
   default boolean isOfChosen() {
     return this instanceof Commit || this instanceof Chosen;
   }

@@ -77,7 +77,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
   }
 
   private final Replicas replicas;
-  private final Acceptor acceptor;
+  private final Proposer.Services node;
   private final Shard shard;
   private final RequestQuorum quorum;
   private final PaxosRequest request;
@@ -115,8 +115,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
    * @param timeoutNanos the time after which a message counts as lost
    */
   PaxosRound(
-      Replicas replicas,
-      Acceptor acceptor,
+      Proposer.Services node,
       Shard shard,
       RequestQuorum quorum,
       PaxosRequest request,
@@ -124,8 +123,8 @@ final class PaxosRound extends TimeoutWheel.Entry {
       List<NodeInfo> confirming,
       long timeoutNanos,
       Listener listener) {
-    this.replicas = replicas;
-    this.acceptor = acceptor;
+    this.node = node;
+    this.replicas = node.replicas();
     this.shard = shard;
     this.quorum = quorum;
     this.request = request;
@@ -196,14 +195,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
    * @param prepares whether the replica has to answer this before it can be asked the request
    */
   private void ask(NodeInfo replica, PaxosRequest asked, boolean prepares) {
-    send(
-        replicas,
-        acceptor,
-        replica,
-        asked,
-        quorum.epoch(),
-        prolong(),
-        await(replica, asked, prepares));
+    send(node, replica, asked, quorum.epoch(), prolong(), await(replica, asked, prepares));
   }
 
   private Reply await(NodeInfo replica, PaxosRequest asked, boolean prepares) {
@@ -213,20 +205,20 @@ final class PaxosRound extends TimeoutWheel.Entry {
 
   /** Sends a request to a replica, which may be this node. */
   static void send(
-      Replicas replicas,
-      Acceptor acceptor,
+      Proposer.Services node,
       NodeInfo replica,
       PaxosRequest request,
       long epoch,
       long deadlineNanos,
       Callback<PaxosReply, ReplicaRefusal> answer) {
+    Replicas replicas = node.replicas();
     if (replicas.isLocal(replica)) {
       if (replicas.isStale(epoch)
-          || (request.isFenced()
+          || (!request.isOfChosen()
               && replicas.isTruncatedSince(epoch, request.partition().table()))) {
         answer.failed(Replicas.STALE);
       } else {
-        acceptor.handle(request, epoch, answer);
+        node.acceptor().handle(request, epoch, answer);
       }
       return;
     }
@@ -261,18 +253,12 @@ final class PaxosRound extends TimeoutWheel.Entry {
           _ -> {
             if (!ended && resends == earlier && unanswered.contains(this)) {
               resends++;
-              send(replicas, acceptor, replica, asked, quorum.epoch(), deadlineNanos, this);
+              send(node, replica, asked, quorum.epoch(), deadlineNanos, this);
             }
           };
       if (resends < MAX_RESENDS && !replicas.isLocal(replica) && replicas.isAlive(replica)) {
-        send(
-            replicas,
-            acceptor,
-            replica,
-            check,
-            quorum.epoch(),
-            deadlineNanos,
-            Callback.of(overtaken, this::probeFailed));
+        Callback<PaxosReply, ReplicaRefusal> answer = Callback.of(overtaken, this::probeFailed);
+        send(node, replica, check, quorum.epoch(), deadlineNanos, answer);
       }
     }
 
@@ -355,9 +341,6 @@ final class PaxosRound extends TimeoutWheel.Entry {
 
     @Override
     public void failed(ReplicaRefusal refusal) {
-      if (refusal.isStale()) {
-        replicas.internode().refusedAsStale(refusal.neededEpoch());
-      }
       if (unanswered.remove(this) && !ended) {
         refused(replica);
       }

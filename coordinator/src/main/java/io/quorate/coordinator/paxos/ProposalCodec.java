@@ -83,12 +83,4 @@ final class ProposalCodec {
     }
     return new Proposal(number, predecessor, epoch, nowSeconds, outcomes, mutation, intents);
   }
-
-  static void writeOutcomes(ByteBuf out, List<StatementOutcome> outcomes) {
-    Wire.writeList(out, outcomes, StepCodec::writeOutcome);
-  }
-
-  static List<StatementOutcome> readOutcomes(ByteBuf in) {
-    return Wire.readList(in, StepCodec::readOutcome);
-  }
 }

@@ -132,26 +132,14 @@ final class Proposer {
     owner.execute(() -> use(owner, partition, queue -> queue.add(step, sender, back)));
   }
 
-  /** Returns whether a request waits for the rows of a partition. Called on its shard. */
-  boolean hasWaiting(Partition partition) {
-    PaxosQueue queue = find(partition);
-    LockedPartition locks = queue == null ? null : queue.describeLocks();
-    return locks != null && locks.waiting() > 0;
-  }
-
-  /** See {@link Acceptor.Proposing#restsAfter}. */
-  boolean restsAfter(Partition partition, Ballot ballot, ProposalNumber chosen) {
-    PaxosQueue queue = find(partition);
-    return queue != null && queue.restsAfter(ballot, chosen);
-  }
-
-  /** See {@link Acceptor.Proposing#isAtWork}. */
-  boolean isAtWork(Partition partition) {
-    PaxosQueue queue = find(partition);
-    return queue != null && queue.isAtWork();
-  }
-
-  private @Nullable PaxosQueue find(Partition partition) {
+  /**
+   * See {
+   *
+   * <p>/** See {
+   *
+   * <p>/** Called on the shard of the partition.
+   */
+  @Nullable PaxosQueue find(Partition partition) {
     return queues.get(shards.owner(partition.token()).index()).get(partition);
   }
 

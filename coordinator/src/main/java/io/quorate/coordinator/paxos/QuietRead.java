@@ -39,6 +39,7 @@ final class QuietRead extends TimeoutWheel.Entry {
    */
   static final long SKEW_SECONDS = 30;
 
+  private final Proposer.Services node;
   private final Replicas replicas;
   private final RequestQuorum majority;
   private final Consumer<Boolean> then;
@@ -49,13 +50,14 @@ final class QuietRead extends TimeoutWheel.Entry {
   /**
    * @param then is told once whether the rows are confirmed
    */
-  QuietRead(Replicas replicas, RequestQuorum majority, Consumer<Boolean> then) {
-    this.replicas = replicas;
+  QuietRead(Proposer.Services node, RequestQuorum majority, Consumer<Boolean> then) {
+    this.node = node;
+    this.replicas = node.replicas();
     this.majority = majority;
     this.then = then;
   }
 
-  void start(Acceptor acceptor, PaxosRequest.Peek peek, long timeoutNanos) {
+  void start(PaxosRequest.Peek peek, long timeoutNanos) {
     long deadlineNanos = replicas.nowNanos() + timeoutNanos;
     replicas.internode().timeouts().enter(this, deadlineNanos);
     majority.targets().stream()
@@ -65,7 +67,7 @@ final class QuietRead extends TimeoutWheel.Entry {
       Callback<PaxosReply, ReplicaRefusal> answer =
           Callback.of(
               reply -> heard(replica, reply), refusal -> heard(replica, new PaxosReply.Differs()));
-      PaxosRound.send(replicas, acceptor, replica, peek, majority.epoch(), deadlineNanos, answer);
+      PaxosRound.send(node, replica, peek, majority.epoch(), deadlineNanos, answer);
     }
   }
 

@@ -8,13 +8,9 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
-import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.Murmur3;
-import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.commitlog.SyncStart;
 import io.quorate.sstable.row.ApplyOutcome;
-import io.quorate.sstable.row.ReadLimits;
-import io.quorate.sstable.row.Slice;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -81,16 +77,7 @@ public final class RegisterFloor {
     local
         .engine()
         .read(
-            new ReadCommand(
-                InternalTable.REGISTERS.id(),
-                PARTITION.token(),
-                PARTITION.key(),
-                new ReadLimits(
-                    List.of(Slice.ofRow(registerKey)),
-                    false,
-                    false,
-                    Integer.MAX_VALUE,
-                    clock.wallSeconds())),
+            RegisterRows.readRegister(PARTITION, clock.wallSeconds()),
             Callback.of(
                 rows ->
                     answer.succeeded(
@@ -140,15 +127,9 @@ public final class RegisterFloor {
     // this timestamp.
     long micros = Math.max(to.micros(), clock.wallMicros() - AGE_MICROS);
     Ballot next = new Ballot(micros, GREATEST);
+    PaxosRegister after = PaxosRegister.EMPTY.withPromised(next);
     local.applyOnOwner(
-        RegisterRows.change(
-            PARTITION.token(),
-            PARTITION.key(),
-            PARTITION.registerKey(),
-            PaxosRegister.EMPTY,
-            PaxosRegister.EMPTY.withPromised(next),
-            List.of(),
-            clock.wallSeconds()),
+        RegisterRows.change(PARTITION, PaxosRegister.EMPTY, after, List.of(), clock.wallSeconds()),
         Long.MAX_VALUE,
         SyncStart.AT_ONCE,
         owner,

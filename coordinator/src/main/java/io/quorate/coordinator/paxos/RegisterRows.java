@@ -3,12 +3,16 @@ package io.quorate.coordinator.paxos;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.metadata.schema.InternalTable;
+import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PartitionRows;
+import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
 import java.nio.charset.StandardCharsets;
@@ -133,33 +137,37 @@ public final class RegisterRows {
         .array();
   }
 
-  /** Returns the slices of the outcomes of some statements. */
-  static List<Slice> outcomes(byte[] register, List<UUID> statements) {
+  /** Returns the read of the outcomes of some statements. */
+  static ReadCommand readOutcomes(Partition partition, List<UUID> statements, long nowSeconds) {
+    byte[] register = partition.registerKey();
     SortedSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     statements.forEach(statement -> keys.add(outcomeKey(register, statement)));
-    List<Slice> slices = new ArrayList<>(keys.size());
-    keys.forEach(key -> slices.add(Slice.ofRow(key)));
-    return slices;
+    return read(partition, keys.stream().map(Slice::ofRow).toList(), nowSeconds);
+  }
+
+  static ReadCommand readRegister(Partition partition, long nowSeconds) {
+    return read(partition, List.of(Slice.ofRow(partition.registerKey())), nowSeconds);
+  }
+
+  private static ReadCommand read(Partition of, List<Slice> slices, long nowSeconds) {
+    ReadLimits limits = new ReadLimits(slices, false, false, Integer.MAX_VALUE, nowSeconds);
+    return new ReadCommand(InternalTable.REGISTERS.id(), of.token(), of.key(), limits);
   }
 
   /**
    * Returns the mutation that stores what has changed in a register.
    *
-   * @param token token of the partition
-   * @param key partition key
    * @param outcomes outcomes to store beside it
    * @param nowSeconds wall clock, from which the outcomes expire
    */
   static Mutation change(
-      long token,
-      byte[] key,
-      byte[] register,
+      Partition partition,
       PaxosRegister before,
       PaxosRegister after,
       List<StatementOutcome> outcomes,
       long nowSeconds) {
-    FragmentWriter writer =
-        new FragmentWriter().begin(InternalTable.REGISTERS.id(), token, key).beginRow(register);
+    byte[] register = partition.registerKey();
+    FragmentWriter writer = begin(partition).beginRow(register);
     if (!after.promised().equals(before.promised())) {
       ByteBuf value = Unpooled.buffer(24);
       ProposalCodec.writeBallot(value, after.promised());
@@ -194,15 +202,13 @@ public final class RegisterRows {
    *
    * @param timestampMicros not before any ballot of the register
    */
-  static Mutation deletion(
-      long token, byte[] key, byte[] register, long timestampMicros, long nowSeconds) {
-    return Mutation.of(
-        new FragmentWriter()
-            .begin(InternalTable.REGISTERS.id(), token, key)
-            .beginRow(register)
-            .rowDeletion(timestampMicros, nowSeconds)
-            .endRow()
-            .finish());
+  static Mutation deletion(Partition partition, long timestampMicros, long nowSeconds) {
+    FragmentWriter row = begin(partition).beginRow(partition.registerKey());
+    return Mutation.of(row.rowDeletion(timestampMicros, nowSeconds).endRow().finish());
+  }
+
+  private static FragmentWriter begin(Partition of) {
+    return new FragmentWriter().begin(InternalTable.REGISTERS.id(), of.token(), of.key());
   }
 
   private static void write(
@@ -222,10 +228,8 @@ public final class RegisterRows {
   /** Decodes a register from a fragment of the internal table; empty if it has no row. */
   static PaxosRegister register(byte[] fragment, byte[] register) {
     FragmentReader entries = new FragmentReader().reset(fragment);
-    for (FragmentReader.Entry entry = entries.next();
-        entry != FragmentReader.Entry.END;
-        entry = entries.next()) {
-      if (entry == FragmentReader.Entry.ROW && isKey(entries, register)) {
+    while (entries.nextRow()) {
+      if (Arrays.equals(entries.rowKey(), register)) {
         return register(entries);
       }
     }
@@ -233,7 +237,11 @@ public final class RegisterRows {
   }
 
   /** Identifies a register among those of a partition key. */
-  public record Key(UUID table, String scope) {}
+  public record Key(UUID table, String scope) {
+    Partition in(PartitionRows rows) {
+      return new Partition(table, rows.token(), rows.key(), scope);
+    }
+  }
 
   /** Returns the tables that have a register in a fragment, even a deleted one. */
   public static SortedSet<UUID> tablesOf(byte[] fragment) {
@@ -276,22 +284,16 @@ public final class RegisterRows {
   private static void forEachRow(
       byte[] fragment, byte[] suffix, BiConsumer<Key, FragmentReader> visitor) {
     FragmentReader entries = new FragmentReader().reset(fragment);
-    for (FragmentReader.Entry entry = entries.next();
-        entry != FragmentReader.Entry.END;
-        entry = entries.next()) {
-      if (entry == FragmentReader.Entry.ROW) {
-        byte[] key =
-            Arrays.copyOfRange(
-                entries.bytes(), entries.keyOffset(), entries.keyOffset() + entries.keyLength());
-        int end = TABLE_PREFIX_BYTES;
-        while (key[end] != 0) {
-          end++;
-        }
-        if (Arrays.equals(key, end + 1, key.length, suffix, 0, suffix.length)) {
-          String scope =
-              new String(key, TABLE_PREFIX_BYTES, end - TABLE_PREFIX_BYTES, StandardCharsets.UTF_8);
-          visitor.accept(new Key(uuidAt(key, 1), scope), entries);
-        }
+    while (entries.nextRow()) {
+      byte[] key = entries.rowKey();
+      int end = TABLE_PREFIX_BYTES;
+      while (key[end] != 0) {
+        end++;
+      }
+      if (Arrays.equals(key, end + 1, key.length, suffix, 0, suffix.length)) {
+        String scope =
+            new String(key, TABLE_PREFIX_BYTES, end - TABLE_PREFIX_BYTES, StandardCharsets.UTF_8);
+        visitor.accept(new Key(uuidAt(key, 1), scope), entries);
       }
     }
   }
@@ -321,34 +323,17 @@ public final class RegisterRows {
     return found;
   }
 
-  private static boolean isKey(FragmentReader entry, byte[] key) {
-    return Arrays.equals(
-        entry.bytes(),
-        entry.keyOffset(),
-        entry.keyOffset() + entry.keyLength(),
-        key,
-        0,
-        key.length);
-  }
-
-  /** Decodes the outcomes in a fragment that was read with {@link #outcomes(byte[], List)}. */
+  /** Decodes the outcomes in a fragment that was read with {@link #readOutcomes}. */
   static List<StatementOutcome> outcomes(byte[] fragment) {
     List<StatementOutcome> found = new ArrayList<>();
     FragmentReader entries = new FragmentReader().reset(fragment);
     RowReader row = new RowReader();
-    for (FragmentReader.Entry entry = entries.next();
-        entry != FragmentReader.Entry.END;
-        entry = entries.next()) {
-      if (entry == FragmentReader.Entry.ROW && entries.row(row).nextCell() && !row.isTombstone()) {
-        ByteBuf key =
-            Unpooled.wrappedBuffer(
-                entries.bytes(), entries.keyOffset() + entries.keyLength() - 16, 16);
+    while (entries.nextRow()) {
+      if (entries.row(row).nextCell() && !row.isTombstone()) {
+        UUID statement = uuidAt(entries.bytes(), entries.keyOffset() + entries.keyLength() - 16);
         ByteBuf value = Unpooled.wrappedBuffer(row.bytes(), row.valueOffset(), row.valueLength());
         found.add(
-            new StatementOutcome(
-                new UUID(key.readLong(), key.readLong()),
-                value.readBoolean(),
-                ByteBufUtil.getBytes(value)));
+            new StatementOutcome(statement, value.readBoolean(), ByteBufUtil.getBytes(value)));
       }
     }
     return found;

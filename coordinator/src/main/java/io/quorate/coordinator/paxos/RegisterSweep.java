@@ -7,21 +7,16 @@ import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
-import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
-import io.quorate.environment.Clock;
-import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
-import io.quorate.sstable.row.ReadLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,22 +57,18 @@ final class RegisterSweep {
   /** The outcomes of the last statements have expired by then. */
   static final long IDLE_MICROS = TimeUnit.SECONDS.toMicros(RegisterRows.OUTCOME_SECONDS);
 
-  private final Clock clock;
+  private final Proposer.Services node;
   private final Shard shard;
-  private final MetadataRing ring;
   private final LocalReplica local;
   private final Replicas replicas;
-  private final Acceptor acceptor;
   private final Backoff backoff;
 
-  RegisterSweep(Clock clock, Randomness random, Shard shard, Replicas replicas, Acceptor acceptor) {
-    this.clock = clock;
+  RegisterSweep(Proposer.Services node, Shard shard) {
+    this.node = node;
     this.shard = shard;
-    this.ring = replicas.ring();
-    this.local = replicas.local();
-    this.replicas = replicas;
-    this.acceptor = acceptor;
-    this.backoff = Backoff.afterFailure(random);
+    this.local = node.replicas().local();
+    this.replicas = node.replicas();
+    this.backoff = Backoff.afterFailure(node.random());
   }
 
   void start() {
@@ -87,8 +78,10 @@ final class RegisterSweep {
 
   /** Notes all proposals that were open or just skipped when this node was stopped. */
   private void noteOpen(RangePosition from) {
-    local.readRange(
-        registers(from, MAX_PAGE_ROWS),
+    local.readInternal(
+        InternalTable.REGISTERS,
+        from,
+        MAX_PAGE_ROWS,
         Callback.of(
             page -> {
               List<Partition> open = new ArrayList<>();
@@ -96,11 +89,11 @@ final class RegisterSweep {
                 RegisterRows.registers(rows.fragment())
                     .forEach((key, register) -> {
                       if (!register.isSettled()) {
-                        open.add(partition(rows, key));
+                        open.add(key.in(rows));
                       }
                     });
                 RegisterRows.skipped(rows.fragment())
-                    .forEach(key -> acceptor.skippedBefore(partition(rows, key)));
+                    .forEach(key -> node.acceptor().skippedBefore(key.in(rows)));
               }
               noteOpen(open, from, page.next());
             },
@@ -110,21 +103,22 @@ final class RegisterSweep {
   private void noteOpen(List<Partition> open, RangePosition from, @Nullable RangePosition next) {
     if (!open.isEmpty()) {
       List<Partition> others = open.subList(1, open.size());
-      acceptor.inspect(
-          open.getFirst(),
-          Callback.of(
-              done -> shard.execute(() -> noteOpen(others, from, next)),
-              refusal -> shard.execute(() -> noteLater(from, refusal))));
+      node.acceptor()
+          .inspect(
+              open.getFirst(),
+              Callback.of(
+                  done -> shard.execute(() -> noteOpen(others, from, next)),
+                  refusal -> shard.execute(() -> noteLater(from, refusal))));
     } else if (next != null) {
       noteOpen(next);
     } else {
-      acceptor.allNoted();
+      node.acceptor().allNoted();
     }
   }
 
   private void noteLater(RangePosition from, ReplicaRefusal refusal) {
     log.warn("cannot read the open conditional updates: {}", refusal.why());
-    acceptor.refuseEarlyReads(refusal);
+    node.acceptor().refuseEarlyReads(refusal);
     shard.schedule(backoff.nextNanos(), () -> noteOpen(from));
   }
 
@@ -143,28 +137,17 @@ final class RegisterSweep {
   }
 
   private void read(RangePosition from, long idleMicros, Runnable done) {
-    local.readRange(
-        registers(from, PAGE_ROWS),
-        Callback.of(page -> visit(page, idleMicros, done), refusal -> done.run()));
-  }
-
-  private RangeCommand registers(RangePosition from, int rows) {
-    return LocalReplica.rangeCommand(
-        InternalTable.REGISTERS.id(),
+    local.readInternal(
+        InternalTable.REGISTERS,
         from,
-        Long.MAX_VALUE,
-        ReadLimits.all(clock.wallSeconds()),
-        rows);
-  }
-
-  private static Partition partition(PartitionRows rows, RegisterRows.Key key) {
-    return new Partition(key.table(), rows.token(), rows.key(), key.scope());
+        PAGE_ROWS,
+        Callback.of(page -> visit(page, idleMicros, done), refusal -> done.run()));
   }
 
   private void visit(RangeRows page, long idleMicros, Runnable done) {
     for (PartitionRows rows : page.partitions()) {
       RegisterRows.registers(rows.fragment())
-          .forEach((key, register) -> visit(partition(rows, key), register, idleMicros));
+          .forEach((key, register) -> visit(key.in(rows), register, idleMicros));
     }
     RangePosition next = page.next();
     if (next == null) {
@@ -178,22 +161,22 @@ final class RegisterSweep {
     if (partition.equals(RegisterFloor.PARTITION)) {
       return;
     }
-    ClusterMetadata metadata = ring.metadata();
+    ClusterMetadata metadata = node.ring().metadata();
     TableMetadata table = metadata.table(partition.table());
     if (table == null) {
       // This node may just not know the table yet, after a restart.
       if (register.epoch() <= metadata.epoch() && !keepsForUndo(partition.table())) {
-        acceptor.drop(partition, () -> true);
+        node.acceptor().drop(partition, () -> true);
       }
     } else if (register.epoch() <= metadata.epoch() && isAbandoned(partition, table)) {
-      if (clock.wallMicros() - usedMicros(register) > idleMicros) {
-        acceptor.drop(partition, () -> isAbandoned(partition, table));
+      if (node.clock().wallMicros() - usedMicros(register) > idleMicros) {
+        node.acceptor().drop(partition, () -> isAbandoned(partition, table));
       }
     } else if (!register.isSettled()) {
-      acceptor.inspect(
-          partition, Callback.ended(() -> {})); // if it fails, the next sweep looks again
+      node.acceptor()
+          .inspect(partition, Callback.ended(() -> {})); // if it fails, the next sweep looks again
     } else {
-      long ageMicros = clock.wallMicros() - usedMicros(register);
+      long ageMicros = node.clock().wallMicros() - usedMicros(register);
       if (ageMicros > idleMicros) {
         // The first replica does it. The others help if it has no register any more.
         forget(metadata, table, partition, register, ageMicros > 2 * idleMicros);
@@ -206,7 +189,7 @@ final class RegisterSweep {
    * deciding data centre has lost it.
    */
   private boolean isAbandoned(Partition partition, TableMetadata table) {
-    ClusterMetadata metadata = ring.metadata();
+    ClusterMetadata metadata = node.ring().metadata();
     String keyspace = table.keyspace();
     long token = partition.token();
     String scope = partition.scope();
@@ -219,7 +202,7 @@ final class RegisterSweep {
 
   /** Returns whether {@link DroppedProposals} may need the registers of a table. Any shard. */
   boolean keepsForUndo(UUID table) {
-    return ring.metadata().table(table) == null
+    return node.ring().metadata().table(table) == null
         && local.engine().autoSnapshots().sealedAt(table) > 0;
   }
 
@@ -251,8 +234,7 @@ final class RegisterSweep {
     }
     long timeoutNanos = replicas.roundTimeoutNanos(all, ROUND_NANOS);
     new PaxosRound(
-            replicas,
-            acceptor,
+            node,
             shard,
             all,
             new Forget(partition, register.committedNumber(), false, register.promised()),
@@ -264,15 +246,10 @@ final class RegisterSweep {
               public void granted(Map<NodeInfo, PaxosReply> replies) {
                 Forget last =
                     new Forget(partition, register.committedNumber(), true, register.promised());
-                for (NodeInfo owner : owners) {
+                long endNanos = node.clock().nanos() + timeoutNanos;
+                for (NodeInfo owner : owners) { // after a failure, the next sweep tries again
                   PaxosRound.send(
-                      replicas,
-                      acceptor,
-                      owner,
-                      last,
-                      metadata.epoch(),
-                      clock.nanos() + timeoutNanos,
-                      Callback.ended(() -> {})); // the next sweep tries again
+                      node, owner, last, all.epoch(), endNanos, Callback.ended(() -> {}));
                 }
               }
 

@@ -21,6 +21,7 @@ import io.quorate.environment.Callback;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.WriteType;
 import java.util.List;
 import java.util.Optional;
@@ -54,8 +55,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   private final Replicas replicas;
   private final CoordinationTrace trace;
 
-  private final Proposer proposer;
-  private final ForwardedSteps steps;
+  private final SerialService service;
   private final UUID id;
   private final boolean isRepeatable;
   private final SerialStatement statement;
@@ -92,24 +92,21 @@ final class SerialCoordination extends TimeoutWheel.Entry {
    */
   SerialCoordination(
       Replicas replicas,
-      Proposer proposer,
-      ForwardedSteps steps,
+      SerialService service,
       UUID id,
       boolean isRepeatable,
       SerialStatement statement,
-      long token,
       ConsistencyLevel serial,
       RequestContext context,
       Callback<Outcome, RequestFailure> answer) {
     this.replicas = replicas;
 
-    this.proposer = proposer;
-    this.steps = steps;
+    this.service = service;
     this.beganNanos = replicas.nowNanos();
     this.id = id;
     this.isRepeatable = isRepeatable;
     this.statement = statement;
-    this.token = token;
+    this.token = Murmur3.token(statement.key());
     this.serial = serial;
     this.commit = context.level();
     this.deadlineNanos = context.deadlineNanos();
@@ -119,27 +116,14 @@ final class SerialCoordination extends TimeoutWheel.Entry {
 
   void start() {
     RequestQuorum quorum = quorum(serial);
-    Optional<RequestFailure> unavailable =
-        quorum
-            .unavailable(replicas::isAlive)
-            .or(() ->
-                commit == serial
-                    ? Optional.empty()
-                    : quorum(commit).unavailable(replicas::isAlive));
-    if (unavailable.isPresent()) {
-      answer.failed(unavailable.get());
-      return;
-    }
-    send(quorum);
+    replicas
+        .unavailable(quorum)
+        .or(() -> commit == serial ? Optional.empty() : replicas.unavailable(quorum(commit)))
+        .ifPresentOrElse(answer::failed, () -> send(quorum));
   }
 
   private RequestQuorum quorum(ConsistencyLevel level) {
-    return RequestQuorum.ofWrite(
-        replicas.ring().metadata(),
-        statement.table().keyspace(),
-        token,
-        level,
-        replicas.localDatacenter());
+    return replicas.quorumOfWrite(replicas.ring().metadata(), statement.table(), token, level);
   }
 
   /** Asks the next candidate. */
@@ -160,6 +144,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
     boolean isRepetition = isRepeatable || attempts > 1;
     trace.asksProposer(next);
     if (replicas.isLocal(next)) {
+      Proposer proposer = service.proposer();
       proposer.submit(
           token,
           new Submission(
@@ -236,20 +221,22 @@ final class SerialCoordination extends TimeoutWheel.Entry {
     awaited = null;
     wakeAfter(Replicas.MIN_OVERDUE_NANOS + 2 * replicas.internode().peers().roundTripNanos(at));
     String scope = serial == ConsistencyLevel.LOCAL_SERIAL ? replicas.localDatacenter() : "";
-    steps.send(
-        at,
-        new Partition(statement.table().id(), token, statement.key(), scope),
-        new Step.Renew(id),
-        new LockTable.Sender(Hop.LAST, LockTable.LEASE_NANOS),
-        quorum.epoch(),
-        deadlineNanos,
-        Callback.of(
-            reply -> {
-              if (!answered && attempt == attempts && reply.is(StepReply.State.WAITING)) {
-                await(quorum, at);
-              }
-            },
-            refusal -> {}));
+    service
+        .steps()
+        .send(
+            at,
+            new Partition(statement.table().id(), token, statement.key(), scope),
+            new Step.Renew(id),
+            new LockTable.Sender(Hop.LAST, LockTable.LEASE_NANOS),
+            quorum.epoch(),
+            deadlineNanos,
+            Callback.of(
+                reply -> {
+                  if (!answered && attempt == attempts && reply.is(StepReply.State.WAITING)) {
+                    await(quorum, at);
+                  }
+                },
+                refusal -> {}));
   }
 
   private void fail(RequestFailure failure) {

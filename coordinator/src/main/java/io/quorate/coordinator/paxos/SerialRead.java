@@ -23,15 +23,15 @@ record SerialRead(PartitionRead read) implements SerialStatement {
     return new byte[0];
   }
 
-  /**
-   * Returns the rows as of the proposer's clock. With the clocks of the coordinators, an expired
-   * value could come back in a later read by way of another node.
-   */
   @Override
   public long longestLifetimeSeconds() {
     return 0;
   }
 
+  /**
+   * Returns the rows as of the proposer's clock. With the clocks of the coordinators, an expired
+   * value could come back in a later read by way of another node.
+   */
   @Override
   public ReadLimits rows(long nowSeconds) {
     return read.limits().at(nowSeconds);

@@ -11,7 +11,6 @@ import io.quorate.coordinator.lock.TransactionMetrics;
 import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
-import io.quorate.coordinator.replica.GainGuard;
 import io.quorate.coordinator.replica.RangeRequest;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.replica.ReplicaService.Target;
@@ -32,11 +31,9 @@ import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
-import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.snapshot.RemovedWrites;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -44,6 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Conditional updates and SERIAL reads on this node. {@link SerialCoordination} sends a client's
@@ -86,50 +84,22 @@ public final class SerialService {
     Clock clock = replicas.clock();
     Shards shards = environment.shards();
     UUID hostId = replicas.localHostId();
-    GainGuard guard = replicas.local().guard();
     this.environment = environment;
     this.ring = replicas.ring();
     this.replicas = replicas;
-    this.acceptor =
-        new Acceptor(
-            clock,
-            environment.random(),
-            shards,
-            ring,
-            replicas.local(),
-            batches,
-            barrier,
-            partition ->
-                isKnownReplica(ring.metadata(), hostId, partition)
-                    && !guard.mayHaveOutdatedRegisters(partition.table(), partition.token()),
-            new OwnProposer(),
-            new OwnIntents());
-    this.proposer =
-        new Proposer(
-            new Proposer.Services(
-                hostId, clock, environment.random(), timestamps, ring, replicas, acceptor, metrics),
-            shards);
+    this.acceptor = new Acceptor(environment, replicas, batches, barrier, new OwnProposer());
+    Proposer.Services node =
+        new Proposer.Services(
+            hostId, clock, environment.random(), timestamps, ring, replicas, acceptor, metrics);
+    this.proposer = new Proposer(node, shards);
     this.steps = new ForwardedSteps(replicas, proposer, requests);
-    this.sweep = new RegisterSweep(clock, environment.random(), shards.get(0), replicas, acceptor);
+    this.sweep = new RegisterSweep(node, shards.get(0));
     sweep.start();
     requests.onOwned(
         Verb.PAXOS,
         PaxosRequest::read,
         SerialService::target,
-        (from, epoch, deadline, request, reply) -> {
-          Replied replied = new Replied(reply, request.isAwaited());
-          acceptor.handle(
-              request,
-              epoch,
-              Callback.of(
-                  result -> {
-                    if (!(result instanceof PaxosReply.Rows)
-                        || requests.isBeforeCutElseRefuse(epoch, reply)) {
-                      replied.succeeded(result);
-                    }
-                  },
-                  replied::failed));
-        });
+        (from, epoch, deadline, request, reply) -> serve(request, epoch, requests, reply));
     replicas
         .internode()
         .onRequest(
@@ -140,6 +110,23 @@ public final class SerialService {
                     requests, sweep.keepsForUndo(request.table()), epoch, deadline, reply));
   }
 
+  private void serve(PaxosRequest request, long epoch, ReplicaService requests, Reply reply) {
+    Consumer<PaxosReply> send =
+        answer -> {
+          if (!(answer instanceof PaxosReply.Rows)
+              || requests.isBeforeCutElseRefuse(epoch, reply)) {
+            ByteBuf message = reply.begin(answer.sizeBytes());
+            answer.write(message);
+            if (request.isAwaited()) {
+              reply.send(message);
+            } else {
+              reply.sendLater(message);
+            }
+          }
+        };
+    acceptor.handle(request, epoch, Callback.of(send, reply::refuse));
+  }
+
   private static Target target(PaxosRequest request) {
     Partition partition = request.partition();
     return new Target(
@@ -147,7 +134,7 @@ public final class SerialService {
         partition.token(),
         partition.token(),
         request.slices(),
-        request.isFenced());
+        !request.isOfChosen());
   }
 
   /**
@@ -175,14 +162,6 @@ public final class SerialService {
         requests.runWhenOwned(Target.of(table, range.command()), epoch, deadlineNanos, reply, read);
       }
     }
-  }
-
-  private static boolean isKnownReplica(
-      ClusterMetadata metadata, UUID hostId, Partition partition) {
-    TableMetadata table = metadata.table(partition.table());
-    return table == null
-        || (metadata.isKnownReplica(hostId, table.keyspace(), partition.token())
-            && !metadata.isAbsentFromPause(hostId, table.id()));
   }
 
   Proposer proposer() {
@@ -215,7 +194,7 @@ public final class SerialService {
    * the calling shard, after the registers on the disk were read.
    */
   public void intents(Callback<List<HeldIntent>, ReplicaRefusal> answer) {
-    collect(0, new ArrayList<>(), acceptor::intents, answer.on(caller()));
+    collect(acceptor::intents, answer);
   }
 
   /**
@@ -224,15 +203,8 @@ public final class SerialService {
    */
   public void hasOpenBefore(long epoch, Callback<Boolean, ReplicaRefusal> answer) {
     Callback<List<Partition>, ReplicaRefusal> found =
-        Callback.of(
-            open ->
-                answer.succeeded(acceptor.takeLateCommit() || open.stream().anyMatch(this::holds)),
-            answer::failed);
-    collect(
-        0,
-        new ArrayList<>(),
-        (shard, ofShard) -> acceptor.openBefore(epoch, shard, ofShard),
-        found.on(caller()));
+        answer.from(open -> acceptor.takeLateCommit() || open.stream().anyMatch(this::holds));
+    collect((shard, ofShard) -> acceptor.openBefore(epoch, shard, ofShard), found);
   }
 
   /**
@@ -246,22 +218,14 @@ public final class SerialService {
         each ->
             isTruncated.test(each.partition().table()) && each.attempt().epoch() < removed.epoch();
     Callback<List<Partition>, ReplicaRefusal> found =
-        Callback.of(
-            open -> {
-              if (open.stream().anyMatch(each -> isTruncated.test(each.table()) && holds(each))) {
-                answer.succeeded(true);
-              } else {
-                intents(
-                    Callback.of(
-                        all -> answer.succeeded(all.stream().anyMatch(isOld)), answer::failed));
-              }
-            },
-            answer::failed);
-    collect(
-        0,
-        new ArrayList<>(),
-        (shard, ofShard) -> acceptor.openBefore(removed.epoch(), shard, ofShard),
-        found.on(caller()));
+        answer.onSuccess(open -> {
+          if (open.stream().anyMatch(each -> isTruncated.test(each.table()) && holds(each))) {
+            answer.succeeded(true);
+          } else {
+            intents(answer.from(all -> all.stream().anyMatch(isOld)));
+          }
+        });
+    collect((shard, ofShard) -> acceptor.openBefore(removed.epoch(), shard, ofShard), found);
   }
 
   private boolean holds(Partition partition) {
@@ -273,66 +237,16 @@ public final class SerialService {
 
   /** Lists the partitions with locks or waiting requests at this proposer, in the same way. */
   public void lockedPartitions(Callback<List<LockedPartition>, ReplicaRefusal> answer) {
-    collect(
-        0,
-        new ArrayList<>(),
-        (shard, found) -> found.succeeded(proposer.lockedPartitions(shard)),
-        answer.on(caller()));
+    collect((shard, found) -> found.succeeded(proposer.lockedPartitions(shard)), answer);
   }
 
-  private Shard caller() {
-    return environment.shards().currentOrFirst();
-  }
-
-  /** Asks one shard after the other. */
+  /** Joins the lists of all shards. */
   private <T> void collect(
-      int shardIndex,
-      List<T> all,
       BiConsumer<Shard, Callback<List<T>, ReplicaRefusal>> question,
       Callback<List<T>, ReplicaRefusal> answer) {
-    if (shardIndex == environment.shards().count()) {
-      answer.succeeded(all);
-      return;
-    }
-    Shard shard = environment.shards().get(shardIndex);
-    Consumer<List<T>> next =
-        found -> {
-          all.addAll(found);
-          collect(shardIndex + 1, all, question, answer);
-        };
-    shard.execute(() -> question.accept(shard, Callback.of(next, answer::failed)));
-  }
-
-  private final class OwnIntents implements Acceptor.IntentRules {
-    @Override
-    public boolean concern(Partition partition, PaxosRegister register) {
-      ClusterMetadata metadata = ring.metadata();
-      TableMetadata table = metadata.table(partition.table());
-      long token = partition.token();
-      boolean isOwner =
-          table != null && metadata.ownsAll(replicas.localHostId(), table.keyspace(), token, token);
-      return isDecidedHere(partition) && (isOwner || metadata.epoch() < register.epoch());
-    }
-
-    @Override
-    public boolean isDecidedHere(Partition partition) {
-      return SerialService.this.isDecidedHere(partition);
-    }
-
-    @Override
-    public boolean areAwaited(Partition partition) {
-      return proposer.hasWaiting(partition)
-          || ring.metadata().pausesTransactions(partition.table());
-    }
-
-    @Override
-    public void recover(Partition partition, HeldIntent old) {
-      recovery.accept(partition, old);
-    }
-  }
-
-  private boolean isDecidedHere(Partition partition) {
-    return partition.scope().isEmpty() || partition.scope().equals(replicas.localDatacenter());
+    Shards shards = environment.shards();
+    shards.askEach(
+        shards.all(), question, answer.from(all -> all.stream().flatMap(List::stream).toList()));
   }
 
   /** Decides a statement of a client of this node; see {@code Coordinator.decide}. */
@@ -343,9 +257,7 @@ public final class SerialService {
       ConsistencyLevel serial,
       RequestContext context,
       Callback<Outcome, RequestFailure> answer) {
-    long token = Murmur3.token(statement.key());
-    new SerialCoordination(
-            replicas, proposer, steps, id, isRepeatable, statement, token, serial, context, answer)
+    new SerialCoordination(replicas, this, id, isRepeatable, statement, serial, context, answer)
         .start();
   }
 
@@ -371,13 +283,13 @@ public final class SerialService {
 
   private final class OwnProposer implements Acceptor.Proposing {
     @Override
-    public boolean restsAfter(Partition partition, Ballot ballot, ProposalNumber chosen) {
-      return proposer.restsAfter(partition, ballot, chosen);
+    public @Nullable PaxosQueue queueOf(Partition partition) {
+      return proposer.find(partition);
     }
 
     @Override
-    public boolean isAtWork(Partition partition) {
-      return proposer.isAtWork(partition);
+    public void recover(Partition partition, HeldIntent old) {
+      recovery.accept(partition, old);
     }
 
     @Override
@@ -394,7 +306,7 @@ public final class SerialService {
     public void settle(Partition partition) {
       TableMetadata table = ring.metadata().table(partition.table());
       RequestQuorum majority = partition.deciding(replicas);
-      if (table == null || majority == null || !isDecidedHere(partition)) {
+      if (table == null || majority == null || !partition.isDecidedIn(replicas.localDatacenter())) {
         return;
       }
       long limitNanos =
@@ -411,25 +323,6 @@ public final class SerialService {
           new PartitionRead(table, partition.token(), partition.key(), nothing),
           new RequestContext(majority.level(), now + limitNanos),
           Callback.ended(() -> settling.remove(partition, now))); // the replica asks again
-    }
-  }
-
-  private record Replied(Reply reply, boolean isAwaited)
-      implements Callback<PaxosReply, ReplicaRefusal> {
-    @Override
-    public void succeeded(PaxosReply answer) {
-      ByteBuf message = reply.begin(answer.sizeBytes());
-      answer.write(message);
-      if (isAwaited) {
-        reply.send(message);
-      } else {
-        reply.sendLater(message);
-      }
-    }
-
-    @Override
-    public void failed(ReplicaRefusal refusal) {
-      reply.refuse(refusal);
     }
   }
 }

@@ -202,7 +202,7 @@ final class StatementBatch {
         return false;
       }
       SerialStatement.Evaluation evaluation = evaluate(each.statement, found, next);
-      byte[] mutation = mutationOf(evaluation);
+      byte[] mutation = evaluation.mutation();
       if (mutation.length > maxBytes / 8 * 7) {
         refused.put(
             each,
@@ -249,21 +249,12 @@ final class StatementBatch {
   private SerialStatement.Evaluation evaluate(
       SerialStatement statement, byte[] found, long clockMicros) {
     SerialStatement.Evaluation first = evaluateAt(statement, found, clockMicros);
-    var change = new ChangeTimestamp.Change(statement.table(), found, mutationOf(first));
+    var change = new ChangeTimestamp.Change(statement.table(), found, first.mutation());
     ChangeTimestamp needed = ChangeTimestamp.of(List.of(change), clockMicros);
     if (needed.refusal() != null) {
       return new SerialStatement.Refused(needed.refusal());
     }
     return needed.micros() == clockMicros ? first : evaluateAt(statement, found, needed.micros());
-  }
-
-  private static byte[] mutationOf(SerialStatement.Evaluation evaluation) {
-    return switch (evaluation) {
-      case SerialStatement.Applied applied -> applied.mutation();
-      case SerialStatement.Answered answered -> answered.mutation();
-      case SerialStatement.NotApplied notApplied -> new byte[0];
-      case SerialStatement.Refused refused -> new byte[0];
-    };
   }
 
   /** An exception refuses only its statement. If it left the batch, all waiting ones would fail. */

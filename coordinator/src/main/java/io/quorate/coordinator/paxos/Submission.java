@@ -75,7 +75,8 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
 
   final ConsistencyLevel serial;
   private final Shard caller;
-  private @Nullable Callback<Outcome, RequestFailure> answer;
+  private final Callback<Outcome, RequestFailure> answer;
+  private boolean isAnswered;
 
   /**
    * @param id identifies the statement; the same when it is sent again
@@ -113,9 +114,8 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
   /** Sends the statement on to another proposer. Returns false if it has to be decided here. */
   boolean redirect(UUID proposer) {
     Consumer<Redirect> receiver = redirect;
-    if (receiver != null && answer != null) {
-      answer = null;
-      leaveWheel();
+    if (receiver != null && !isAnswered) {
+      end();
       Redirect reply = new Redirect(proposer, wasProposed);
       caller.execute(() -> receiver.accept(reply));
     }
@@ -123,7 +123,7 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
   }
 
   boolean isAnswered() {
-    return answer == null;
+    return isAnswered;
   }
 
   @Override
@@ -150,17 +150,8 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
 
   /** Answers with the outcome that was decided. Does nothing if the client has an answer. */
   void succeed() {
-    Callback<Outcome, RequestFailure> waiting = answer;
-    Outcome decided = outcome;
-    if (waiting == null || decided == null) {
-      return;
-    }
-    answer = null;
-    leaveWheel();
-    if (caller.isCurrent()) {
-      waiting.succeeded(decided);
-    } else {
-      caller.execute(() -> waiting.succeeded(decided));
+    if (outcome != null && !isAnswered) {
+      end().succeeded(outcome);
     }
   }
 
@@ -175,15 +166,14 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
   }
 
   void fail(RequestFailure failure) {
-    Callback<Outcome, RequestFailure> waiting = answer;
-    if (waiting != null) {
-      answer = null;
-      leaveWheel();
-      if (caller.isCurrent()) {
-        waiting.failed(failure);
-      } else {
-        caller.execute(() -> waiting.failed(failure));
-      }
+    if (!isAnswered) {
+      end().failed(failure);
     }
+  }
+
+  private Callback<Outcome, RequestFailure> end() {
+    isAnswered = true;
+    leaveWheel();
+    return caller.isCurrent() ? answer : answer.on(caller);
   }
 }

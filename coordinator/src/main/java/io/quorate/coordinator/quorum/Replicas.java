@@ -24,6 +24,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.RowCopies;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
@@ -125,6 +126,12 @@ public final class Replicas {
   /** Returns whether a replica is this node, or is believed to be alive. */
   public boolean isAlive(NodeInfo replica) {
     return isAlive(replica.hostId());
+  }
+
+  /** Returns the answers that a write of this coordinator needs. */
+  public RequestQuorum quorumOfWrite(
+      ClusterMetadata metadata, TableMetadata table, long token, ConsistencyLevel level) {
+    return RequestQuorum.ofWrite(metadata, table.keyspace(), token, level, datacenter);
   }
 
   /** Returns the error for a request if too few of its replicas are alive. */
@@ -376,8 +383,7 @@ public final class Replicas {
       answer.failed(STALE);
     } else {
       Callback<Long, ReplicaRefusal> next =
-          Callback.of(
-              _ -> repair(replica, parts, epoch, deadlineNanos, writer, answer), answer::failed);
+          answer.onSuccess(_ -> repair(replica, parts, epoch, deadlineNanos, writer, answer));
       ask(replica, new WriteRequest(parts.next(), epoch, writer), epoch, deadlineNanos, next);
     }
   }

@@ -8,6 +8,7 @@ import io.quorate.metadata.MissedRanges;
 import io.quorate.metadata.MissingReplicas;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.WriteType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -455,6 +456,17 @@ public final class RequestQuorum {
       impossible |= seen.refused(replica);
     }
     return impossible;
+  }
+
+  public RequestFailure writeTimeout(WriteType type) {
+    QuorumTracker set = unsatisfied();
+    return RequestFailure.writeTimeout(level(), set.received(), set.required(), type);
+  }
+
+  public RequestFailure writeFailure(WriteType type, String why) {
+    QuorumTracker set = unsatisfied();
+    return RequestFailure.writeFailure(
+        level(), set.received(), set.required(), set.failed(), type, why);
   }
 
   /** Returns the set that still needs answers, for the error message. */

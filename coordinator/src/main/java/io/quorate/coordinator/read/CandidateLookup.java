@@ -62,17 +62,15 @@ public final class CandidateLookup {
         replicas,
         new IndexLookup.Search(
             range.table(), command, Math.min(range.rowLimit(), command.limit()), context),
-        Callback.of(
-            candidates -> {
-              lists.add(candidates, condition.index().isOfPartitions());
-              boolean areFew =
-                  candidates.reached() == null && candidates.positions().size() <= FEW_CANDIDATES;
-              if (areFew || number + 1 == conditions.size()) {
-                answer.succeeded(lists.intersection());
-              } else {
-                lookUp(number + 1);
-              }
-            },
-            answer::failed));
+        answer.onSuccess(candidates -> {
+          lists.add(candidates, condition.index().isOfPartitions());
+          boolean areFew =
+              candidates.reached() == null && candidates.positions().size() <= FEW_CANDIDATES;
+          if (areFew || number + 1 == conditions.size()) {
+            answer.succeeded(lists.intersection());
+          } else {
+            lookUp(number + 1);
+          }
+        }));
   }
 }

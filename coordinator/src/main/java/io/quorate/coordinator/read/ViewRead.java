@@ -142,15 +142,13 @@ public final class ViewRead {
             ofTable == null ? TokenRange.ALL : new TokenRange(token, token),
             isPart ? limits.withCells(CellSelection.of(List.of())) : limits,
             context,
-            Callback.of(
-                rows -> {
-                  if (isPart) {
-                    readPart(replicas, read, rows, context, answer);
-                  } else {
-                    answer.succeeded(rows.ofPartition(limits.liveRows()));
-                  }
-                },
-                answer::failed))
+            answer.onSuccess(rows -> {
+              if (isPart) {
+                readPart(replicas, read, rows, context, answer);
+              } else {
+                answer.succeeded(rows.ofPartition(limits.liveRows()));
+              }
+            }))
         .beginRound();
   }
 
@@ -171,8 +169,7 @@ public final class ViewRead {
         replicas,
         ofTable(read.table(), row.candidate(), part.nowSeconds(), part.cells()),
         context,
-        Callback.of(
-            result -> answer.succeeded(found.part(row, result.fragment())), answer::failed));
+        answer.from(result -> found.part(row, result.fragment())));
   }
 
   /** Reads the partitions of a view in the order of their tokens. */
@@ -189,7 +186,7 @@ public final class ViewRead {
             TokenRange.ALL,
             limits.withLiveRows(read.rowLimit()),
             context,
-            Callback.of(rows -> answer.succeeded(rows.ofRange(limits.liveRows())), answer::failed))
+            answer.from(rows -> rows.ofRange(limits.liveRows())))
         .beginRound();
   }
 

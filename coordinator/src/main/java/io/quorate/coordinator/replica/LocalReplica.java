@@ -14,6 +14,7 @@ import io.quorate.environment.ShardTurns;
 import io.quorate.environment.Shards;
 import io.quorate.environment.WorkloadId;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.ViewKeys;
 import io.quorate.sstable.IndexCommand;
@@ -204,24 +205,22 @@ public final class LocalReplica {
     if (writer == WriteClass.URGENT) {
       return answer;
     }
-    return Callback.of(
-        done -> {
-          long tookNanos = clock.nanos() - beganNanos;
-          long leftNanos =
-              writer == WriteClass.BACKGROUND
-                  ? Math.max(waitNanos - tookNanos, engine.pacer().afterOverlapping(beganNanos))
-                  : Math.min(waitNanos, WriteThrottle.LONGEST_NANOS) - tookNanos;
-          // Coordinators must learn at once that they have to refuse. They hold their clients back.
-          boolean isNews =
-              writer.isOfClient()
-                  && waitNanos(mutation.tableId(), writer) > WriteThrottle.LONGEST_NANOS;
-          if (leftNanos > 0 && !isNews) {
-            caller.schedule(leftNanos, () -> answer.succeeded(done));
-          } else {
-            answer.succeeded(done);
-          }
-        },
-        answer::failed);
+    return answer.onSuccess(done -> {
+      long tookNanos = clock.nanos() - beganNanos;
+      long leftNanos =
+          writer == WriteClass.BACKGROUND
+              ? Math.max(waitNanos - tookNanos, engine.pacer().afterOverlapping(beganNanos))
+              : Math.min(waitNanos, WriteThrottle.LONGEST_NANOS) - tookNanos;
+      // Coordinators must learn at once that they have to refuse. They hold their clients back.
+      boolean isNews =
+          writer.isOfClient()
+              && waitNanos(mutation.tableId(), writer) > WriteThrottle.LONGEST_NANOS;
+      if (leftNanos > 0 && !isNews) {
+        caller.schedule(leftNanos, () -> answer.succeeded(done));
+      } else {
+        answer.succeeded(done);
+      }
+    });
   }
 
   /**
@@ -373,15 +372,13 @@ public final class LocalReplica {
 
   private static <T> Callback<T, ReplicaRefusal> refusingIf(
       Predicate<T> isOutdated, Callback<T, ReplicaRefusal> answer) {
-    return Callback.of(
-        rows -> {
-          if (isOutdated.test(rows)) {
-            answer.failed(OUTDATED);
-          } else {
-            answer.succeeded(rows);
-          }
-        },
-        answer::failed);
+    return answer.onSuccess(rows -> {
+      if (isOutdated.test(rows)) {
+        answer.failed(OUTDATED);
+      } else {
+        answer.succeeded(rows);
+      }
+    });
   }
 
   private record EngineAnswer(
@@ -491,6 +488,16 @@ public final class LocalReplica {
         Purge.olderThan(sinceMicros));
   }
 
+  /** Reads the next page of a table that only this node has. */
+  public void readInternal(
+      InternalTable table,
+      RangePosition from,
+      int rows,
+      Callback<RangeRows, ReplicaRefusal> answer) {
+    ReadLimits all = ReadLimits.all(clock.wallSeconds());
+    readRange(rangeCommand(table.id(), from, Long.MAX_VALUE, all, rows), answer);
+  }
+
   /** Reads partitions of any part of the ring as they are now. */
   public void readRange(RangeCommand command, Callback<RangeRows, ReplicaRefusal> answer) {
     readRange(command, AwaitedUpdates.NONE, answer);
@@ -524,9 +531,7 @@ public final class LocalReplica {
             rows -> scan.hasOutdatedRows(),
             new Back<>(shards.currentOrFirst(), answer, ScanAnswer::sizeBytes));
     new RangeWalk(
-            command.mappedBy(scan),
-            request.range().updates(),
-            Callback.of(rows -> back.succeeded(scan.answer(rows)), back::failed))
+            command.mappedBy(scan), request.range().updates(), back.from(rows -> scan.answer(rows)))
         .read();
   }
 
@@ -581,7 +586,7 @@ public final class LocalReplica {
     shards.<Done, ReplicaRefusal>askEach(
         unclearShards(range),
         (_, passed) -> barrier.await(range, passed, () -> passed.succeeded(Done.DONE)),
-        Callback.of(_ -> shards.turns(caller).submit(workload, read), answer::failed));
+        answer.onSuccess(_ -> shards.turns(caller).submit(workload, read)));
   }
 
   private List<Shard> unclearShards(AwaitedRange range) {
@@ -638,8 +643,7 @@ public final class LocalReplica {
       shards.<Long, ReplicaRefusal>askEach(
           unclearShards(all),
           (_, last) -> last.succeeded(barrier.endBeforeBlocked(all)),
-          Callback.of(
-              ends -> readUpTo(ends.stream().reduce(whole.endToken(), Math::min)), answer::failed));
+          answer.onSuccess(ends -> readUpTo(ends.stream().reduce(whole.endToken(), Math::min))));
     }
 
     private void readUpTo(long lastToken) {

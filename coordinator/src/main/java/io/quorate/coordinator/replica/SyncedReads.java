@@ -48,9 +48,8 @@ final class SyncedReads {
       ToLongFunction<T> sizeBytes,
       Callback<T, ReadFailure> answer) {
     List<Shard> owners = shards.owners(firstToken, lastToken);
-    return Callback.of(
-        rows -> hold(owners, rows, READ_BYTES + sizeBytes.applyAsLong(rows), answer),
-        answer::failed);
+    return answer.onSuccess(
+        rows -> hold(owners, rows, READ_BYTES + sizeBytes.applyAsLong(rows), answer));
   }
 
   private <T> void hold(List<Shard> owners, T rows, long bytes, Callback<T, ReadFailure> answer) {
@@ -62,15 +61,13 @@ final class SyncedReads {
     shards.<ApplyOutcome, ReadFailure>askEach(
         owners,
         (_, synced) -> engine.whenSynced(SyncStart.AT_ONCE, synced::succeeded),
-        Callback.of(
-            outcomes -> {
-              waitingBytes.addAndGet(-bytes);
-              if (outcomes.stream().allMatch(ApplyOutcome.Applied.class::isInstance)) {
-                answer.succeeded(rows);
-              } else {
-                answer.failed(NOT_SYNCED);
-              }
-            },
-            answer::failed));
+        answer.onSuccess(outcomes -> {
+          waitingBytes.addAndGet(-bytes);
+          if (outcomes.stream().allMatch(ApplyOutcome.Applied.class::isInstance)) {
+            answer.succeeded(rows);
+          } else {
+            answer.failed(NOT_SYNCED);
+          }
+        }));
   }
 }

@@ -45,7 +45,11 @@ public interface SerialStatement {
   }
 
   /** The result of an evaluation. */
-  sealed interface Evaluation {}
+  sealed interface Evaluation {
+    default byte[] mutation() {
+      return new byte[0];
+    }
+  }
 
   /**
    * The conditions hold.

@@ -365,28 +365,25 @@ public final class RangeFetch {
     ReadLimits all = ReadLimits.allInParts(node.clock.confirmedSeconds());
     node.local.read(
         new ReadCommand(table, partition.token(), partition.key(), all),
-        Callback.of(
-            own -> {
-              byte[] fetched = partition.fragment();
-              // A read of a large partition ends early, and then says nothing about the rest.
-              byte[] missing =
-                  own.reached() != null
-                      ? fetched
-                      : FragmentDiff.missing(
-                          Reconciliation.upTo(null, List.of(fetched, own.fragment()), all)
-                              .everything(),
-                          own.fragment());
-              if (missing == null) {
-                applied.succeeded(Done.DONE);
-              } else {
-                node.local.apply(
-                    Mutation.of(table, partition.token(), partition.key(), missing),
-                    epoch,
-                    WriteClass.BACKGROUND,
-                    applied);
-              }
-            },
-            applied::failed));
+        applied.onSuccess(own -> {
+          byte[] fetched = partition.fragment();
+          // A read of a large partition ends early, and then says nothing about the rest.
+          byte[] missing =
+              own.reached() != null
+                  ? fetched
+                  : FragmentDiff.missing(
+                      Reconciliation.upTo(null, List.of(fetched, own.fragment()), all).everything(),
+                      own.fragment());
+          if (missing == null) {
+            applied.succeeded(Done.DONE);
+          } else {
+            node.local.apply(
+                Mutation.of(table, partition.token(), partition.key(), missing),
+                epoch,
+                WriteClass.BACKGROUND,
+                applied);
+          }
+        }));
   }
 
   private void pageApplied(RangeRows rows, long bytes) {

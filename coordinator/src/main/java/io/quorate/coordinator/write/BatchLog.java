@@ -241,8 +241,8 @@ public final class BatchLog {
   private Callback<Done, RequestFailure> unlessHinted(
       Callback<Done, RequestFailure> remove, Callback<Done, RequestFailure> keep) {
     long hints = replicas.awaitedHints();
-    return Callback.of(
-        done -> (replicas.awaitedHints() == hints ? remove : keep).succeeded(done), keep::failed);
+    return keep.onSuccess(
+        done -> (replicas.awaitedHints() == hints ? remove : keep).succeeded(done));
   }
 
   /** Selects the other nodes of this data centre, except those that are leaving. */
@@ -543,7 +543,7 @@ public final class BatchLog {
     if (from == null) {
       answer.succeeded(Done.DONE);
     } else {
-      readEntries(from, Callback.of(page -> logAgain(page, 0, answer), answer::failed));
+      readEntries(from, answer.onSuccess(page -> logAgain(page, 0, answer)));
     }
   }
 
@@ -552,8 +552,7 @@ public final class BatchLog {
       BatchEntry entry = entryToComplete(page.partitions().get(index));
       if (entry != null) {
         int next = index + 1;
-        local.apply(
-            entry.mutation(), Callback.of(done -> logAgain(page, next, answer), answer::failed));
+        local.apply(entry.mutation(), answer.onSuccess(done -> logAgain(page, next, answer)));
         return;
       }
     }
@@ -573,8 +572,7 @@ public final class BatchLog {
    * @param answer called on the current shard
    */
   public void read(RangePosition from, Callback<Page, ReplicaRefusal> answer) {
-    readEntries(
-        from, Callback.of(rows -> answer.succeeded(page(rows, this::harmless)), answer::failed));
+    readEntries(from, answer.from(rows -> page(rows, this::harmless)));
   }
 
   /** Like {@link #read}, for the writes that the undo of a TRUNCATE or DROP must send. */
@@ -586,7 +584,7 @@ public final class BatchLog {
                 .map(Mutation::of)
                 .filter(each -> removed.includes(each, entry.epoch()))
                 .toList();
-    readEntries(from, Callback.of(rows -> answer.succeeded(page(rows, included)), answer::failed));
+    readEntries(from, answer.from(rows -> page(rows, included)));
   }
 
   private Page page(RangeRows rows, Function<BatchEntry, List<Mutation>> wanted) {

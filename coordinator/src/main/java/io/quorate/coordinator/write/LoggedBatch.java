@@ -125,7 +125,7 @@ final class LoggedBatch extends TimeoutWheel.Entry {
         answer.failed(timeout()); // this node was paused: another one may be replaying the batch
       } else {
         // After a failure, a replay will complete the batch.
-        send.accept(Callback.of(done -> completed(), answer::failed));
+        send.accept(answer.onSuccess(done -> completed()));
       }
     }
   }

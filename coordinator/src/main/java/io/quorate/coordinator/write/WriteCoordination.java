@@ -6,7 +6,6 @@ import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Fanout;
-import io.quorate.coordinator.quorum.QuorumTracker;
 import io.quorate.coordinator.quorum.ReplicaWaits;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
@@ -241,7 +240,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     countOut(replica, !hasOtherRefusal, why);
     // Only the writes of a transaction are never planned again. A counter sends its totals.
     if (waiting != null && kind != WriteType.CAS && quorum.weight(replica) > 0) {
-      replicas.whenStale(quorum.epoch(), deadlineNanos, () -> fail(failure(why)));
+      replicas.whenStale(quorum.epoch(), deadlineNanos, () -> fail(quorum.writeFailure(kind, why)));
     }
   }
 
@@ -254,15 +253,9 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
    */
   private void countOut(NodeInfo replica, boolean isOverload, String why) {
     if (quorum.refused(replica)) {
-      RequestFailure failure = failure(why);
-      fail(isOverload ? timeout().withMessage(failure.message()) : failure);
+      RequestFailure failure = quorum.writeFailure(kind, why);
+      fail(isOverload ? quorum.writeTimeout(kind).withMessage(failure.message()) : failure);
     }
-  }
-
-  private RequestFailure failure(String why) {
-    QuorumTracker tracker = quorum.unsatisfied();
-    return RequestFailure.writeFailure(
-        tracker.level(), tracker.received(), tracker.required(), tracker.failed(), kind, why);
   }
 
   private void fail(RequestFailure failure) {
@@ -276,13 +269,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   @Override
   public void timedOut() {
-    fail(timeout());
-  }
-
-  private RequestFailure timeout() {
-    QuorumTracker tracker = quorum.unsatisfied();
-    return RequestFailure.writeTimeout(
-        tracker.level(), tracker.received(), tracker.required(), kind);
+    fail(quorum.writeTimeout(kind));
   }
 
   /** Receives the answer of one replica. */

@@ -93,6 +93,15 @@ public final class FragmentReader extends ByteReader {
     return Entry.RANGE_TOMBSTONE;
   }
 
+  /** Moves to the next row, past any range tombstones. Returns false at the end. */
+  public boolean nextRow() {
+    Entry found = next();
+    while (found == Entry.RANGE_TOMBSTONE) {
+      found = next();
+    }
+    return found == Entry.ROW;
+  }
+
   private Deletion readDeletion() {
     long timestamp = readLong();
     if (timestamp == RowReader.NO_TIMESTAMP) {
