@@ -263,8 +263,7 @@ public final class RingCoordinator implements Coordinator {
       ClusterMetadata metadata, TableMetadata table, long token, RequestContext context) {
     CausalSession session = context.session();
     return session == null
-        ? RequestQuorum.ofWrite(
-            metadata, table.keyspace(), token, context.level(), replicas.localDatacenter())
+        ? replicas.quorumOfWrite(metadata, table, token, context.level())
         : new CausalRequest(replicas, session).ofWrite(metadata, table, token, context.level());
   }
 
@@ -357,7 +356,7 @@ public final class RingCoordinator implements Coordinator {
           }
         };
     CoordinationTrace trace = CoordinationTrace.of(context);
-    trace.logsBatch();
+    trace.add("storing the batch in the batch logs of two nodes");
     batchLog.write(
         mutations.stream().map(TableMutation::mutation).toList(),
         epoch,
@@ -421,6 +420,7 @@ public final class RingCoordinator implements Coordinator {
       Callback<Done, RequestFailure> answer) {
     AllOf all = new AllOf(mutations.size(), kind, answer);
     for (TableMutation mutation : mutations) {
+      Mutation part = Mutation.of(mutation.mutation());
       Replanning.start(
           replicas,
           context.deadlineNanos(),
@@ -435,13 +435,7 @@ public final class RingCoordinator implements Coordinator {
                       .withMessage(
                           mutation.table() + " was truncated or dropped during the batch"));
             } else {
-              start(
-                  metadata,
-                  mutation.table(),
-                  Mutation.of(mutation.mutation()),
-                  kind,
-                  context,
-                  planned);
+              start(metadata, mutation.table(), part, kind, context, planned);
             }
           });
     }
@@ -479,7 +473,7 @@ public final class RingCoordinator implements Coordinator {
 
   @Override
   public boolean answersAlone(TableMetadata table, long token, ConsistencyLevel level) {
-    return !table.isView() && ReadCoordination.answersAlone(replicas, table, token, level);
+    return !table.isView() && RequestQuorum.isOfReader(replicas, table, token, level);
   }
 
   @Override
@@ -490,21 +484,16 @@ public final class RingCoordinator implements Coordinator {
       ConsistencyLevel serialLevel,
       RequestContext context,
       Callback<Transaction.Outcome, RequestFailure> answer) {
+    Runnable again = () -> transact(id, isRepeatable, transaction, serialLevel, context, answer);
     for (Transaction.Part part : transaction.parts()) {
       UUID table = part.table().id();
       ClusterMetadata metadata = ring.metadata();
       if (!metadata.transactions().tables().contains(table) && metadata.table(table) != null) {
-        admit(
-            transaction,
-            context,
-            answer,
-            () -> transact(id, isRepeatable, transaction, serialLevel, context, answer));
+        admit(transaction, context, answer, again);
         return;
       }
       long limit = metadata.lifetimeLimitSeconds(part.table());
       if (limit != Lifetime.UNLIMITED && part.longestLifetimeSeconds() > limit) {
-        Runnable again =
-            () -> transact(id, isRepeatable, transaction, serialLevel, context, answer);
         raiseLimit(part.table(), part.longestLifetimeSeconds(), context, answer, again);
         return;
       }
@@ -609,7 +598,7 @@ public final class RingCoordinator implements Coordinator {
       List<IndexCondition> conditions,
       RequestContext context,
       Callback<Candidates, RequestFailure> answer) {
-    new CandidateLookup(replicas, read, conditions, context, answer).start();
+    new CandidateLookup(replicas, read, conditions, context).start(answer);
   }
 
   @Override

@@ -13,7 +13,9 @@ import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   TRACE    := trace id 16 bytes
- *   response := {@link TraceRecord}; empty if the node has no such trace
+ *   response := nothing, if the node has no such trace
+ *             | id | started i64 | duration i32 | bytes16 client | text request
+ *               | count u16 | (text name | text value)* | count u16 | (elapsed i32 | text)*
  * </pre>
  *
  * <p>Safe for use from every shard.
@@ -48,11 +52,11 @@ public final class TraceLookup implements Traces {
         Wire::readId,
         (from, epoch, deadline, id, reply) -> {
           TraceRecord found = tracing.find(id);
-          ByteBuf response = reply.begin(found == null ? 0 : 1_024);
-          if (found != null) {
-            found.write(response);
+          if (found == null) {
+            reply.ok();
+          } else {
+            reply.send(1_024, out -> write(out, found));
           }
-          reply.send(response);
         });
   }
 
@@ -77,7 +81,7 @@ public final class TraceLookup implements Traces {
           out -> Wire.writeId(out, id),
           internode.epoch(),
           deadlineNanos,
-          in -> in.isReadable() ? Optional.of(TraceRecord.read(in)) : Optional.<TraceRecord>empty(),
+          in -> in.isReadable() ? Optional.of(read(in)) : Optional.<TraceRecord>empty(),
           Callback.of(
               answer::succeeded,
               refusal ->
@@ -93,5 +97,33 @@ public final class TraceLookup implements Traces {
       }
     }
     return null;
+  }
+
+  public static void write(ByteBuf out, TraceRecord trace) {
+    Wire.writeId(out, trace.id());
+    out.writeLong(trace.startedMicros()).writeInt(trace.durationMicros());
+    Wire.writeBytes16(out, trace.client());
+    Wire.writeText(out, trace.request());
+    Wire.writeCount(out, trace.parameters().size());
+    for (Map.Entry<String, String> each : trace.parameters().entrySet()) {
+      Wire.writeText(out, each.getKey());
+      Wire.writeText(out, each.getValue());
+    }
+    Wire.writeCount(out, trace.events().size());
+    trace.events().forEach(it -> Wire.writeText(out.writeInt(it.elapsedMicros()), it.activity()));
+  }
+
+  public static TraceRecord read(ByteBuf in) {
+    UUID id = Wire.readId(in);
+    long startedMicros = in.readLong();
+    int durationMicros = in.readInt();
+    byte[] client = Wire.readBytes16(in);
+    String request = Wire.readText(in);
+    Map<String, String> parameters = new LinkedHashMap<>();
+    for (int left = in.readUnsignedShort(); left > 0; left--) {
+      parameters.put(Wire.readText(in), Wire.readText(in));
+    }
+    var events = Wire.readList(in, _ -> new TraceRecord.Event(in.readInt(), Wire.readText(in)));
+    return new TraceRecord(id, client, request, parameters, startedMicros, durationMicros, events);
   }
 }

@@ -22,7 +22,7 @@ import java.util.List;
  *
  * <p>Belongs to the shard that asked.
  */
-final class Truncation implements Callback<ChangeOutcome, RequestFailure> {
+final class Truncation {
   private final Shard shard;
   private final Replicas replicas;
   private final long deadlineNanos;
@@ -42,7 +42,8 @@ final class Truncation implements Callback<ChangeOutcome, RequestFailure> {
     if (alive < nodes.size()) {
       answer.failed(RequestFailure.unavailable(ConsistencyLevel.ALL, nodes.size(), alive));
     } else {
-      replicas.ring().change(new MetadataChange.TruncateTable(table.id()), deadlineNanos, this);
+      MetadataChange change = new MetadataChange.TruncateTable(table.id());
+      replicas.ring().change(change, deadlineNanos, answer.onSuccess(this::changed));
     }
   }
 
@@ -51,19 +52,13 @@ final class Truncation implements Callback<ChangeOutcome, RequestFailure> {
     return replicas.ring().metadata().members().stream().filter(node -> !node.isWitness()).toList();
   }
 
-  @Override
-  public void succeeded(ChangeOutcome outcome) {
+  private void changed(ChangeOutcome outcome) {
     switch (outcome) {
       case ChangeOutcome.Applied applied ->
           new EpochBarrier(shard, replicas, this::adopted).start(holders(), deadlineNanos);
       case ChangeOutcome.Invalid invalid -> fail(invalid.message());
       case ChangeOutcome other -> fail("the table was dropped");
     }
-  }
-
-  @Override
-  public void failed(RequestFailure failure) {
-    answer.failed(failure);
   }
 
   private void adopted(EpochBarrier.Missing missing) {

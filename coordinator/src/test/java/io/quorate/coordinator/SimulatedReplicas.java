@@ -12,6 +12,7 @@ import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.internode.TrustedClock;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.paxos.ForwardedStatements;
 import io.quorate.coordinator.paxos.PaxosBarrier;
@@ -254,6 +255,7 @@ public final class SimulatedReplicas {
           new LocalReplica(
               environment.clock(),
               environment.shards(),
+              ring,
               engine,
               new MaybeWaiting(this, barrier),
               new NothingGained(),
@@ -263,7 +265,7 @@ public final class SimulatedReplicas {
       hintDelivery =
           new HintDelivery(info.hostId(), environment, ring, internode, local, node -> true);
       ReplicaService requests = new ReplicaService(info.hostId(), ring, internode, local);
-      CheckedClock checked = CheckedClock.trusting(environment.clock());
+      CheckedClock checked = TrustedClock.of(environment.clock());
       ClusterClock clock =
           new ClusterClock(
               checked,

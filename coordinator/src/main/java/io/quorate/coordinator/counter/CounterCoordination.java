@@ -1,7 +1,6 @@
 package io.quorate.coordinator.counter;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.counter.CounterLeader.Increment;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.MalformedPayload;
 import io.quorate.coordinator.internode.Peers;
@@ -35,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owned by the calling shard.
  */
-final class CounterCoordination extends TimeoutWheel.Entry {
+final class CounterCoordination extends TimeoutWheel.Entry
+    implements Callback<Done, RequestFailure> {
 
   private final Replicas replicas;
   private final CoordinationTrace trace;
@@ -102,11 +102,10 @@ final class CounterCoordination extends TimeoutWheel.Entry {
     }
     NodeInfo leader = leaders.removeFirst();
     ForwardedIncrement increment = attempts.get();
-    trace.asksLeader(leader);
+    trace.add("asking %s to add to the counters", leader);
     if (replicas.isLocal(leader)) {
       self.add(
-          new Increment(
-              increment.update(), quorum.level(), quorum.epoch(), deadlineNanos, new Outcome()));
+          increment, quorum.epoch(), deadlineNanos, on(replicas.local().shards().currentOrFirst()));
       return;
     }
     Internode.Pending response =
@@ -132,28 +131,24 @@ final class CounterCoordination extends TimeoutWheel.Entry {
 
   @Override
   public void timedOut() {
-    end()
-        .failed(
-            RequestFailure.writeTimeout(quorum.level(), 0, quorum.required(), WriteType.COUNTER));
+    end().failed(quorum.writeTimeout(WriteType.COUNTER));
   }
 
-  /** The outcome at a leader. */
-  private final class Outcome implements Callback<Done, RequestFailure> {
-    @Override
-    public void succeeded(Done done) {
-      if (waiting != null) {
-        end().succeeded(done);
-      }
+  /** Takes the outcome at a leader. */
+  @Override
+  public void succeeded(Done done) {
+    if (waiting != null) {
+      end().succeeded(done);
     }
+  }
 
-    @Override
-    public void failed(RequestFailure failure) {
-      if (failure.hasNoEffect()) {
-        refusals++;
-        askNext(failure.message());
-      } else if (waiting != null) {
-        end().failed(failure);
-      }
+  @Override
+  public void failed(RequestFailure failure) {
+    if (failure.hasNoEffect()) {
+      refusals++;
+      askNext(failure.message());
+    } else if (waiting != null) {
+      end().failed(failure);
     }
   }
 
@@ -169,9 +164,9 @@ final class CounterCoordination extends TimeoutWheel.Entry {
     @Override
     public void answered(ByteBuf payload) {
       if (payload.isReadable()) {
-        new Outcome().failed(failure(payload));
+        CounterCoordination.this.failed(failure(payload));
       } else {
-        new Outcome().succeeded(Done.DONE);
+        succeeded(Done.DONE);
       }
     }
 
@@ -182,7 +177,8 @@ final class CounterCoordination extends TimeoutWheel.Entry {
       }
       switch (refusal.kind()) {
         case FAILED, STALE, OVERLOADED ->
-            new Outcome().failed(RequestFailure.notIncremented(quorum.level(), 1, refusal.why()));
+            CounterCoordination.this.failed(
+                RequestFailure.notIncremented(quorum.level(), 1, refusal.why()));
         case TIMEOUT -> // the increment ends at the same deadline
             replicas.internode().slowReplicas().overdue(leader, replicas.nowNanos(), sentNanos);
       }
@@ -193,13 +189,14 @@ final class CounterCoordination extends TimeoutWheel.Entry {
         return Internode.decode(
             payload, response -> ForwardedIncrement.readFailure(response, quorum.level()));
       } catch (MalformedPayload e) {
-        return unknown(String.valueOf(e.getMessage()));
+        return RequestFailure.writeFailure(
+            quorum.level(),
+            0,
+            quorum.required(),
+            1,
+            WriteType.COUNTER,
+            String.valueOf(e.getMessage()));
       }
-    }
-
-    private RequestFailure unknown(String why) {
-      return RequestFailure.writeFailure(
-          quorum.level(), 0, quorum.required(), 1, WriteType.COUNTER, why);
     }
   }
 }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
 /**
  * Adds to counters, as the leader that a coordinator has chosen among the replicas.
@@ -46,7 +47,7 @@ import java.util.Map;
 final class CounterLeader {
   private final Shards shards;
   private final Writer writer;
-  private final List<Lane> lanes = new ArrayList<>();
+  private final List<Map<ByteBuffer, CounterQueue>> lanes = new ArrayList<>();
 
   /** The services of the node that increments use. */
   record Writer(CounterTerms terms, ClusterClock clock, Replicas replicas, BatchLog batches) {}
@@ -64,57 +65,31 @@ final class CounterLeader {
       long deadlineNanos,
       Callback<Done, RequestFailure> answer) {}
 
-  /** The partitions of a shard. */
-  private static final class Lane {
-    final Map<ByteBuffer, CounterQueue> queues = new HashMap<>();
-  }
-
   CounterLeader(Shards shards, Writer writer) {
     this.shards = shards;
     this.writer = writer;
-    shards.all().forEach(shard -> lanes.add(new Lane()));
+    shards.all().forEach(shard -> lanes.add(new HashMap<>()));
   }
 
-  /** Adds to counters for this node itself. The answer arrives on the calling shard. */
-  void add(Increment increment) {
-    Callback<Done, RequestFailure> back = increment.answer().on(shards.currentOrFirst());
-    Shard owner = shards.owner(increment.update().mutation().token());
-    owner.execute(() ->
-        add(
-            owner,
-            new Increment(
-                increment.update(),
-                increment.level(),
-                increment.epoch(),
-                increment.deadlineNanos(),
-                back)));
+  /** Adds to counters. The answer arrives on any shard. */
+  void add(
+      ForwardedIncrement request,
+      long epoch,
+      long deadlineNanos,
+      Callback<Done, RequestFailure> answer) {
+    CounterUpdate update = request.update();
+    Shard owner = shards.owner(update.mutation().token());
+    owner.execute(() -> {
+      long endNanos = TimeoutWheel.delegatedDeadline(deadlineNanos, writer.replicas().nowNanos());
+      queueOf(owner, update).add(new Increment(update, request.level(), epoch, endNanos, answer));
+    });
   }
 
-  /** Adds to counters for another node. The answer arrives on any shard. */
-  void addForwarded(Increment increment) {
-    Shard owner = shards.owner(increment.update().mutation().token());
-    owner.execute(() -> add(owner, increment));
-  }
-
-  private void add(Shard owner, Increment increment) {
-    Map<ByteBuffer, CounterQueue> queues = lanes.get(owner.index()).queues;
-    ByteBuffer partition = increment.update().partition();
-    queues
-        .computeIfAbsent(
-            partition,
-            added ->
-                new CounterQueue(
-                    writer,
-                    owner,
-                    increment.update().mutation().tableId(),
-                    () -> queues.remove(partition)))
-        .add(
-            new Increment(
-                increment.update(),
-                increment.level(),
-                increment.epoch(),
-                TimeoutWheel.delegatedDeadline(
-                    increment.deadlineNanos(), writer.replicas().nowNanos()),
-                increment.answer()));
+  private CounterQueue queueOf(Shard owner, CounterUpdate update) {
+    Map<ByteBuffer, CounterQueue> queues = lanes.get(owner.index());
+    UUID table = update.mutation().tableId();
+    return queues.computeIfAbsent(
+        update.partition(),
+        key -> new CounterQueue(writer, owner, table, () -> queues.remove(key)));
   }
 }

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>When the totals are in the commit log, send them to the other replicas, as an ordinary
  *       write. If they left earlier and the log refused them, this node would continue from the
  *       totals before, and replace greater ones.
- *   <li>Callback when the consistency level is reached.
+ *   <li>Answer when the consistency level is reached.
  * </ol>
  *
  * <p>Until step 2 an increment can be refused, and the coordinator may try it elsewhere. From then
@@ -107,7 +107,7 @@ final class CounterQueue {
   }
 
   /** Increments that are written together. */
-  private final class Batch {
+  private final class Batch implements Callback<Done, RequestFailure> {
     private final ConsistencyLevel level;
     private final ClusterMetadata metadata;
     private final TableMetadata table;
@@ -161,7 +161,7 @@ final class CounterQueue {
       replicas
           .local()
           .read(
-              new ReadCommand(table.id(), token, totals.partitionKey(), rows),
+              new ReadCommand(table.id(), token, totals.mutation().key(), rows),
               Callback.of(found -> readSome(totals, found), refusal -> refuseAll(refusal.why())));
     }
 
@@ -226,7 +226,7 @@ final class CounterQueue {
       Replanning.start(
           replicas,
           deadlineNanos,
-          new ToAll(),
+          this,
           (current, planned) -> {
             TableMetadata now = current.table(tableId);
             if (now == null || metadata.epoch() < current.truncatedAt(now)) {
@@ -253,8 +253,7 @@ final class CounterQueue {
         increments.forEach(increment -> refuse(increment, refusal.why()));
       } else {
         // The disk may have failed after the write. The next total would include these amounts.
-        new ToAll()
-            .failed(RequestFailure.writeFailure(level, 0, 1, 1, WriteType.COUNTER, refusal.why()));
+        failed(RequestFailure.writeFailure(level, 0, 1, 1, WriteType.COUNTER, refusal.why()));
       }
     }
 
@@ -264,17 +263,14 @@ final class CounterQueue {
     }
 
     /** Answers all increments of the batch. */
-    private final class ToAll implements Callback<Done, RequestFailure> {
+    @Override
+    public void succeeded(Done done) {
+      increments.forEach(increment -> increment.answer().succeeded(done));
+    }
 
-      @Override
-      public void succeeded(Done done) {
-        increments.forEach(increment -> increment.answer().succeeded(done));
-      }
-
-      @Override
-      public void failed(RequestFailure failure) {
-        increments.forEach(increment -> increment.answer().failed(failure));
-      }
+    @Override
+    public void failed(RequestFailure failure) {
+      increments.forEach(increment -> increment.answer().failed(failure));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.coordinator.counter;
 
+import io.quorate.coordinator.counter.ForwardedIncrement.Answerer;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
@@ -25,6 +26,7 @@ import io.quorate.sstable.row.Mutation;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * The counters of this node. It sends the increments of its clients to a leader, and is the leader
@@ -69,7 +71,9 @@ public final class CounterService {
             environment.shards(), new CounterLeader.Writer(terms, timestamps, replicas, batches));
     Internode.RequestHandler<ForwardedIncrement> ifOwned =
         requests.ifOwned(
-            request -> ReplicaService.Target.of(request.update().mutation()), this::lead);
+            request -> ReplicaService.Target.of(request.update().mutation()),
+            (_, epoch, deadline, request, reply) ->
+                leader.add(request, epoch, deadline, new Answerer(reply, epoch, replicas.ring())));
     replicas
         .internode()
         .onRequest(
@@ -130,19 +134,6 @@ public final class CounterService {
         .isFirst(request.generation(), request.number());
   }
 
-  private void lead(
-      Endpoint from,
-      long epoch,
-      long deadlineNanos,
-      ForwardedIncrement request,
-      Internode.Reply reply) {
-    Callback<Done, RequestFailure> answer =
-        new ForwardedIncrement.Answerer(reply, epoch, replicas.ring());
-    leader.addForwarded(
-        new CounterLeader.Increment(
-            request.update(), request.level(), epoch, deadlineNanos, answer));
-  }
-
   /** Adds to the counters of one partition. */
   public void increment(
       TableMetadata table,
@@ -150,29 +141,18 @@ public final class CounterService {
       RequestContext context,
       Callback<Done, RequestFailure> answer) {
     ConsistencyLevel level = context.level();
+    Supplier<ForwardedIncrement> attempts =
+        () ->
+            new ForwardedIncrement(
+                level, generation, increments.incrementAndGet(), new CounterUpdate(amounts));
     Replanning.startOnce(
         replicas,
         context.deadlineNanos(),
         answer,
-        (metadata, planned) ->
-            new CounterCoordination(
-                    replicas,
-                    leader,
-                    () ->
-                        new ForwardedIncrement(
-                            level,
-                            generation,
-                            increments.incrementAndGet(),
-                            new CounterUpdate(amounts)),
-                    RequestQuorum.ofWrite(
-                        metadata,
-                        table.keyspace(),
-                        amounts.token(),
-                        level,
-                        replicas.localDatacenter()),
-                    context,
-                    planned)
-                .start());
+        (metadata, planned) -> {
+          RequestQuorum quorum = replicas.quorumOfWrite(metadata, table, amounts.token(), level);
+          new CounterCoordination(replicas, leader, attempts, quorum, context, planned).start();
+        });
   }
 
   /** Begins a new term. Called when this node may have lost totals that others have. */

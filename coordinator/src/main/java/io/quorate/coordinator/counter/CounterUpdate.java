@@ -40,6 +40,8 @@ final class CounterUpdate {
   private final SortedMap<byte[], byte[]> originalKeys = new TreeMap<>(Arrays::compareUnsigned);
 
   private final List<byte[]> storedFragments = new ArrayList<>(1);
+
+  /** The greatest timestamp of the stored rows, deletions included. A new total must exceed it. */
   private long newestMicros = Long.MIN_VALUE;
 
   /**
@@ -68,11 +70,11 @@ final class CounterUpdate {
         check(isAmount, "a cell that is not an amount");
         amounts.put(row.columnId(), value(row));
       }
-      rows.put(rowKey(fragment), amounts);
+      rows.put(fragment.rowKey(), amounts);
       if (row.hasOriginalKey()) {
         int start = row.originalKeyOffset();
         originalKeys.put(
-            rowKey(fragment),
+            fragment.rowKey(),
             Arrays.copyOfRange(row.bytes(), start, start + row.originalKeyLength()));
       }
     }
@@ -88,10 +90,6 @@ final class CounterUpdate {
     return ByteBuffer.wrap(cell.bytes(), cell.valueOffset(), Long.BYTES).getLong();
   }
 
-  private static byte[] rowKey(FragmentReader row) {
-    return Arrays.copyOfRange(row.bytes(), row.keyOffset(), row.keyOffset() + row.keyLength());
-  }
-
   Mutation mutation() {
     return mutation;
   }
@@ -99,11 +97,6 @@ final class CounterUpdate {
   /** Returns the table and the partition key, as a key for maps. */
   ByteBuffer partition() {
     return ByteBuffer.wrap(mutation.bytes(), 0, mutation.fragmentOffset()).slice();
-  }
-
-  byte[] partitionKey() {
-    return Arrays.copyOfRange(
-        mutation.bytes(), mutation.keyOffset(), mutation.keyOffset() + mutation.keyLength());
   }
 
   /** Adds the amounts of another update of the same partition. */
@@ -149,16 +142,11 @@ final class CounterUpdate {
   void addStored(ReadResult stored, byte[] part) {
     byte[] bytes = stored.fragment();
     storedFragments.add(bytes);
-    newestMicros =
-        Math.max(
-            newestMicros,
-            Mutation.of(mutation.tableId(), mutation.token(), partitionKey(), bytes)
-                .newestMicros());
+    newestMicros = Math.max(newestMicros, mutation.with(bytes).newestMicros());
     FragmentReader fragment = new FragmentReader().reset(bytes);
     RowReader row = new RowReader();
-    for (var entry = fragment.next(); entry != FragmentReader.Entry.END; entry = fragment.next()) {
-      SortedMap<Integer, Long> amounts =
-          entry == FragmentReader.Entry.ROW ? rows.get(rowKey(fragment)) : null;
+    while (fragment.nextRow()) {
+      SortedMap<Integer, Long> amounts = rows.get(fragment.rowKey());
       if (amounts != null) {
         fragment.row(row);
         while (row.nextCell()) {
@@ -174,14 +162,6 @@ final class CounterUpdate {
   private static boolean isAt(RowReader cell, byte[] part) {
     int start = cell.pathOffset();
     return Arrays.equals(cell.bytes(), start, start + cell.pathLength(), part, 0, part.length);
-  }
-
-  /**
-   * Returns the greatest timestamp of the stored rows, deletions included. A new total needs a
-   * greater one, or it would be ignored.
-   */
-  long newestMicros() {
-    return newestMicros;
   }
 
   /** Returns the timestamp of one total. It exceeds only what would hide that total. */
@@ -205,7 +185,7 @@ final class CounterUpdate {
     boolean meetsFuture = newestMicros > clockMicros + HybridClock.MAX_LEAD_MICROS;
     long timestampMicros = meetsFuture ? clockMicros : Math.max(clockMicros, newestMicros + 1);
     FragmentWriter writer = new FragmentWriter();
-    writer.begin(mutation.tableId(), mutation.token(), partitionKey());
+    writer.begin(mutation.tableId(), mutation.token(), mutation.key());
     rows.forEach((key, totals) -> {
       writer.beginRow(key);
       byte[] originalKey = originalKeys.get(key);

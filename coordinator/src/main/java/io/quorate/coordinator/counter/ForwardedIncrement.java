@@ -10,11 +10,9 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.WriteType;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
 
 /**
  * An increment of counters that a coordinator sends to a leader.
@@ -97,11 +95,7 @@ record ForwardedIncrement(
     int failed = response.readInt();
     return failed == 0
         ? RequestFailure.writeTimeout(level, received, required, WriteType.COUNTER)
-        : new RequestFailure(
-            ErrorCode.WRITE_FAILURE,
-            Internode.text(response),
-            new ErrorDetails.WriteFailure(
-                level, received, required, failed, Map.of(), WriteType.COUNTER),
-            false);
+        : RequestFailure.writeFailure(level, received, required, failed, WriteType.COUNTER, "")
+            .withMessage(Internode.text(response));
   }
 }

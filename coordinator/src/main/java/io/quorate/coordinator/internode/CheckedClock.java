@@ -61,13 +61,6 @@ public final class CheckedClock implements Clock {
     this.own = own;
   }
 
-  /** Returns a clock that needs no confirmation, for replicas that exchange no readings. */
-  public static CheckedClock trusting(Clock own) {
-    CheckedClock clock = new CheckedClock(own);
-    clock.reference = new Reference(Evidence.ALONE, own.wallLeadMicros());
-    return clock;
-  }
-
   /** Returns the clocks of the machine. */
   Clock unchecked() {
     return own;

@@ -103,10 +103,6 @@ final class ClockLead {
       }
     }
 
-    Clocks(long clusterMicros, long wallMicros, boolean isSample, boolean isChecked) {
-      this(clusterMicros, wallMicros, isSample, false, isChecked, 0);
-    }
-
     Clocks offering(int micros) {
       return new Clocks(clusterMicros, wallMicros, isSample, isSteady, isChecked, micros);
     }

@@ -712,7 +712,17 @@ public final class Internode {
 
   /** Returns a request that gives its decoded response, or the reason why there is none. */
   public static <T> Pending pending(Decoder<T> decoder, Callback<T, ReplicaRefusal> answer) {
-    return new Question<>(decoder, answer);
+    return new Pending() {
+      @Override
+      public void answered(ByteBuf payload) throws MalformedPayload {
+        answer.succeeded(decode(payload, decoder));
+      }
+
+      @Override
+      public void failed(ReplicaRefusal refusal) {
+        answer.failed(refusal);
+      }
+    };
   }
 
   /** Sends a request without a payload, with the present epoch. */
@@ -723,26 +733,6 @@ public final class Internode {
       Decoder<T> decoder,
       Callback<T, ReplicaRefusal> answer) {
     ask(to, verb, payload -> {}, epoch(), deadlineNanos, decoder, answer);
-  }
-
-  private static final class Question<T> extends Pending {
-    private final Decoder<T> decoder;
-    private final Callback<T, ReplicaRefusal> answer;
-
-    Question(Decoder<T> decoder, Callback<T, ReplicaRefusal> answer) {
-      this.decoder = decoder;
-      this.answer = answer;
-    }
-
-    @Override
-    public void answered(ByteBuf payload) throws MalformedPayload {
-      answer.succeeded(Internode.decode(payload, decoder));
-    }
-
-    @Override
-    public void failed(ReplicaRefusal refusal) {
-      answer.failed(refusal);
-    }
   }
 
   /** Sends a message without waiting for a response. */

@@ -72,6 +72,10 @@ public final class Wire {
     return readBytes(in, in.readInt());
   }
 
+  public static byte[] readRest(ByteBuf in) {
+    return readBytes(in, in.readableBytes());
+  }
+
   private static byte[] readBytes(ByteBuf in, int length) {
     if (length < 0 || length > in.readableBytes()) {
       throw new IllegalArgumentException("a value of " + length + " bytes is truncated");

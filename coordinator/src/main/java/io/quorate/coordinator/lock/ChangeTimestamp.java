@@ -42,12 +42,12 @@ public record ChangeTimestamp(long micros, @Nullable RequestFailure refusal) {
       return mutation.length == 0
               || Mutation.of(table.id(), 0, new byte[1], found).newestMicros() < clockMicros
           ? RowReader.NO_TIMESTAMP
-          : FragmentOverlap.newestMicros(found, SerialRows.fragment(mutation), lists());
+          : FragmentOverlap.newestMicros(found, Mutation.of(mutation).fragment(), lists());
     }
 
     private boolean touchesOnlyDataSince(long micros) {
       return mutation.length == 0
-          || FragmentOverlap.touchesOnlyDataSince(micros, found, SerialRows.fragment(mutation));
+          || FragmentOverlap.touchesOnlyDataSince(micros, found, Mutation.of(mutation).fragment());
     }
 
     private IntPredicate lists() {

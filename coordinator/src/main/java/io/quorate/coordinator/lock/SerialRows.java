@@ -78,8 +78,8 @@ public final class SerialRows {
 
   private static boolean hasRow(byte[] fragment, byte[] key) {
     FragmentReader rows = new FragmentReader().reset(fragment);
-    for (var entry = rows.next(); entry != FragmentReader.Entry.END; entry = rows.next()) {
-      if (entry == FragmentReader.Entry.ROW && Arrays.equals(rows.rowKey(), key)) {
+    while (rows.nextRow()) {
+      if (Arrays.equals(rows.rowKey(), key)) {
         return true;
       }
     }
@@ -91,27 +91,19 @@ public final class SerialRows {
     LongPredicate isBetween = seconds -> seconds >= firstSeconds && seconds <= lastSeconds;
     FragmentReader rows = new FragmentReader().reset(fragment);
     RowReader row = new RowReader();
-    for (var entry = rows.next(); entry != FragmentReader.Entry.END; entry = rows.next()) {
-      if (entry == FragmentReader.Entry.ROW) {
-        rows.row(row);
-        if (row.livenessExpires() && isBetween.test(row.livenessExpiresAtSeconds())) {
+    while (rows.nextRow()) {
+      rows.row(row);
+      if (row.livenessExpires() && isBetween.test(row.livenessExpiresAtSeconds())) {
+        return true;
+      }
+      while (row.nextCell()) {
+        if ((row.isExpiring() && isBetween.test(row.expiresAtSeconds()))
+            || (row.isTombstone() && isBetween.test(row.localSeconds()))) {
           return true;
-        }
-        while (row.nextCell()) {
-          if ((row.isExpiring() && isBetween.test(row.expiresAtSeconds()))
-              || (row.isTombstone() && isBetween.test(row.localSeconds()))) {
-            return true;
-          }
         }
       }
     }
     return false;
-  }
-
-  /** Returns the rows of an encoded mutation. */
-  public static byte[] fragment(byte[] encoded) {
-    Mutation mutation = Mutation.of(encoded);
-    return Arrays.copyOfRange(mutation.bytes(), mutation.fragmentOffset(), mutation.sizeBytes());
   }
 
   /** Returns one encoded mutation with several fragments; empty if there are none. */

@@ -295,7 +295,7 @@ public final class StepBatch {
   private void apply(Intent intent, ClusterMetadata metadata) {
     // After a truncation the changes are left out: the transaction came first.
     if (intent.writes() && !intent.attempt().hasLostRows(metadata, partition.table())) {
-      byte[] change = SerialRows.fragment(intent.mutation());
+      byte[] change = Mutation.of(intent.mutation()).fragment();
       changes.add(change);
       TableMetadata schema = Objects.requireNonNull(metadata.table(partition.table()));
       copiedBytes += RowCopies.bytes(schema, Mutation.of(intent.mutation()));

@@ -811,12 +811,10 @@ public final class Acceptor {
           // The rows are obsolete, but the register must still note their commit.
           return write(List.of(mutations.getLast()), Long.MAX_VALUE);
         }
-        String refusal = written.refusal;
-        if (refusal != null) {
-          answer.failed(new ReplicaRefusal(refusal));
-          return false;
+        if (written.refusal != null) {
+          answer.failed(written.refusal);
         }
-        return true;
+        return written.refusal == null;
       }
 
       private void store(PaxosRegister before, PaxosRegister after, PaxosReply reply) {
@@ -937,21 +935,13 @@ public final class Acceptor {
     private final class Written implements ApplyCallback {
       private boolean returned;
       private boolean isTruncated;
-      private @Nullable String refusal;
+      private @Nullable ReplicaRefusal refusal;
 
       @Override
       public void applied(ApplyOutcome outcome) {
         isTruncated = outcome instanceof ApplyOutcome.Truncated;
-        refusal =
-            switch (outcome) {
-              case ApplyOutcome.Applied applied -> null;
-              // The update was decided before the table was truncated. It is a late write.
-              case ApplyOutcome.Truncated truncated -> null;
-              case ApplyOutcome.UnknownTable unknown -> "the table does not exist any more";
-              case ApplyOutcome.TooLarge large -> "the update is too large";
-              case ApplyOutcome.Overloaded overloaded -> overloaded.reason();
-              case ApplyOutcome.Unavailable unavailable -> unavailable.reason();
-            };
+        // An update that was decided before a truncation is a late write, and not refused.
+        refusal = isTruncated ? null : LocalReplica.refusal(outcome);
         if (returned && refusal != null) {
           doubt();
         }

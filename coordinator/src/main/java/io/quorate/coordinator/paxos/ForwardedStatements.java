@@ -55,9 +55,7 @@ public final class ForwardedStatements {
     requests.onOwned(
         Verb.SERIAL_STATEMENT,
         SerialCodec::readRequest,
-        request ->
-            new ReplicaService.Target(
-                request.table(), request.token(), request.token(), request.slices(), true),
+        it -> ReplicaService.Target.of(it.table(), it.token(), it.slices(), true),
         new ForwardedStatements(replicas, serial.proposer(), statements)::decide);
   }
 

@@ -63,9 +63,8 @@ public final class ForwardedSteps {
     }
 
     ReplicaService.Target target() {
-      long token = partition.token();
       int slices = step instanceof Step.Lock lock ? lock.rows().slices().size() : 0;
-      return new ReplicaService.Target(partition.table(), token, token, slices, false);
+      return ReplicaService.Target.of(partition.table(), partition.token(), slices, false);
     }
   }
 

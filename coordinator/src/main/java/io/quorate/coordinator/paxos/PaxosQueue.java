@@ -399,7 +399,7 @@ final class PaxosQueue {
   private void begin(Owners owners, long now) {
     RequestQuorum deciding = owners.deciding();
     roundNanos = node.replicas().roundNanos(deciding);
-    Optional<RequestFailure> unavailable = deciding.unavailable(node.replicas()::isAlive);
+    Optional<RequestFailure> unavailable = node.replicas().unavailable(deciding);
     boolean hadUnusedBallot = ballot != null && !isUsed;
     if (unavailable.isPresent()) {
       failAll(unavailable.get());

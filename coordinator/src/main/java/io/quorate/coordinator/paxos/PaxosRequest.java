@@ -79,10 +79,9 @@ public sealed interface PaxosRequest {
         return;
       }
       Mutation mutation = Mutation.parse(encoded);
-      int keyEnd = mutation.keyOffset() + mutation.keyLength();
       if (!mutation.tableId().equals(table)
           || mutation.token() != token
-          || !Arrays.equals(mutation.bytes(), mutation.keyOffset(), keyEnd, key, 0, key.length)) {
+          || !Arrays.equals(mutation.key(), key)) {
         throw new IllegalArgumentException("a proposal that changes another partition");
       }
     }

@@ -18,6 +18,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,7 +74,7 @@ final class Proposer {
    * The latest statements of each shard. Messages may arrive twice, and a statement that was not
    * applied could be applied by its second copy, after the client had its answer.
    */
-  private final List<Map<UUID, Boolean>> arrived = new ArrayList<>();
+  private final List<LinkedHashSet<UUID>> arrived = new ArrayList<>();
 
   /** The queues whose removal is planned. */
   private final Set<PaxosQueue> lingering = ConcurrentHashMap.newKeySet();
@@ -83,16 +84,7 @@ final class Proposer {
     this.shards = shards;
     for (int i = 0; i < shards.count(); i++) {
       queues.add(new LinkedHashMap<>(16, 0.75f, true));
-      arrived.add(new Latest());
-    }
-  }
-
-  private static final class Latest extends LinkedHashMap<UUID, Boolean> {
-    private static final long serialVersionUID = 1;
-
-    @Override
-    protected boolean removeEldestEntry(Map.Entry<UUID, Boolean> eldest) {
-      return size() > MAX_ARRIVED;
+      arrived.add(new LinkedHashSet<>());
     }
   }
 
@@ -116,11 +108,15 @@ final class Proposer {
   }
 
   private void enqueue(Shard owner, Partition partition, Submission submission) {
-    // The outcome of a repetition is always recorded, so its copies get the same answer.
-    if (arrived.get(owner.index()).put(submission.id, true) != null && !submission.isRepetition) {
-      return;
+    LinkedHashSet<UUID> latest = arrived.get(owner.index());
+    boolean isFirst = latest.add(submission.id);
+    if (latest.size() > MAX_ARRIVED) {
+      latest.removeFirst();
     }
-    use(owner, partition, queue -> queue.add(submission));
+    // The outcome of a repetition is always recorded, so its copies get the same answer.
+    if (isFirst || submission.isRepetition) {
+      use(owner, partition, queue -> queue.add(submission));
+    }
   }
 
   /** Decides a step of a transaction. Called on any shard, and answers in a later task of it. */

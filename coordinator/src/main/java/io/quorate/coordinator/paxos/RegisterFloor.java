@@ -118,11 +118,11 @@ public final class RegisterFloor {
     if (covers(to)) {
       answer.succeeded(Done.DONE);
     } else {
-      owner.execute(() -> store(to, caller, answer));
+      owner.execute(() -> store(to, answer.on(caller)));
     }
   }
 
-  private void store(Ballot to, Shard caller, Callback<Done, ReplicaRefusal> answer) {
+  private void store(Ballot to, Callback<Done, ReplicaRefusal> answer) {
     // Above all ballots of that microsecond: the deletion of a register also hides later cells with
     // this timestamp.
     long micros = Math.max(to.micros(), clock.wallMicros() - AGE_MICROS);
@@ -136,9 +136,9 @@ public final class RegisterFloor {
         outcome -> {
           if (outcome instanceof ApplyOutcome.Applied) {
             raised(next);
-            caller.execute(() -> answer.succeeded(Done.DONE));
+            answer.succeeded(Done.DONE);
           } else {
-            caller.execute(() -> answer.failed(new ReplicaRefusal("the floor cannot be stored")));
+            answer.failed(new ReplicaRefusal("the floor cannot be stored"));
           }
         });
   }

@@ -142,7 +142,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
     Attempt waiting = new Attempt(++attempts, hop);
     await(quorum, next);
     boolean isRepetition = isRepeatable || attempts > 1;
-    trace.asksProposer(next);
+    trace.add("asking %s to propose the statement (Paxos)", next);
     if (replicas.isLocal(next)) {
       Proposer proposer = service.proposer();
       proposer.submit(

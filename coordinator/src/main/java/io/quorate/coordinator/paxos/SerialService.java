@@ -129,12 +129,7 @@ public final class SerialService {
 
   private static Target target(PaxosRequest request) {
     Partition partition = request.partition();
-    return new Target(
-        partition.table(),
-        partition.token(),
-        partition.token(),
-        request.slices(),
-        !request.isOfChosen());
+    return Target.of(partition.table(), partition.token(), request.slices(), !request.isOfChosen());
   }
 
   /**

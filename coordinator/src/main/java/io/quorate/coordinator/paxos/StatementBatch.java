@@ -214,7 +214,7 @@ final class StatementBatch {
         continue;
       }
       if (mutation.length > 0) {
-        byte[] change = SerialRows.fragment(mutation);
+        byte[] change = Mutation.of(mutation).fragment();
         changes.add(change);
         bytes += RowCopies.bytes(each.statement.table(), Mutation.of(mutation)) / COPIES_PER_BYTE;
         found = new FragmentMerger().begin().add(found).add(change).merge();

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A request of a client with a {@link CausalContext}. A read returns nothing older than the client
@@ -72,13 +71,13 @@ public final class CausalRequest {
   public RequestQuorum ofRead(
       ClusterMetadata metadata, TableMetadata table, long token, ConsistencyLevel asked) {
     List<SortedSet<UUID>> groups = groups(table, token);
-    RequestQuorum quorum = quorum(metadata, table, token, asked);
+    RequestQuorum quorum = replicas.quorumOfWrite(metadata, table, token, level(asked));
     List<NodeInfo> reading = new ArrayList<>(metadata.replicas(table.keyspace(), token));
     List<NodeInfo> owners = new ArrayList<>(quorum.targets());
     // A former replica that was down may have the only copy of rows that the client has seen.
     for (UUID hostId : metadata.missed().lostBy(table.keyspace(), token)) {
       NodeInfo behind = metadata.node(hostId);
-      if (behind != null && !SeenReplicas.contains(owners, behind)) {
+      if (behind != null && !RequestQuorum.contains(owners, behind)) {
         reading.add(behind);
         owners.add(behind);
       }
@@ -90,7 +89,7 @@ public final class CausalRequest {
   public RequestQuorum ofWrite(
       ClusterMetadata metadata, TableMetadata table, long token, ConsistencyLevel asked) {
     List<SortedSet<UUID>> groups = groups(table, token);
-    RequestQuorum quorum = quorum(metadata, table, token, asked);
+    RequestQuorum quorum = replicas.quorumOfWrite(metadata, table, token, level(asked));
     // If the context is full, later reads run at QUORUM, and find the write without the groups.
     return quorum.with(
         SeenReplicas.ofWrite(
@@ -99,46 +98,20 @@ public final class CausalRequest {
             replica -> replicas.canAnswer(replica, quorum)));
   }
 
-  private RequestQuorum quorum(
-      ClusterMetadata metadata, TableMetadata table, long token, ConsistencyLevel asked) {
-    return RequestQuorum.ofWrite(
-        metadata, table.keyspace(), token, level(asked), replicas.localDatacenter());
-  }
-
   /**
    * Returns a receiver for the result of a request to one partition. The receiver updates the
    * context, and then passes the result to {@code answer}.
    */
   public <T> Callback<T, RequestFailure> noting(
       TableMetadata table, long token, RequestQuorum quorum, Callback<T, RequestFailure> answer) {
-    return new Noting<>(
-        session.context().isFull() ? null : partition(table, token), quorum, answer);
-  }
-
-  private final class Noting<T> implements Callback<T, RequestFailure> {
-    /** Null if the context is full. Then the result is not recorded. */
-    private final @Nullable Long partition;
-
-    private final RequestQuorum quorum;
-    private final Callback<T, RequestFailure> answer;
-
-    Noting(@Nullable Long partition, RequestQuorum quorum, Callback<T, RequestFailure> answer) {
-      this.partition = partition;
-      this.quorum = quorum;
-      this.answer = answer;
-    }
-
-    @Override
-    public void succeeded(T value) {
-      if (partition != null) {
-        session.change(session.context().with(partition, quorum.holders()));
-      }
-      answer.succeeded(value);
-    }
-
-    @Override
-    public void failed(RequestFailure failure) {
-      answer.failed(quorum.explained(failure));
-    }
+    boolean isRecorded = !session.context().isFull();
+    return Callback.of(
+        value -> {
+          if (isRecorded) {
+            session.change(session.context().with(partition(table, token), quorum.holders()));
+          }
+          answer.succeeded(value);
+        },
+        failure -> answer.failed(quorum.explained(failure)));
   }
 }

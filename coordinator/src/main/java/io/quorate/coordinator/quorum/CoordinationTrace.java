@@ -51,13 +51,20 @@ public final class CoordinationTrace implements ReadObserver {
         read.table().id(), read.token(), read.key(), read.limits(), trace == null ? null : this);
   }
 
-  // ---- reads
-
-  public void readsAlone() {
+  public void add(String step) {
     if (trace != null) {
-      trace.add("this node alone can answer: reading its rows");
+      trace.add(step);
     }
   }
+
+  /** Adds a step in which {@code %s} stands for a node. */
+  public void add(String step, NodeInfo node) {
+    if (trace != null) {
+      trace.add(step.formatted(node.internode()));
+    }
+  }
+
+  // ---- reads
 
   public void asks(NodeInfo replica, ReplicaRequest<?> request) {
     if (trace != null) {
@@ -113,28 +120,10 @@ public final class CoordinationTrace implements ReadObserver {
     }
   }
 
-  public void isLate(NodeInfo replica) {
-    if (trace != null) {
-      trace.add(replica.internode() + " is late: another replica may answer instead");
-    }
-  }
-
-  public void foundMismatch() {
-    if (trace != null) {
-      trace.add("the replicas have different rows: comparing all their rows");
-    }
-  }
-
   public void repairs(NodeInfo replica, byte[] missing) {
     if (trace != null) {
       trace.add(
           "read repair: sending " + replica.internode() + " " + missing.length + " missing bytes");
-    }
-  }
-
-  public void repaired() {
-    if (trace != null) {
-      trace.add("read repair has ended");
     }
   }
 
@@ -151,39 +140,9 @@ public final class CoordinationTrace implements ReadObserver {
 
   // ---- writes
 
-  public void stored(NodeInfo replica) {
-    if (trace != null) {
-      trace.add(replica.internode() + " has stored the write");
-    }
-  }
-
-  public void keepsHint(NodeInfo replica) {
-    if (trace != null) {
-      trace.add("keeping a hint for " + replica.internode());
-    }
-  }
-
-  public void logsBatch() {
-    if (trace != null) {
-      trace.add("storing the batch in the batch logs of two nodes");
-    }
-  }
-
   public void loggedBatch(int mutations) {
     if (trace != null) {
       trace.add("the batch is logged: writing " + count(mutations, "partition"));
-    }
-  }
-
-  public void asksLeader(NodeInfo leader) {
-    if (trace != null) {
-      trace.add("asking " + leader.internode() + " to add to the counters");
-    }
-  }
-
-  public void asksProposer(NodeInfo proposer) {
-    if (trace != null) {
-      trace.add("asking " + proposer.internode() + " to propose the statement (Paxos)");
     }
   }
 
@@ -193,35 +152,11 @@ public final class CoordinationTrace implements ReadObserver {
     }
   }
 
-  public void validates() {
-    if (trace != null) {
-      trace.add("nothing changes: validating the locks and the rows");
-    }
-  }
-
-  public void stages() {
-    if (trace != null) {
-      trace.add("storing the changes as intents (Paxos)");
-    }
-  }
-
-  public void committed() {
-    if (trace != null) {
-      trace.add("each partition has its intent: the transaction is committed");
-    }
-  }
-
   // ---- both
 
   public void refused(NodeInfo replica, String why) {
     if (trace != null) {
       trace.add(replica.internode() + " has refused: " + why);
-    }
-  }
-
-  public void isSilent(NodeInfo replica) {
-    if (trace != null) {
-      trace.add("no answer from " + replica.internode() + " in time");
     }
   }
 

@@ -140,12 +140,7 @@ public final class QuorumTracker {
     if (openByDatacenter != null) {
       for (var datacenter : openByDatacenter.entrySet()) {
         int needed = datacenter.getValue()[0];
-        int up = 0;
-        for (NodeInfo replica : replicas) {
-          if (replica.datacenter().equals(datacenter.getKey()) && alive.test(replica)) {
-            up++;
-          }
-        }
+        int up = counted(replicas.stream().filter(alive).toList(), datacenter.getKey());
         if (up < needed) {
           return Optional.of(RequestFailure.unavailable(level, needed, up));
         }

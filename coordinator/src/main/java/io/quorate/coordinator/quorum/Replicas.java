@@ -306,7 +306,7 @@ public final class Replicas {
     } else if (isStale(epoch) && !(request instanceof WriteRequest)) {
       answer.failed(STALE); // not a write: that of a committed transaction cannot be planned again
     } else {
-      request.serve(local, ring.metadata(), deadlineNanos, answer);
+      request.serve(local, deadlineNanos, answer);
     }
   }
 

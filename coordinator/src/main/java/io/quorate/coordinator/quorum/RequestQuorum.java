@@ -7,6 +7,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MissedRanges;
 import io.quorate.metadata.MissingReplicas;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
 import java.util.ArrayList;
@@ -150,12 +151,7 @@ public final class RequestQuorum {
       long token,
       ConsistencyLevel level,
       String localDatacenter) {
-    return new RequestQuorum(
-            metadata.epoch(),
-            level,
-            metadata.replicas(keyspace, token),
-            metadata.otherReplicas(keyspace, token),
-            localDatacenter)
+    return ofReplay(metadata, keyspace, token, metadata.epoch(), level, localDatacenter)
         .withBehind(metadata, keyspace, token);
   }
 
@@ -299,17 +295,14 @@ public final class RequestQuorum {
    * read, so it allocates nothing.
    */
   public static boolean isOfReader(
-      ClusterMetadata metadata,
-      String keyspace,
-      long token,
-      ConsistencyLevel level,
-      UUID reader,
-      String localDatacenter) {
+      Replicas reader, TableMetadata table, long token, ConsistencyLevel level) {
+    ClusterMetadata metadata = reader.ring().metadata();
+    String keyspace = table.keyspace();
     List<NodeInfo> replicas = metadata.replicas(keyspace, token);
-    return QuorumTracker.isOfOne(level, replicas, localDatacenter)
+    return QuorumTracker.isOfOne(level, replicas, reader.localDatacenter())
         && othersOfRead(metadata, keyspace, token, level).isEmpty()
         && (!findsWrites(level) || metadata.missingReplicas(keyspace).total() == 0)
-        && contains(replicas, reader)
+        && contains(replicas, reader.localHostId())
         && metadata.missed().gainedBy(keyspace, token).isEmpty()
         && metadata.missed().lostBy(keyspace, token).isEmpty();
   }
@@ -349,7 +342,7 @@ public final class RequestQuorum {
     }
   }
 
-  private static boolean contains(List<NodeInfo> nodes, NodeInfo node) {
+  static boolean contains(List<NodeInfo> nodes, NodeInfo node) {
     return contains(nodes, node.hostId());
   }
 
@@ -545,13 +538,7 @@ public final class RequestQuorum {
   }
 
   private static List<NodeInfo> intersection(List<NodeInfo> nodes, List<NodeInfo> set) {
-    List<NodeInfo> intersection = new ArrayList<>(nodes.size());
-    for (NodeInfo node : nodes) {
-      if (contains(set, node)) {
-        intersection.add(node);
-      }
-    }
-    return intersection;
+    return nodes.stream().filter(node -> contains(set, node)).toList();
   }
 
   /** Records the replicas whose answers make the result of a read. */

@@ -1,11 +1,14 @@
 package io.quorate.coordinator.quorum;
 
+import static io.quorate.coordinator.quorum.RequestQuorum.contains;
+
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -82,16 +85,10 @@ final class SeenReplicas {
 
   /** Returns a group for each of some owners, so that a read needs all of them. */
   static SeenReplicas eachOf(List<UUID> needed, List<NodeInfo> owners) {
-    List<List<NodeInfo>> groups = new ArrayList<>(needed.size());
-    for (NodeInfo owner : owners) {
-      if (needed.contains(owner.hostId())) {
-        groups.add(List.of(owner));
-      }
-    }
-    return new SeenReplicas(groups);
+    return new SeenReplicas(members(needed, owners).stream().map(List::of).toList());
   }
 
-  private static List<NodeInfo> members(SortedSet<UUID> group, List<NodeInfo> owners) {
+  private static List<NodeInfo> members(Collection<UUID> group, List<NodeInfo> owners) {
     return owners.stream().filter(owner -> group.contains(owner.hostId())).toList();
   }
 
@@ -113,10 +110,6 @@ final class SeenReplicas {
 
   private static boolean intersects(List<NodeInfo> group, List<NodeInfo> others) {
     return group.stream().anyMatch(member -> contains(others, member));
-  }
-
-  static boolean contains(List<NodeInfo> nodes, NodeInfo node) {
-    return nodes.stream().anyMatch(one -> one.hostId().equals(node.hostId()));
   }
 
   /** Records that a replica has a write. */
@@ -189,15 +182,12 @@ final class SeenReplicas {
                     .collect(Collectors.joining(" or ")))
             .distinct()
             .collect(Collectors.joining(", and "));
-    return new RequestFailure(
-        failure.code(),
+    return failure.withMessage(
         failure.message().replaceFirst("\\.$", "")
             + ". This client needs an answer from "
             + nodes
             + ", because other replicas may lack rows that it has read or written. Try again when"
             + " the node is up, or begin with an empty "
-            + CausalContext.KEY,
-        failure.details(),
-        failure.hasNoEffect());
+            + CausalContext.KEY);
   }
 }

@@ -13,42 +13,23 @@ import java.util.List;
 /**
  * Finds the first candidates that several conditions allow: one {@link IndexLookup} after the
  * other, and then the intersection of their {@link CandidateLists}. Owned by the calling shard.
+ *
+ * @param conditions at least one; those that probably match few rows come first
  */
-public final class CandidateLookup {
+public record CandidateLookup(
+    Replicas replicas, RangeRead range, List<IndexCondition> conditions, RequestContext context) {
   /** The least number of candidates that a lookup asks for. */
   private static final int LEAST_LIMIT = 128;
 
   /** With so few candidates, it is cheaper to read them than to search another index. */
   private static final int FEW_CANDIDATES = 8;
 
-  private final Replicas replicas;
-  private final RangeRead range;
-  private final List<IndexCondition> conditions;
-  private final RequestContext context;
-  private final Callback<Candidates, RequestFailure> answer;
-  private final CandidateLists lists = new CandidateLists();
-
-  /**
-   * @param conditions at least one; those that probably match few rows come first
-   */
-  public CandidateLookup(
-      Replicas replicas,
-      RangeRead range,
-      List<IndexCondition> conditions,
-      RequestContext context,
-      Callback<Candidates, RequestFailure> answer) {
-    this.replicas = replicas;
-    this.range = range;
-    this.conditions = conditions;
-    this.context = context;
-    this.answer = answer;
+  public void start(Callback<Candidates, RequestFailure> answer) {
+    lookUp(0, new CandidateLists(), answer);
   }
 
-  public void start() {
-    lookUp(0);
-  }
-
-  private void lookUp(int number) {
+  private void lookUp(
+      int number, CandidateLists lists, Callback<Candidates, RequestFailure> answer) {
     IndexCondition condition = conditions.get(number);
     IndexCommand command =
         new IndexCommand(
@@ -69,7 +50,7 @@ public final class CandidateLookup {
           if (areFew || number + 1 == conditions.size()) {
             answer.succeeded(lists.intersection());
           } else {
-            lookUp(number + 1);
+            lookUp(number + 1, lists, answer);
           }
         }));
   }

@@ -118,14 +118,13 @@ public final class IndexedRead {
     this.held = new MemoryHold(replicas.memory());
     this.range = range;
     this.conditions = conditions;
-    this.answer = answer;
+    this.answer = answer.runningFirst(this::finish);
     this.rowsLeft = range.rowLimit();
   }
 
   public void start() {
-    new CandidateLookup(
-            replicas, range, conditions, context, Callback.of(this::readCandidates, this::fail))
-        .start();
+    new CandidateLookup(replicas, range, conditions, context)
+        .start(Callback.of(this::readCandidates, this::fail));
   }
 
   private void readCandidates(Candidates candidates) {
@@ -228,13 +227,11 @@ public final class IndexedRead {
   }
 
   private void succeed(@Nullable RangePosition next) {
-    finish();
     answer.succeeded(new RangeRows(rows, next));
   }
 
   private void fail(RequestFailure failure) {
     if (!done) {
-      finish();
       answer.failed(failure);
     }
   }

@@ -121,8 +121,8 @@ public final class RangeCoordination {
     this.metadata = metadata;
     this.read = read;
     this.context = context;
-    this.answer = answer;
     this.held = new MemoryHold(replicas.memory());
+    this.answer = answer.runningFirst(held::release);
     this.rowsLeft = read.rowLimit();
     this.reduces = read.reduction() != null;
   }
@@ -183,7 +183,7 @@ public final class RangeCoordination {
     RequestQuorum quorum = quorum(from.token());
     Optional<RequestFailure> unavailable = replicas.unavailable(quorum);
     if (unavailable.isPresent()) {
-      fail(unavailable.get());
+      answer.failed(unavailable.get());
       return;
     }
     long last =
@@ -211,11 +211,10 @@ public final class RangeCoordination {
     summaries.addAll(found.summaries());
     rowsLeft -= found.countedRows();
     RangePosition next = found.next();
-    RangePosition following = next;
-    if (following == null) {
-      following =
-          piece.lastToken() == Long.MAX_VALUE ? null : RangePosition.startOf(piece.lastToken() + 1);
-    }
+    RangePosition following =
+        next == null && piece.lastToken() < Long.MAX_VALUE
+            ? RangePosition.startOf(piece.lastToken() + 1)
+            : next;
     if (following == null || following.token() > read.lastToken()) {
       succeed(null);
     } else if (rowsLeft <= 0 || (next != null && ++truncatedPieces == MAX_TRUNCATED_PIECES)) {
@@ -226,13 +225,7 @@ public final class RangeCoordination {
   }
 
   private void succeed(@Nullable RangePosition next) {
-    held.release();
     answer.succeeded(new RangeRows(rows, next, read.rowLimit() - rowsLeft, summaries));
-  }
-
-  private void fail(RequestFailure failure) {
-    held.release();
-    answer.failed(failure);
   }
 
   /** The read of one piece. Its steps are those of a {@link ReadCoordination}. */
@@ -255,7 +248,7 @@ public final class RangeCoordination {
           quorum.epoch(),
           true,
           RangeCoordination.this.context,
-          Callback.of(found -> addRows(piece, found), RangeCoordination.this::fail));
+          RangeCoordination.this.answer.onSuccess(found -> addRows(piece, found)));
       this.piece = piece;
       this.quorum = quorum;
       this.request =
@@ -316,7 +309,7 @@ public final class RangeCoordination {
     private @Nullable RangeRows confirmedRows() {
       List<ScanAnswer> answers = List.copyOf(reduced.values());
       if (!answers.stream().allMatch(answers.getFirst()::agreesWith)) {
-        trace.foundMismatch();
+        trace.add("the replicas have different rows: comparing all their rows");
         return null;
       }
       return answers.stream()

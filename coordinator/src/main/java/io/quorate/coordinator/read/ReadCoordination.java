@@ -93,10 +93,12 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
     long token = read.token();
     ConsistencyLevel level = context.level();
     LocalRead own =
-        session == null && answersAlone(replicas, table, token, level) ? new LocalRead() : null;
+        session == null && RequestQuorum.isOfReader(replicas, table, token, level)
+            ? new LocalRead()
+            : null;
     if (own != null) {
       CoordinationTrace trace = CoordinationTrace.of(context);
-      trace.readsAlone();
+      trace.add("this node alone can answer: reading its rows");
       AwaitedUpdates updates =
           RequestQuorum.awaitedUpdates(replicas.ring().metadata(), table.keyspace(), token, level);
       replicas.local().read(trace.command(read), updates, own);
@@ -122,18 +124,6 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
             start(replicas, read, quorum, context, client.noting(table, token, quorum, planned));
           }
         });
-  }
-
-  /** Returns whether this node's replica is enough for a read of a partition at a level. */
-  public static boolean answersAlone(
-      Replicas replicas, TableMetadata table, long token, ConsistencyLevel level) {
-    return RequestQuorum.isOfReader(
-        replicas.ring().metadata(),
-        table.keyspace(),
-        token,
-        level,
-        replicas.localHostId(),
-        replicas.localDatacenter());
   }
 
   /** Starts a read with a quorum that the caller has planned. */
@@ -207,7 +197,7 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
     if (!hasMismatch && !areAnswersEqual()) {
       hasMismatch = true;
       replicas.countMismatch();
-      trace.foundMismatch();
+      trace.add("the replicas have different rows: comparing all their rows");
       digests.forEach(each -> progress.askAgain(each.replica));
       return false;
     }

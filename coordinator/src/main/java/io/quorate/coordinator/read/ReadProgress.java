@@ -81,6 +81,10 @@ final class ReadProgress {
     REFUSED
   }
 
+  private static final Set<State> SPARE = EnumSet.of(State.SPARE);
+  private static final Set<State> ANSWERED = EnumSet.of(State.ANSWERED);
+  private static final Set<State> HAS_RESULT = EnumSet.of(State.HAS_RESULT);
+  private static final EnumSet<State> REFUSED = EnumSet.of(State.REFUSED);
   private static final Set<State> AWAITED = EnumSet.of(State.ASKED, State.REPAIRING);
   private static final Set<State> RELIED_ON =
       EnumSet.of(State.ASKED, State.ANSWERED, State.REPAIRING, State.HAS_RESULT);
@@ -133,15 +137,15 @@ final class ReadProgress {
 
   /** Takes one step. Returns false if the read has to wait. */
   private boolean step() {
-    List<NodeInfo> answered = select(state -> state == State.ANSWERED);
+    List<NodeInfo> answered = select(ANSWERED);
     if (!isMerged && quorum.isReachedBy(answered)) {
       quorum.noteSources(answered);
       isMerged = steps.merge();
     } else if (isMerged && !answered.isEmpty()) {
       repair(answered.getFirst());
-    } else if (isMerged && quorum.isReachedBy(holders())) {
+    } else if (isMerged && quorum.isReachedBy(select(HAS_RESULT))) {
       succeed();
-    } else if (refusal != null && !quorum.isReachedBy(select(state -> state != State.REFUSED))) {
+    } else if (refusal != null && !quorum.isReachedBy(select(EnumSet.complementOf(REFUSED)))) {
       end();
       steps.fail(failure(refusal));
     } else {
@@ -151,7 +155,7 @@ final class ReadProgress {
   }
 
   private boolean askSpare() {
-    List<NodeInfo> reliedOn = select(state -> RELIED_ON.contains(state));
+    List<NodeInfo> reliedOn = select(RELIED_ON);
     for (int i = 0; i < states.length; i++) {
       if (states[i] == State.SPARE && quorum.wants(reliedOn, replicas.get(i))) {
         states[i] = isSilent.test(replicas.get(i)) ? State.LATE : State.ASKED;
@@ -170,7 +174,7 @@ final class ReadProgress {
   }
 
   private void succeed() {
-    List<NodeInfo> holders = holders();
+    List<NodeInfo> holders = select(HAS_RESULT);
     Invariant.check(quorum.isReachedBy(holders), "a read returns only rows that a quorum has");
     quorum.noteHolders(holders);
     end();
@@ -237,21 +241,17 @@ final class ReadProgress {
 
   /** Returns the replicas for which the read waits, and which are not late yet. */
   List<NodeInfo> awaited() {
-    return isEnded ? List.of() : select(state -> AWAITED.contains(state));
+    return isEnded ? List.of() : select(AWAITED);
   }
 
   List<NodeInfo> spare() {
-    return isEnded ? List.of() : select(state -> state == State.SPARE);
+    return isEnded ? List.of() : select(SPARE);
   }
 
-  private List<NodeInfo> holders() {
-    return select(state -> state == State.HAS_RESULT);
-  }
-
-  private List<NodeInfo> select(Predicate<State> isWanted) {
+  private List<NodeInfo> select(Set<State> wanted) {
     selected.clear();
     for (int i = 0; i < states.length; i++) {
-      if (isWanted.test(states[i])) {
+      if (wanted.contains(states[i])) {
         selected.add(replicas.get(i));
       }
     }
@@ -271,7 +271,7 @@ final class ReadProgress {
 
   /** Returns the error of a read that ends because of a refusal, or at its deadline. */
   RequestFailure failure(ReplicaRefusal cause) {
-    int refusals = select(state -> state == State.REFUSED).size();
+    int refusals = select(REFUSED).size();
     return switch (cause.kind()) {
       case OVERLOADED ->
           RequestFailure.overloaded("A replica of " + table + " is overloaded: " + cause.why());
@@ -291,6 +291,6 @@ final class ReadProgress {
 
   /** If enough replicas have answered but a repair is missing, Cassandra reports one too few. */
   private int received() {
-    return isMerged ? quorum.required() - 1 : select(state -> state == State.ANSWERED).size();
+    return isMerged ? quorum.required() - 1 : select(ANSWERED).size();
   }
 }

@@ -194,7 +194,8 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
 
   private void refused(NodeInfo replica, List<ReadProgress> ranges, ReplicaRefusal refusal) {
     if (refusal.isTimeout()) {
-      trace.isSilent(replica); // the read has the same deadline, and handles it
+      trace.add(
+          "no answer from %s in time", replica); // the read has the same deadline, and handles it
       return;
     }
     trace.refused(replica, refusal.why());
@@ -306,7 +307,8 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
       }
       long limitNanos = replicas.overdueAfterNanos(Replicas.MIN_OVERDUE_NANOS);
       if (waitNanos >= limitNanos || replicas.internode().readTimes().takePermit()) {
-        late.values().forEach(trace::isLate);
+        late.values()
+            .forEach(each -> trace.add("%s is late: another replica may answer instead", each));
         isReplacing = true;
         all.forEach(ReadProgress::overdue);
         advance(all);
@@ -345,7 +347,7 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
   final void complete(R result) {
     if (finish()) {
       if (hasRepairs) {
-        trace.repaired();
+        trace.add("read repair has ended");
       }
       answer.succeeded(result);
     }

@@ -104,7 +104,7 @@ public final class ViewRead {
         wanted
             .withLiveRows(Math.min(wanted.liveRows(), ViewRequest.MAX_ROWS))
             .withCells(withKey(view, wanted.cells()));
-    this.answer = answer;
+    this.answer = answer.runningFirst(this::finish);
     this.held = new MemoryHold(replicas.memory());
     this.rows = new ViewRows(view.keys(), range);
     this.skew = 1 / ViewRequest.share(List.of(tokens));
@@ -302,7 +302,6 @@ public final class ViewRead {
         || ++rounds == MAX_ROUNDS
         || rows.count() >= limits.liveRows()
         || rows.sizeBytes() >= ViewRequest.MAX_BYTES / 2) {
-      finish();
       answer.succeeded(rows);
     } else {
       range = range.after(end);
@@ -313,7 +312,6 @@ public final class ViewRead {
 
   private void fail(RequestFailure failure) {
     if (!done) {
-      finish();
       answer.failed(failure);
     }
   }

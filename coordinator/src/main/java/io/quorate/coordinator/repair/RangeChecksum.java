@@ -29,7 +29,7 @@ import java.util.UUID;
  *
  * <p>Owned by the shard on which it was started. The thread that reads a page also hashes it.
  */
-final class RangeChecksum implements Callback<RangeRows, ReplicaRefusal> {
+final class RangeChecksum {
   private static final int PAGE_BYTES = 256 << 10;
 
   /** Each page asks all shards and seeks in all SSTables, so a fast repair takes larger ones. */
@@ -110,20 +110,18 @@ final class RangeChecksum implements Callback<RangeRows, ReplicaRefusal> {
   private long pageBeganNanos;
 
   /**
-   * @param shard the current one, which also gets the answer
    * @param ofNode the optional rate limit of the node for all fetches and repairs
    * @param deadlineNanos after this time nobody waits for the answer
    */
   RangeChecksum(
       Clock clock,
-      Shard shard,
       LocalReplica local,
       Throttle ofNode,
       Request request,
       long deadlineNanos,
       Callback<Result, ReplicaRefusal> answer) {
     this.clock = clock;
-    this.shard = shard;
+    this.shard = local.shards().currentOrFirst();
     this.local = local;
     this.request = request;
     this.deadlineNanos = deadlineNanos;
@@ -134,11 +132,7 @@ final class RangeChecksum implements Callback<RangeRows, ReplicaRefusal> {
     this.from = RangePosition.startOf(request.range.first());
   }
 
-  void start() {
-    readPage();
-  }
-
-  private void readPage() {
+  void readPage() {
     pageBeganNanos = clock.nanos();
     local.readRange(
         new RangeCommand(
@@ -152,7 +146,7 @@ final class RangeChecksum implements Callback<RangeRows, ReplicaRefusal> {
                     : PAGE_BYTES,
                 request.leftOut)
             .mappedBy(this::add),
-        this);
+        answer.onSuccess(this::pageRead));
   }
 
   /** Leaves the rows in the page, because the replica refuses a page with outdated ones. */
@@ -161,8 +155,7 @@ final class RangeChecksum implements Callback<RangeRows, ReplicaRefusal> {
     return rows.fragment();
   }
 
-  @Override
-  public void succeeded(RangeRows rows) {
+  private void pageRead(RangeRows rows) {
     long before = bytes;
     for (PartitionRows partition : rows.partitions()) {
       bytes += partition.fragment().length;
@@ -195,10 +188,5 @@ final class RangeChecksum implements Callback<RangeRows, ReplicaRefusal> {
     Digest[] parts = new Digest[RangeSums.PARTS];
     Arrays.setAll(parts, sums::sum);
     return new Result(bytes, parts);
-  }
-
-  @Override
-  public void failed(ReplicaRefusal refusal) {
-    answer.failed(refusal);
   }
 }

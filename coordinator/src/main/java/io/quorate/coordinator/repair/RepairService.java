@@ -1,6 +1,5 @@
 package io.quorate.coordinator.repair;
 
-import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.Reply;
 import io.quorate.coordinator.internode.ReplicaRefusal;
@@ -85,35 +84,22 @@ public final class RepairService {
           ReplicaRefusal.overloaded("it already reads rows for " + most + " other repairs"));
       return;
     }
-    sum(
-        request,
-        deadlineNanos,
+    Callback<Result, ReplicaRefusal> send =
         Callback.of(
-            result -> {
-              running.decrementAndGet();
-              ByteBuf response = reply.begin(Result.SIZE_BYTES);
-              result.write(response);
-              reply.send(response);
-            },
+            result -> reply.send(Result.SIZE_BYTES, result::write),
             refusal -> {
-              running.decrementAndGet();
               // A late answer is no refusal. The other node notices the timeout by itself.
               if (!refusal.isTimeout()) {
                 reply.refuse(refusal);
               }
-            }));
+            });
+    sum(request, deadlineNanos, send.runningFirst(running::decrementAndGet));
   }
 
   private void sum(Request request, long deadlineNanos, Callback<Result, ReplicaRefusal> answer) {
     new RangeChecksum(
-            environment.clock(),
-            environment.shards().currentOrFirst(),
-            replicas.local(),
-            throttle,
-            request,
-            deadlineNanos,
-            answer)
-        .start();
+            environment.clock(), replicas.local(), throttle, request, deadlineNanos, answer)
+        .readPage();
   }
 
   /**

@@ -234,16 +234,13 @@ public final class TableRepair {
             oldDifferences,
             comparedBytes,
             List.copyOf(problems),
-            List.copyOf(skipped)));
+            TokenRange.union(skipped)));
   }
 
   /** Ends the repair before a token. */
   private void stopAt(long token) {
-    for (TokenRange range : scope.tokens) {
-      if (range.last() >= token) {
-        skipped.add(new TokenRange(Math.max(token, range.first()), range.last()));
-      }
-    }
+    TokenRange rest = new TokenRange(token, Long.MAX_VALUE);
+    skipped.addAll(TokenRange.intersection(scope.tokens, List.of(rest)));
     end();
   }
 
@@ -295,26 +292,15 @@ public final class TableRepair {
       }
     }
     if (live.size() < 2) {
-      skip(new TokenRange(first, last));
+      skipped.add(new TokenRange(first, last));
       done(new TokenRange(first, last), 0);
       return;
     }
     TokenRange piece = new TokenRange(first, lastOfPiece(first, last));
     if (live.size() < replicas.size()) {
-      skip(piece);
+      skipped.add(piece);
     }
     new Piece(metadata, table, live, piece, last, sinceMicros).sum();
-  }
-
-  /** Records tokens that have not been repaired at all replicas. */
-  private void skip(TokenRange range) {
-    TokenRange before = skipped.isEmpty() ? null : skipped.getLast();
-    if (before != null && before.last() + 1 >= range.first() && before.last() != Long.MAX_VALUE) {
-      long last = Math.max(before.last(), range.last());
-      skipped.set(skipped.size() - 1, new TokenRange(before.first(), last));
-    } else if (before == null || before.last() != Long.MAX_VALUE) {
-      skipped.add(range);
-    }
   }
 
   private long lastOfPiece(long first, long lastOfRange) {
@@ -549,7 +535,7 @@ public final class TableRepair {
     private void leaveOut(String why) {
       problem(why);
       TokenRange rest = new TokenRange(tokens.first(), lastOfRange);
-      skip(rest);
+      skipped.add(rest);
       done(rest, 0);
     }
 
@@ -591,7 +577,13 @@ public final class TableRepair {
       }
       RangeRead read =
           new RangeRead(
-              table, from, last, all, pacer.isYielding() ? BUSY_PAGE_ROWS : PAGE_ROWS, sinceMicros);
+              table,
+              from,
+              last,
+              all,
+              pacer.isYielding() ? BUSY_PAGE_ROWS : PAGE_ROWS,
+              sinceMicros,
+              null);
       long beganNanos = clock.nanos();
       long deadlineNanos = beganNanos + limitNanos;
       TableRepair.this.<RangeRows, RequestFailure>delegate(

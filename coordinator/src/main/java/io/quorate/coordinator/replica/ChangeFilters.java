@@ -1,12 +1,10 @@
 package io.quorate.coordinator.replica;
 
 import io.quorate.sstable.index.SecondaryIndex;
-import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowReader;
-import io.quorate.sstable.row.StoreKey;
 import java.util.Arrays;
 import java.util.function.Predicate;
 
@@ -42,16 +40,9 @@ final class ChangeFilters {
     return change -> {
       Matches terms = new Matches(isWanted);
       FragmentReader entry = reader(change);
-      for (var kind = entry.next(); kind != FragmentReader.Entry.END; kind = entry.next()) {
-        if (kind == FragmentReader.Entry.ROW && !terms.hasMatch) {
-          ByteWriter out =
-              new ByteWriter(StoreKey.KEY_OFFSET + change.keyLength() + entry.keyLength());
-          StoreKey.writePartition(
-              out, change.token(), change.bytes(), change.keyOffset(), change.keyLength());
-          out.put(change.bytes(), entry.keyOffset(), entry.keyLength());
-          byte[] key = out.toBytes();
-          index.terms(key, 0, key.length, entry.row(new RowReader()), terms);
-        }
+      while (!terms.hasMatch && entry.nextRow()) {
+        byte[] key = ViewRow.candidate(change.token(), change.key(), entry);
+        index.terms(key, 0, key.length, entry.row(new RowReader()), terms);
       }
       return terms.hasMatch;
     };
@@ -62,13 +53,11 @@ final class ChangeFilters {
     return change -> {
       FragmentReader entry = reader(change);
       RowReader row = new RowReader();
-      for (var kind = entry.next(); kind != FragmentReader.Entry.END; kind = entry.next()) {
-        if (kind == FragmentReader.Entry.ROW) {
-          entry.row(row);
-          while (row.nextCell()) {
-            if (row.columnId() == columnId && !row.isTombstone()) {
-              return true;
-            }
+      while (entry.nextRow()) {
+        entry.row(row);
+        while (row.nextCell()) {
+          if (row.columnId() == columnId && !row.isTombstone()) {
+            return true;
           }
         }
       }

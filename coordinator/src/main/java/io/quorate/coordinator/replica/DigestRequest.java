@@ -5,7 +5,6 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.ReplicaService.Target;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.sstable.row.Digest;
 import java.util.List;
 import java.util.UUID;
@@ -29,11 +28,9 @@ public record DigestRequest(RowsRequest rows) implements ReplicaRequest<Digest> 
 
   @Override
   public void serve(
-      LocalReplica local,
-      ClusterMetadata metadata,
-      long deadlineNanos,
-      Callback<Digest, ReplicaRefusal> answer) {
-    rows.serve(local, metadata, deadlineNanos, answer.from(Digest::of));
+      LocalReplica local, long deadlineNanos, Callback<Digest, ReplicaRefusal> answer) {
+
+    rows.serve(local, deadlineNanos, answer.from(Digest::of));
   }
 
   @Override

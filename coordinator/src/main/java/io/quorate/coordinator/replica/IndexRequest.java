@@ -6,7 +6,6 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.replica.ReplicaService.Target;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.IndexCommand;
 import io.quorate.sstable.index.Candidates;
@@ -48,11 +47,9 @@ public record IndexRequest(IndexCommand command, List<TokenRange> owned, Awaited
 
   @Override
   public void serve(
-      LocalReplica local,
-      ClusterMetadata metadata,
-      long deadlineNanos,
-      Callback<Candidates, ReplicaRefusal> answer) {
-    local.search(metadata, this, answer);
+      LocalReplica local, long deadlineNanos, Callback<Candidates, ReplicaRefusal> answer) {
+
+    local.search(this, answer);
   }
 
   @Override
@@ -90,10 +87,7 @@ public record IndexRequest(IndexCommand command, List<TokenRange> owned, Awaited
 
   @Override
   public void writeAnswer(ByteBuf out, Candidates candidates) {
-    out.writeBoolean(candidates.reached() != null);
-    if (candidates.reached() != null) {
-      ReadCodec.writePosition(out, candidates.reached());
-    }
+    Wire.writeOptional(out, candidates.reached(), ReadCodec::writePosition);
     Wire.writeList(out, candidates.positions(), ReadCodec::writePosition);
   }
 

@@ -3,6 +3,7 @@ package io.quorate.coordinator.replica;
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.Neighbours;
 import io.quorate.coordinator.request.ScanReducer;
 import io.quorate.environment.Callback;
@@ -13,7 +14,6 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.ShardTurns;
 import io.quorate.environment.Shards;
 import io.quorate.environment.WorkloadId;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.ViewKeys;
@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Access to the data of this node from any shard. A request for a partition is forwarded to the
@@ -67,6 +68,7 @@ public final class LocalReplica {
 
   private final Clock clock;
   private final Shards shards;
+  private final MetadataRing ring;
   private final StorageEngine engine;
   private final MemoryBudget.Account memory;
 
@@ -85,6 +87,7 @@ public final class LocalReplica {
   public LocalReplica(
       Clock clock,
       Shards shards,
+      MetadataRing ring,
       StorageEngine engine,
       ReadBarrier barrier,
       GainGuard guard,
@@ -97,6 +100,7 @@ public final class LocalReplica {
     this.guard = guard;
     this.recorder = recorder;
     this.shards = shards;
+    this.ring = ring;
     this.engine = engine;
     this.synced = new SyncedReads(shards, engine);
     this.memory = memory;
@@ -107,7 +111,11 @@ public final class LocalReplica {
     return engine;
   }
 
-  Shards shards() {
+  @Nullable TableMetadata table(UUID id) {
+    return ring.metadata().table(id);
+  }
+
+  public Shards shards() {
     return shards;
   }
 
@@ -266,28 +274,30 @@ public final class LocalReplica {
   }
 
   private static void applied(ApplyOutcome outcome, Callback<Done, ReplicaRefusal> answer) {
-    switch (outcome) {
-      case ApplyOutcome.Applied applied -> answer.succeeded(Done.DONE);
-      case ApplyOutcome.UnknownTable unknown ->
-          answer.failed(new ReplicaRefusal("table " + unknown.tableId() + " is unknown"));
-      case ApplyOutcome.Truncated truncated ->
-          answer.failed(
-              new ReplicaRefusal(
-                  ReplicaRefusal.Kind.STALE,
-                  "the table was truncated at epoch " + truncated.truncatedAt(),
-                  truncated.truncatedAt()));
-      case ApplyOutcome.TooLarge large ->
-          answer.failed(
-              new ReplicaRefusal(
-                  "a mutation of "
-                      + large.sizeBytes()
-                      + " bytes is larger than "
-                      + large.limitBytes()));
-      case ApplyOutcome.Overloaded overloaded ->
-          answer.failed(ReplicaRefusal.overloaded(overloaded.reason()));
-      case ApplyOutcome.Unavailable unavailable ->
-          answer.failed(new ReplicaRefusal(unavailable.reason()));
+    ReplicaRefusal refusal = refusal(outcome);
+    if (refusal == null) {
+      answer.succeeded(Done.DONE);
+    } else {
+      answer.failed(refusal);
     }
+  }
+
+  /** Returns null if the mutation was applied. */
+  public static @Nullable ReplicaRefusal refusal(ApplyOutcome outcome) {
+    return switch (outcome) {
+      case ApplyOutcome.Applied _ -> null;
+      case ApplyOutcome.UnknownTable(UUID id) -> new ReplicaRefusal("table " + id + " is unknown");
+      case ApplyOutcome.Truncated it ->
+          new ReplicaRefusal(
+              ReplicaRefusal.Kind.STALE,
+              "the table was truncated at epoch " + it.truncatedAt(),
+              it.truncatedAt());
+      case ApplyOutcome.TooLarge it ->
+          new ReplicaRefusal(
+              "a mutation of " + it.sizeBytes() + " bytes is larger than " + it.limitBytes());
+      case ApplyOutcome.Overloaded it -> ReplicaRefusal.overloaded(it.reason());
+      case ApplyOutcome.Unavailable it -> new ReplicaRefusal(it.reason());
+    };
   }
 
   /** Reads the rows as they are now. */
@@ -471,7 +481,7 @@ public final class LocalReplica {
   /**
    * @param sinceMicros least timestamp of the wanted data
    */
-  public static RangeCommand rangeCommand(
+  static RangeCommand rangeCommand(
       UUID table,
       RangePosition from,
       long lastToken,
@@ -519,8 +529,12 @@ public final class LocalReplica {
   }
 
   /** Like {@link #readRange}, but the rows are reduced and digested while they are read. */
-  public void scan(
-      TableMetadata table, ScanRequest request, Callback<ScanAnswer, ReplicaRefusal> answer) {
+  void scan(ScanRequest request, Callback<ScanAnswer, ReplicaRefusal> answer) {
+    TableMetadata table = table(request.table());
+    if (table == null) {
+      answer.failed(new ReplicaRefusal("table " + request.table() + " is unknown"));
+      return;
+    }
     RangeCommand command = request.range().command();
     byte[] reduction = request.reduction();
     ScanReducer reducer =
@@ -539,12 +553,11 @@ public final class LocalReplica {
    * Searches a secondary index in any part of the ring, once the rows have the conditional updates
    * that this node has accepted.
    */
-  public void search(
-      ClusterMetadata metadata, IndexRequest request, Callback<Candidates, ReplicaRefusal> answer) {
+  void search(IndexRequest request, Callback<Candidates, ReplicaRefusal> answer) {
     Callback<Candidates, ReplicaRefusal> back =
         new Back<>(shards.currentOrFirst(), answer, found -> 0);
     IndexCommand command = request.command();
-    TableMetadata table = metadata.table(command.tableId());
+    TableMetadata table = table(command.tableId());
     awaitUpdates(
         new AwaitedRange(
             request.updates(),
@@ -559,7 +572,7 @@ public final class LocalReplica {
   }
 
   /** Searches a vector index in any part of the ring. */
-  public void search(
+  void search(
       VectorRequest request, long deadlineNanos, Callback<Neighbours, ReplicaRefusal> answer) {
     new ReplicaSearch(this, clock, shards.currentOrFirst(), request, deadlineNanos, answer).start();
   }
@@ -679,12 +692,8 @@ public final class LocalReplica {
       found.addAll(page.partitions());
       rowsLeft -= page.liveRows();
       RangePosition resume = page.resume();
-      if (resume != null) {
+      if (resume != null || end >= whole.endToken()) {
         answer.succeeded(new RangeRows(found, resume));
-        return;
-      }
-      if (end >= whole.endToken()) {
-        answer.succeeded(new RangeRows(found, null));
       } else if (rowsLeft <= 0) {
         answer.succeeded(new RangeRows(found, RangePosition.startOf(end + 1)));
       } else {

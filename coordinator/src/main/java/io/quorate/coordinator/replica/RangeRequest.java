@@ -8,7 +8,6 @@ import io.quorate.coordinator.replica.ReplicaService.Target;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
@@ -47,10 +46,8 @@ public record RangeRequest(RangeCommand command, AwaitedUpdates updates)
 
   @Override
   public void serve(
-      LocalReplica local,
-      ClusterMetadata metadata,
-      long deadlineNanos,
-      Callback<RangeRows, ReplicaRefusal> answer) {
+      LocalReplica local, long deadlineNanos, Callback<RangeRows, ReplicaRefusal> answer) {
+
     local.readRange(command, updates, answer);
   }
 

@@ -166,19 +166,14 @@ public final class ReadCodec {
 
   public static void writeResult(ByteBuf out, ReadResult result) {
     out.writeInt(result.liveRows());
-    byte[] reached = result.reached();
-    out.writeBoolean(reached != null);
-    if (reached != null) {
-      Wire.writeBytes32(out, reached);
-    }
+    Wire.writeOptional(out, result.reached(), Wire::writeBytes32);
     out.writeBytes(result.fragment());
   }
 
   public static ReadResult readResult(ByteBuf in) {
     int liveRows = in.readInt();
     byte[] reached = in.readBoolean() ? Wire.readBytes32(in) : null;
-    byte[] fragment = new byte[in.readableBytes()];
-    in.readBytes(fragment);
+    byte[] fragment = Wire.readRest(in);
     FragmentValidator.validate(fragment, 0, fragment.length);
     return new ReadResult(fragment, liveRows, reached);
   }
@@ -188,10 +183,7 @@ public final class ReadCodec {
   }
 
   static void writeRows(ByteBuf out, RangeRows rows) {
-    out.writeBoolean(rows.next() != null);
-    if (rows.next() != null) {
-      writePosition(out, rows.next());
-    }
+    Wire.writeOptional(out, rows.next(), ReadCodec::writePosition);
     out.writeInt(rows.partitions().size());
     for (PartitionRows partition : rows.partitions()) {
       out.writeLong(partition.token());

@@ -6,7 +6,6 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.ReplicaService.Target;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.ClusterMetadata;
 import java.util.List;
 import java.util.UUID;
 
@@ -37,11 +36,7 @@ public sealed interface ReplicaRequest<A> extends Internode.Decoder<A>
   void write(ByteBuf out);
 
   /** Executes the request on this node. */
-  void serve(
-      LocalReplica local,
-      ClusterMetadata metadata,
-      long deadlineNanos,
-      Callback<A, ReplicaRefusal> answer);
+  void serve(LocalReplica local, long deadlineNanos, Callback<A, ReplicaRefusal> answer);
 
   void writeAnswer(ByteBuf out, A answer);
 

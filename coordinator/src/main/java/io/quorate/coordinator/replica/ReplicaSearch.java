@@ -184,11 +184,8 @@ final class ReplicaSearch {
 
   private void score(RangePosition row, ReadResult result) {
     FragmentReader rows = new FragmentReader().reset(result.fragment());
-    for (var entry = rows.next(); entry != FragmentReader.Entry.END; entry = rows.next()) {
-      float[] vector =
-          entry == FragmentReader.Entry.ROW
-              ? command.space().vectorOf(rows.row(new RowReader()), request.nowSeconds())
-              : null;
+    while (rows.nextRow()) {
+      float[] vector = command.space().vectorOf(rows.row(new RowReader()), request.nowSeconds());
       if (vector != null) {
         liveRows++;
         best.add(new Neighbour(row, command.space().measure().rank(vector, command.vector())));

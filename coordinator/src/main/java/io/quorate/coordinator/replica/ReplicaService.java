@@ -13,7 +13,6 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.RangeCommand;
-import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.TokenRange;
 import java.util.List;
@@ -59,8 +58,12 @@ public final class ReplicaService {
    * @param isFenced whether the request is refused if the table was truncated since it was planned
    */
   public record Target(UUID table, long first, long last, int slices, boolean isFenced) {
+    public static Target of(UUID table, long token, int slices, boolean isFenced) {
+      return new Target(table, token, token, slices, isFenced);
+    }
+
     public static Target of(Mutation mutation) {
-      return new Target(mutation.tableId(), mutation.token(), mutation.token(), 0, false);
+      return of(mutation.tableId(), mutation.token(), 0, false);
     }
 
     /**
@@ -75,11 +78,6 @@ public final class ReplicaService {
       return ranges.stream()
           .map(each -> new Target(table, each.first(), each.last(), 1, false))
           .toList();
-    }
-
-    static Target of(ReadCommand read) {
-      return new Target(
-          read.tableId(), read.token(), read.token(), read.limits().slices().size(), false);
     }
   }
 
@@ -291,7 +289,7 @@ public final class ReplicaService {
 
     @Override
     public void run() {
-      request.serve(local, ring.metadata(), deadlineNanos, this);
+      request.serve(local, deadlineNanos, this);
     }
 
     @Override

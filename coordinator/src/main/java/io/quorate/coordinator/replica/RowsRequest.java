@@ -6,7 +6,6 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.replica.ReplicaService.Target;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.ReadResult;
 import java.util.List;
@@ -27,15 +26,13 @@ public record RowsRequest(ReadCommand command, AwaitedUpdates updates)
 
   @Override
   public List<Target> targets() {
-    return List.of(Target.of(command));
+    return List.of(Target.of(table(), command.token(), command.limits().slices().size(), false));
   }
 
   @Override
   public void serve(
-      LocalReplica local,
-      ClusterMetadata metadata,
-      long deadlineNanos,
-      Callback<ReadResult, ReplicaRefusal> answer) {
+      LocalReplica local, long deadlineNanos, Callback<ReadResult, ReplicaRefusal> answer) {
+
     local.read(command, updates, answer);
   }
 

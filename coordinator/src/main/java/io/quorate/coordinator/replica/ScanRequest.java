@@ -1,15 +1,13 @@
 package io.quorate.coordinator.replica;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.replica.ReplicaService.Target;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Digest;
 import java.util.List;
 import java.util.UUID;
@@ -45,16 +43,9 @@ public record ScanRequest(RangeRequest range, boolean wantsDigest, byte @Nullabl
 
   @Override
   public void serve(
-      LocalReplica local,
-      ClusterMetadata metadata,
-      long deadlineNanos,
-      Callback<ScanAnswer, ReplicaRefusal> answer) {
-    TableMetadata table = metadata.table(table());
-    if (table == null) {
-      answer.failed(new ReplicaRefusal("table " + table() + " is unknown"));
-    } else {
-      local.scan(table, this, answer);
-    }
+      LocalReplica local, long deadlineNanos, Callback<ScanAnswer, ReplicaRefusal> answer) {
+
+    local.scan(this, answer);
   }
 
   @Override
@@ -69,8 +60,7 @@ public record ScanRequest(RangeRequest range, boolean wantsDigest, byte @Nullabl
   static ScanRequest read(ByteBuf in) {
     RangeRequest range = RangeRequest.read(in);
     boolean wantsDigest = in.readBoolean();
-    byte[] reduction =
-        in.readBoolean() ? ByteBufUtil.getBytes(in.readSlice(in.readableBytes())) : null;
+    byte[] reduction = in.readBoolean() ? Wire.readRest(in) : null;
     return new ScanRequest(range, wantsDigest, reduction);
   }
 
@@ -91,10 +81,7 @@ public record ScanRequest(RangeRequest range, boolean wantsDigest, byte @Nullabl
       throw new IllegalArgumentException(countedRows + " rows");
     }
     RangeRows rows = ReadCodec.readRows(in);
-    List<byte[]> summaries =
-        in.readBoolean()
-            ? List.of(ByteBufUtil.getBytes(in.readSlice(in.readableBytes())))
-            : List.of();
+    List<byte[]> summaries = in.readBoolean() ? List.of(Wire.readRest(in)) : List.of();
     return new ScanAnswer(
         digest, new RangeRows(rows.partitions(), rows.next(), countedRows, summaries));
   }

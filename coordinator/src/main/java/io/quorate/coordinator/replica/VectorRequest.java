@@ -8,7 +8,6 @@ import io.quorate.coordinator.replica.ReplicaService.Target;
 import io.quorate.coordinator.request.Neighbours;
 import io.quorate.coordinator.request.Neighbours.Neighbour;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.VectorCommand;
 import io.quorate.sstable.index.VectorMeasure;
@@ -51,10 +50,8 @@ public record VectorRequest(VectorCommand command, long nowSeconds, AwaitedUpdat
 
   @Override
   public void serve(
-      LocalReplica local,
-      ClusterMetadata metadata,
-      long deadlineNanos,
-      Callback<Neighbours, ReplicaRefusal> answer) {
+      LocalReplica local, long deadlineNanos, Callback<Neighbours, ReplicaRefusal> answer) {
+
     local.search(this, deadlineNanos, answer);
   }
 

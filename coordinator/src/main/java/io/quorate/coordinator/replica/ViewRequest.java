@@ -7,7 +7,6 @@ import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.replica.ReplicaService.Target;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.index.KeyRange;
 import io.quorate.sstable.row.ReadLimits;
@@ -94,11 +93,9 @@ public record ViewRequest(
 
   @Override
   public void serve(
-      LocalReplica local,
-      ClusterMetadata metadata,
-      long deadlineNanos,
-      Callback<ViewAnswer, ReplicaRefusal> answer) {
-    TableMetadata stored = metadata.table(table);
+      LocalReplica local, long deadlineNanos, Callback<ViewAnswer, ReplicaRefusal> answer) {
+
+    TableMetadata stored = local.table(table);
     for (TableMetadata each : stored == null ? List.<TableMetadata>of() : stored.views()) {
       if (each.id().equals(view)) {
         local.readView(each.keys(), this, deadlineNanos, answer);
@@ -134,10 +131,7 @@ public record ViewRequest(
 
   @Override
   public void writeAnswer(ByteBuf out, ViewAnswer answer) {
-    out.writeBoolean(answer.reached() != null);
-    if (answer.reached() != null) {
-      Wire.writeBytes32(out, answer.reached());
-    }
+    Wire.writeOptional(out, answer.reached(), Wire::writeBytes32);
     ReadCodec.writeRows(out, new Coordinator.RangeRows(answer.rows(), null));
   }
 

@@ -32,7 +32,7 @@ public record ViewRow(
     if (entry == null) {
       return null;
     }
-    byte[] candidate = candidate(stored, entry);
+    byte[] candidate = candidate(stored.token(), stored.key(), entry);
     boolean hasRegular = keys.regularColumn().isPresent();
     if (hasRegular && entry.isTooLarge()) {
       return new ViewRow(stored, candidate, null, false);
@@ -49,24 +49,20 @@ public record ViewRow(
   /** Returns the key in its table of the first row of an answer; null if it has none. */
   public static byte @Nullable [] candidate(PartitionRows stored) {
     FragmentReader entry = atRow(stored.fragment());
-    return entry == null ? null : candidate(stored, entry);
+    return entry == null ? null : candidate(stored.token(), stored.key(), entry);
   }
 
-  private static byte[] candidate(PartitionRows stored, FragmentReader entry) {
-    ByteWriter out = new ByteWriter(StoreKey.KEY_OFFSET + stored.key().length + entry.keyLength());
-    StoreKey.writePartition(out, stored.token(), stored.key(), 0, stored.key().length);
-    out.put(stored.fragment(), entry.keyOffset(), entry.keyLength());
+  static byte[] candidate(long token, byte[] key, FragmentReader entry) {
+    ByteWriter out = new ByteWriter(StoreKey.KEY_OFFSET + key.length + entry.keyLength());
+    StoreKey.writePartition(out, token, key, 0, key.length);
+    out.put(entry.bytes(), entry.keyOffset(), entry.keyLength());
     return out.toBytes();
   }
 
   /** Returns a reader at the first row of a fragment; null if it has none. */
   public static @Nullable FragmentReader atRow(byte[] fragment) {
     FragmentReader reader = new FragmentReader().reset(fragment);
-    FragmentReader.Entry entry = reader.next();
-    while (entry == FragmentReader.Entry.RANGE_TOMBSTONE) {
-      entry = reader.next();
-    }
-    return entry == FragmentReader.Entry.ROW ? reader : null;
+    return reader.nextRow() ? reader : null;
   }
 
   /** Returns the limits for a read of the row with a key. */

@@ -5,7 +5,6 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.ReplicaService.Target;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.sstable.row.Mutation;
 import java.util.List;
 import java.util.UUID;
@@ -33,11 +32,8 @@ public record WriteRequest(UUID table, Mutation mutation, long epoch, WriteClass
   }
 
   @Override
-  public void serve(
-      LocalReplica local,
-      ClusterMetadata metadata,
-      long deadlineNanos,
-      Callback<Long, ReplicaRefusal> answer) {
+  public void serve(LocalReplica local, long deadlineNanos, Callback<Long, ReplicaRefusal> answer) {
+
     local.write(this, answer);
   }
 

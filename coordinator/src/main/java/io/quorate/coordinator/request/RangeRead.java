@@ -28,21 +28,10 @@ public record RangeRead(
     long sinceMicros,
     byte @Nullable [] reduction) {
 
-  /** A read of whole rows. */
-  public RangeRead(
-      TableMetadata table,
-      RangePosition from,
-      long lastToken,
-      ReadLimits limits,
-      int rowLimit,
-      long sinceMicros) {
-    this(table, from, lastToken, limits, rowLimit, sinceMicros, null);
-  }
-
   /** A read of all data. */
   public RangeRead(
       TableMetadata table, RangePosition from, long lastToken, ReadLimits limits, int rowLimit) {
-    this(table, from, lastToken, limits, rowLimit, Long.MIN_VALUE);
+    this(table, from, lastToken, limits, rowLimit, Long.MIN_VALUE, null);
   }
 
   /** Returns a read of another part of the ring, with another limit of rows. */

@@ -20,17 +20,9 @@ public record RequestContext(
     @Nullable Trace trace,
     @Nullable CausalSession session,
     boolean isBatch) {
-  /** Creates the context of a request that is not batch work. */
-  public RequestContext(
-      ConsistencyLevel level,
-      long deadlineNanos,
-      @Nullable Trace trace,
-      @Nullable CausalSession session) {
-    this(level, deadlineNanos, trace, session, false);
-  }
 
   /** Creates the context of a request without a trace and without a causal context. */
   public RequestContext(ConsistencyLevel level, long deadlineNanos) {
-    this(level, deadlineNanos, null, null);
+    this(level, deadlineNanos, null, null, false);
   }
 }

@@ -43,8 +43,7 @@ public record RequestFailure(
         (": keyspace %1$s has a higher replication factor than there are nodes. Add nodes, or lower"
                 + " the factor with ALTER KEYSPACE %1$s WITH replication = {...}")
             .formatted(keyspace);
-    return new RequestFailure(
-        ErrorCode.UNAVAILABLE, message() + advice, response().details(), true);
+    return withMessage(message + advice);
   }
 
   /** A request needs all replicas, and a former one has not handed over its rows yet. */
@@ -203,11 +202,7 @@ public record RequestFailure(
    */
   public static RequestFailure metadataTimeout(
       String message, ConsistencyLevel level, int received, int required) {
-    return new RequestFailure(
-        ErrorCode.WRITE_TIMEOUT,
-        message,
-        new ErrorDetails.WriteTimeout(level, received, required, WriteType.SIMPLE),
-        false);
+    return writeTimeout(level, received, required, WriteType.SIMPLE).withMessage(message);
   }
 
   /**

@@ -83,7 +83,8 @@ public final class RowCompletion {
     return null;
   }
 
-  private static boolean isVisible(TableMetadata table, RowReader row, long nowSeconds) {
+  /** Returns whether a row is live by more than the cells of dropped columns. */
+  public static boolean isVisible(TableMetadata table, RowReader row, long nowSeconds) {
     boolean isVisible = row.hasLiveness() && !row.livenessExpired(nowSeconds);
     while (!isVisible && row.nextCell()) {
       isVisible = row.isLiveCell(nowSeconds) && !isDropped(table, row);

@@ -195,49 +195,25 @@ public final class RangeFetch {
       return;
     }
     long epoch = node.internode.epoch();
-    if (!ofRegisters) {
-      read(
-          table,
-          from,
-          lastToken,
-          ReadLimits.allInParts(node.clock.confirmedSeconds()),
-          epoch,
-          page -> received(page, from, epoch));
-    } else if (hasFloor) {
-      read(
-          InternalTable.REGISTERS.id(),
-          from,
-          lastToken,
-          registersOf(registerTables),
-          epoch,
-          page -> received(page, from, epoch));
+    if (ofRegisters && !hasFloor) {
+      ReadLimits floor = limits(List.of(RegisterRows.FLOOR_TABLE));
+      RangePosition first = RangePosition.startOf(FLOOR_TOKEN);
+      read(first, FLOOR_TOKEN, floor, epoch, page -> receivedFloor(page, from));
     } else {
-      read(
-          InternalTable.REGISTERS.id(),
-          RangePosition.startOf(FLOOR_TOKEN),
-          FLOOR_TOKEN,
-          registersOf(List.of(RegisterRows.FLOOR_TABLE)),
-          epoch,
-          page -> receivedFloor(page, from));
+      read(from, lastToken, limits(registerTables), epoch, page -> received(page, from, epoch));
     }
   }
 
-  private ReadLimits registersOf(List<UUID> tables) {
-    return new ReadLimits(
-        RegisterRows.ofTables(tables),
-        false,
-        false,
-        Integer.MAX_VALUE,
-        node.clock.confirmedSeconds());
+  private ReadLimits limits(List<UUID> tables) {
+    long nowSeconds = node.clock.confirmedSeconds();
+    return ofRegisters
+        ? new ReadLimits(RegisterRows.ofTables(tables), false, false, Integer.MAX_VALUE, nowSeconds)
+        : ReadLimits.allInParts(nowSeconds);
   }
 
   private void read(
-      UUID from,
-      RangePosition first,
-      long last,
-      ReadLimits limits,
-      long epoch,
-      Consumer<Page> received) {
+      RangePosition first, long last, ReadLimits limits, long epoch, Consumer<Page> received) {
+    UUID from = ofRegisters ? InternalTable.REGISTERS.id() : table;
     RangeCommand page = LocalReplica.rangeCommand(from, first, last, limits, pageRows);
     node.internode.askInBackground(
         source,
@@ -322,11 +298,7 @@ public final class RangeFetch {
         } else if (onlyMissing) {
           applyMissing(partition, epoch, answer);
         } else {
-          node.local.apply(
-              Mutation.of(table, partition.token(), partition.key(), partition.fragment()),
-              epoch,
-              WriteClass.BACKGROUND,
-              answer);
+          store(partition, partition.fragment(), epoch, answer);
         }
       }
       answered();
@@ -360,6 +332,12 @@ public final class RangeFetch {
     }
   }
 
+  private void store(
+      PartitionRows of, byte[] rows, long epoch, Callback<Done, ReplicaRefusal> answer) {
+    Mutation mutation = Mutation.of(table, of.token(), of.key(), rows);
+    node.local.apply(mutation, epoch, WriteClass.BACKGROUND, answer);
+  }
+
   private void applyMissing(
       PartitionRows partition, long epoch, Callback<Done, ReplicaRefusal> applied) {
     ReadLimits all = ReadLimits.allInParts(node.clock.confirmedSeconds());
@@ -377,11 +355,7 @@ public final class RangeFetch {
           if (missing == null) {
             applied.succeeded(Done.DONE);
           } else {
-            node.local.apply(
-                Mutation.of(table, partition.token(), partition.key(), missing),
-                epoch,
-                WriteClass.BACKGROUND,
-                applied);
+            store(partition, missing, epoch, applied);
           }
         }));
   }

@@ -1,11 +1,11 @@
 package io.quorate.coordinator.transaction;
 
 import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.request.RowCompletion;
 import io.quorate.coordinator.request.Transaction;
 import io.quorate.coordinator.request.Transaction.Part;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.FragmentReader;
-import io.quorate.sstable.row.FragmentReader.Entry;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;
@@ -126,30 +126,13 @@ record RowsToLock(TableMetadata table, ReadLimits rows, List<ReadLimits> shorten
     ReadResult all = Reconciliation.limited(fragment, scan.withLiveRows(Integer.MAX_VALUE));
     int visible = all.liveRows();
     FragmentReader rows = new FragmentReader().reset(all.fragment());
-    for (Entry entry = rows.next(); entry != Entry.END; entry = rows.next()) {
-      if (entry == Entry.ROW
-          && !rows.isStaticRow()
-          && isHidden(table, rows.row(new RowReader()), scan.nowSeconds())) {
-        visible--;
+    while (rows.nextRow()) {
+      if (!rows.isStaticRow()
+          && rows.row(new RowReader()).isLive(scan.nowSeconds())
+          && !RowCompletion.isVisible(table, rows.row(new RowReader()), scan.nowSeconds())) {
+        visible--; // replicas count a row that has only cells of dropped columns
       }
     }
     return visible >= scan.liveRows();
-  }
-
-  /** Returns whether a row is live only by cells of dropped columns. Replicas count such a row. */
-  private static boolean isHidden(TableMetadata table, RowReader row, long nowSeconds) {
-    if (row.hasLiveness() && !row.livenessExpired(nowSeconds)) {
-      return false;
-    }
-    boolean isLive = false;
-    while (row.nextCell()) {
-      if (row.isLiveCell(nowSeconds)) {
-        if (row.timestampMicros() > table.hiddenUpToMicros(row.columnId())) {
-          return false;
-        }
-        isLive = true;
-      }
-    }
-    return isLive;
   }
 }

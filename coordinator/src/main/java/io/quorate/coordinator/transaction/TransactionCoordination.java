@@ -229,12 +229,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
   }
 
   private RequestQuorum quorum(ClusterMetadata metadata, Member of, ConsistencyLevel level) {
-    return RequestQuorum.ofWrite(
-        metadata,
-        of.part().table().keyspace(),
-        of.participant().token(),
-        level,
-        replicas.localDatacenter());
+    return replicas.quorumOfWrite(metadata, of.part().table(), of.participant().token(), level);
   }
 
   private void retry() {
@@ -491,7 +486,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
 
     /** Makes sure that all locks were held together, and that majorities have their rows. */
     private void validate(List<StepReply.Locked> grants, Runnable then) {
-      trace.validates();
+      trace.add("nothing changes: validating the locks and the rows");
       commit.decide(
           index -> new Step.Validate(attempt, grants.get(index).ticket(), nowSeconds),
           (isValid, votes) -> {
@@ -512,7 +507,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
         interrupted(State.NO_MEMORY.vote());
         return;
       }
-      trace.stages();
+      trace.add("storing the changes as intents (Paxos)");
       hasStaged = true;
       StatementOutcome kept = StatementOutcome.recorded(id, outcome.applied(), outcome.result());
       commit.decide(
@@ -530,7 +525,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
           },
           (commits, votes) -> {
             if (commits) {
-              trace.committed();
+              trace.add("each partition has its intent: the transaction is committed");
               publish(result, votes, outcome);
             } else {
               retry();

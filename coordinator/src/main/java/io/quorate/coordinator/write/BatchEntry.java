@@ -65,11 +65,7 @@ record BatchEntry(
     }
 
     byte[] encode() {
-      return ByteBuffer.allocate(SIZE_BYTES)
-          .putLong(id.getMostSignificantBits())
-          .putLong(id.getLeastSignificantBits())
-          .putLong(micros)
-          .array();
+      return ByteBuffer.allocate(SIZE_BYTES).put(key(id)).putLong(micros).array();
     }
 
     Mutation mutation(long nowSeconds) {
@@ -118,12 +114,8 @@ record BatchEntry(
   static @Nullable BatchEntry of(PartitionRows partition) {
     FragmentReader entries = new FragmentReader().reset(partition.fragment());
     RowReader row = new RowReader();
-    while (true) {
-      FragmentReader.Entry entry = entries.next();
-      if (entry == FragmentReader.Entry.END) {
-        return null;
-      }
-      if (entry == FragmentReader.Entry.ROW && entries.row(row).nextCell() && !row.isTombstone()) {
+    while (entries.nextRow()) {
+      if (entries.row(row).nextCell() && !row.isTombstone()) {
         UUID id = uuid(ByteBuffer.wrap(partition.key()));
         long micros = row.timestampMicros();
         byte[] mutations =
@@ -140,6 +132,7 @@ record BatchEntry(
             id, micros, epoch, mutations, isCopy, uuid(keeping), keeping.getLong());
       }
     }
+    return null;
   }
 
   private static ByteBuffer value(RowReader row) {
@@ -205,21 +198,12 @@ record BatchEntry(
   }
 
   private static List<byte[]> decode(byte[] encoded) {
-    ByteBuffer in = ByteBuffer.wrap(encoded);
-    int count = in.getInt();
-    if (count < 1 || count > in.remaining() / 4) {
+    ByteBuf in = Unpooled.wrappedBuffer(encoded);
+    int count = in.readInt();
+    if (count < 1 || count > in.readableBytes() / 4) {
       throw new IllegalArgumentException(count + " mutations in " + encoded.length + " bytes");
     }
-    byte[][] mutations = new byte[count][];
-    for (int i = 0; i < count; i++) {
-      int length = in.getInt();
-      if (length < 0 || length > in.remaining()) {
-        throw new IllegalArgumentException("a mutation of " + length + " bytes is truncated");
-      }
-      mutations[i] = new byte[length];
-      in.get(mutations[i]);
-    }
-    return List.of(mutations);
+    return Wire.readList(in, count, Wire::readBytes32);
   }
 
   private static byte[] key(UUID id) {

@@ -29,10 +29,8 @@ import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
-import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.snapshot.RemovedWrites;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -293,17 +291,8 @@ public final class BatchLog {
 
   /** Stores an entry on this node. */
   void store(BatchEntry entry, Callback<Done, ReplicaRefusal> answer) {
-    local.apply(
-        entry.mutation(),
-        Callback.of(
-            done -> {
-              replayNeed.stored(entry.id());
-              answer.succeeded(done);
-            },
-            refusal -> {
-              replayNeed.stored(entry.id()); // it may have reached the memtable
-              answer.failed(refusal);
-            }));
+    // A refused entry may have reached the memtable too.
+    local.apply(entry.mutation(), answer.runningFirst(() -> replayNeed.stored(entry.id())));
   }
 
   /** Returns the entry for a late write. The calling shard owns its token, and must apply it. */
@@ -589,17 +578,21 @@ public final class BatchLog {
 
   private Page page(RangeRows rows, Function<BatchEntry, List<Mutation>> wanted) {
     List<Stored> batches = new ArrayList<>();
-    for (PartitionRows partition : rows.partitions()) {
+    visit(rows, entry -> batches.add(new Stored(entry.epoch(), wanted.apply(entry))));
+    return new Page(batches, rows.next());
+  }
+
+  private void visit(RangeRows page, Consumer<BatchEntry> visitor) {
+    for (PartitionRows partition : page.partitions()) {
       try {
         BatchEntry entry = BatchEntry.of(partition);
         if (entry != null) {
-          batches.add(new Stored(entry.epoch(), wanted.apply(entry)));
+          visitor.accept(entry);
         }
       } catch (RuntimeException bug) {
         report(bug);
       }
     }
-    return new Page(batches, rows.next());
   }
 
   /** Returns the mutations that a replay would send. */
@@ -638,11 +631,7 @@ public final class BatchLog {
   }
 
   private void readEntries(RangePosition from, Callback<RangeRows, ReplicaRefusal> answer) {
-    ReadLimits all = ReadLimits.all(environment.clock().wallSeconds());
-    local.readRange(
-        LocalReplica.rangeCommand(
-            InternalTable.BATCH_LOG.id(), from, Long.MAX_VALUE, all, REPLAY_PAGE_ENTRIES),
-        answer);
+    local.readInternal(InternalTable.BATCH_LOG, from, REPLAY_PAGE_ENTRIES, answer);
   }
 
   private boolean isDue(BatchEntry entry) {
@@ -718,16 +707,7 @@ public final class BatchLog {
     public void succeeded(RangeRows rows) {
       next = rows.next();
       open = 1;
-      for (PartitionRows partition : rows.partitions()) {
-        try {
-          BatchEntry entry = BatchEntry.of(partition);
-          if (entry != null && isDue.test(entry) && !deferred.containsKey(entry.id())) {
-            replay(entry);
-          }
-        } catch (RuntimeException bug) {
-          report(bug);
-        }
-      }
+      visit(rows, this::replayIfDue);
       batchEnded();
     }
 
@@ -741,8 +721,10 @@ public final class BatchLog {
       return deadlineNanos != Long.MAX_VALUE;
     }
 
-    private void replay(BatchEntry entry) {
-      if (entry.isLateWrite()) {
+    private void replayIfDue(BatchEntry entry) {
+      if (!isDue.test(entry) || deferred.containsKey(entry.id())) {
+        return;
+      } else if (entry.isLateWrite()) {
         removeUnlessForUndo(entry);
         return;
       }
@@ -928,13 +910,8 @@ public final class BatchLog {
    * Both have the same token.
    */
   public static @Nullable Stored stored(Mutation entry) {
-    byte[] bytes = entry.bytes();
     BatchEntry batch =
-        BatchEntry.of(
-            new PartitionRows(
-                entry.token(),
-                Arrays.copyOfRange(bytes, entry.keyOffset(), entry.fragmentOffset()),
-                Arrays.copyOfRange(bytes, entry.fragmentOffset(), bytes.length)));
+        BatchEntry.of(new PartitionRows(entry.token(), entry.key(), entry.fragment()));
     return batch == null
         ? null
         : new Stored(batch.epoch(), batch.decoded().stream().map(Mutation::parse).toList());

@@ -172,7 +172,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     }
     exists();
     boolean counts = quorum.level() == ConsistencyLevel.ANY && waiting != null;
-    trace.keepsHint(replica);
+    trace.add("keeping a hint for %s", replica);
     // A truncation discards older hints. So a hint that replaces a refusal is planned after it.
     long refusedAt = counts && isNewAtAny ? replicas.internode().newestRefusalEpoch() : 0;
     replicas.hint(
@@ -285,14 +285,14 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       if (waitNanos > 0 && !replicas.isLocal(replica)) {
         replicas.waits().note(replica, mutation.tableId(), writer, waitNanos);
       }
-      trace.stored(replica);
+      trace.add("%s has stored the write", replica);
       stored(replica, WriteThrottle.LONGEST_NANOS);
     }
 
     @Override
     public void failed(ReplicaRefusal refusal) {
       if (refusal.isTimeout()) {
-        trace.isSilent(replica);
+        trace.add("no answer from %s in time", replica);
         keepHint(replica);
         return;
       }

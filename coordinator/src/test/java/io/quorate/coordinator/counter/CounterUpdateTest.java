@@ -54,7 +54,7 @@ class CounterUpdateTest {
             .endRow()
             .finish();
     update.addStored(new ReadResult(stored, 2, null), OWN);
-    assertThat(update.newestMicros()).isEqualTo(70);
+    assertThat(update.totals(new byte[1], 0).newestMicros()).isEqualTo(71);
     byte[] expected =
         new FragmentWriter()
             .begin(TABLE, 5, KEY)
@@ -94,7 +94,7 @@ class CounterUpdateTest {
     CounterUpdate update = adding(ROW, 3, 1);
     byte[] deleted = new FragmentWriter().begin().partitionDeletion(90, 1).finish();
     update.addStored(new ReadResult(deleted, 0, null), OWN);
-    assertThat(update.newestMicros()).isEqualTo(90);
+    assertThat(update.totals(new byte[1], 0).newestMicros()).isEqualTo(91);
   }
 
   @Test

@@ -87,7 +87,7 @@ class ClockLeadTest {
             long arrived = monotonic(to, arrivesAt[to][from]);
             leads[to].record(
                 node(from),
-                new Clocks(reading[to][from], wall[to][from], true, false),
+                new Clocks(reading[to][from], wall[to][from], true, false, false, 0),
                 NO_DELAY,
                 arrived);
             arrivesAt[to][from] = 0;
@@ -208,7 +208,7 @@ class ClockLeadTest {
     ClockLead lead = new ClockLead(0, EPOCH);
     for (int i = 1; i < ClockPeers.FAN_OUT; i++) {
       assertThat(lead.hasFullSample()).isFalse();
-      lead.record(node(i), new Clocks(EPOCH, EPOCH, true, true), NO_DELAY, 0);
+      lead.record(node(i), new Clocks(EPOCH, EPOCH, true, false, true, 0), NO_DELAY, 0);
     }
     assertThat(lead.hasFullSample()).isTrue();
     return lead;
@@ -219,11 +219,11 @@ class ClockLeadTest {
   void aClockThatAPeerHasCheckedIsFollowedAboveTheLimit() {
     ClockLead lead = withFullSample();
 
-    lead.record(node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, false), NO_DELAY, 0);
+    lead.record(node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, false, false, 0), NO_DELAY, 0);
     assertThat(lead.lead()).as("not checked").isEqualTo(EPOCH);
-    lead.record(node(1), new Clocks(EPOCH + 93 * SECOND, EPOCH, true, true), NO_DELAY, 0);
+    lead.record(node(1), new Clocks(EPOCH + 93 * SECOND, EPOCH, true, false, true, 0), NO_DELAY, 0);
     assertThat(lead.lead()).as("far above the limit").isEqualTo(EPOCH);
-    lead.record(node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, true), NO_DELAY, 0);
+    lead.record(node(1), new Clocks(EPOCH + 7 * SECOND, EPOCH, true, false, true, 0), NO_DELAY, 0);
     assertThat(lead.lead()).isEqualTo(EPOCH + 7 * SECOND);
   }
 
@@ -233,7 +233,7 @@ class ClockLeadTest {
     ClockLead lead = withFullSample();
     long wrong = EPOCH + 93 * SECOND;
     for (int i = 0; i < ClockPeers.FAN_OUT; i++) {
-      lead.record(node(100 + i), new Clocks(EPOCH, wrong, false, true), NO_DELAY, 0);
+      lead.record(node(100 + i), new Clocks(EPOCH, wrong, false, false, true, 0), NO_DELAY, 0);
     }
     lead.tick(0, wrong);
 

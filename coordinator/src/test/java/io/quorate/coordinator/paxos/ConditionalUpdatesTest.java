@@ -10,7 +10,6 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.lock.Hop;
-import io.quorate.coordinator.lock.SerialRows;
 import io.quorate.coordinator.paxos.SerialSimulation.Bug;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.request.PartitionRead;
@@ -32,6 +31,7 @@ import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.io.IOException;
@@ -108,7 +108,7 @@ public class ConditionalUpdatesTest {
     NodeInfo first = quorum.targets().getFirst();
     Peer proposer =
         nodes.peers.stream().filter(each -> each.replicas.isLocal(first)).findAny().get();
-    byte[] rows = SerialRows.fragment(nodes.mutation(1));
+    byte[] rows = Mutation.of(nodes.mutation(1)).fragment();
     Map<NodeInfo, PaxosReply> replies = new LinkedHashMap<>();
     replies.put(first, new PaxosReply.Rows(List.of(), new ReadResult(new byte[] {0}, 0, null)));
     replies.put(
@@ -135,7 +135,7 @@ public class ConditionalUpdatesTest {
             nodes.metadata(), table.keyspace(), token, ConsistencyLevel.SERIAL, "");
     Peer proposer = nodes.peers.get(0);
     Peer stale = nodes.peers.get(1);
-    byte[] rows = SerialRows.fragment(nodes.mutation(1));
+    byte[] rows = Mutation.of(nodes.mutation(1)).fragment();
     Map<NodeInfo, PaxosReply> replies =
         Map.of(
             proposer.info, new PaxosReply.Rows(List.of(), new ReadResult(rows, 1, null)),

@@ -40,7 +40,7 @@ class CausalRequestTest {
 
     private RequestContext request(ConsistencyLevel level, long deadlineNanos) {
       return new RequestContext(
-          level, deadlineNanos, null, new CausalSession(context, next -> context = next));
+          level, deadlineNanos, null, new CausalSession(context, next -> context = next), false);
     }
 
     RecordingCallback<Done, RequestFailure> write(Peer node, int key, ConsistencyLevel level) {

@@ -52,7 +52,7 @@ class ReadRepairOptionTest {
     run(() ->
         reader.coordinator.read(
             read,
-            new RequestContext(ConsistencyLevel.ALL, reader.deadline(), null, session),
+            new RequestContext(ConsistencyLevel.ALL, reader.deadline(), null, session, false),
             answer));
     assertThat(answer.value().liveRows()).isOne();
   }

@@ -246,13 +246,12 @@ class TableRepairTest {
     first.onShard(() ->
         new RangeChecksum(
                 first.environment.clock(),
-                first.firstShard(),
                 first.local,
                 new Throttle(first.environment.clock(), 1),
                 slow,
                 first.environment.clock().nanos() + TimeUnit.MINUTES.toNanos(1),
                 Callback.of(result -> {}, refusals::add))
-            .start());
+            .readPage());
     nodes.run(TimeUnit.SECONDS.toNanos(1));
 
     assertThat(refusals)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.TraceLookup;
 import io.quorate.environment.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,14 +119,14 @@ class TracingTest {
     trace.add("a step");
     tracing.end(trace, "done");
     ByteBuf message = Unpooled.buffer();
-    trace.record().write(message);
-    TraceRecord read = TraceRecord.read(message.duplicate());
+    TraceLookup.write(message, trace.record());
+    TraceRecord read = TraceLookup.read(message.duplicate());
     assertThat(read).usingRecursiveComparison().isEqualTo(trace.record());
     assertThat(read.events())
         .containsExactly(new TraceRecord.Event(7, "a step"), new TraceRecord.Event(7, "done"));
     for (int length = 0; length < message.readableBytes(); length++) {
       ByteBuf truncated = message.slice(0, length);
-      assertThatThrownBy(() -> TraceRecord.read(truncated)).isInstanceOf(RuntimeException.class);
+      assertThatThrownBy(() -> TraceLookup.read(truncated)).isInstanceOf(RuntimeException.class);
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.node.backup;
 
-import io.quorate.coordinator.lock.SerialRows;
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
@@ -20,6 +19,7 @@ import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.commitlog.CommitLogArchive.Doubt;
 import io.quorate.sstable.commitlog.CommitLogArchive.Position;
 import io.quorate.sstable.commitlog.CommitLogArchive.Read;
+import io.quorate.sstable.row.Mutation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -343,7 +343,7 @@ public final class LogArchiver implements NodeService {
   private static boolean restoreNeeds(ByteBuffer mutation, Set<UUID> tables) {
     byte[] bytes = new byte[mutation.remaining()];
     mutation.get(bytes);
-    return RegisterRows.registers(SerialRows.fragment(bytes)).entrySet().stream()
+    return RegisterRows.registers(Mutation.of(bytes).fragment()).entrySet().stream()
         .anyMatch(each ->
             !each.getValue().intents().isEmpty()
                 || (each.getValue().committed() != null && tables.contains(each.getKey().table())));

@@ -69,6 +69,7 @@ public record DataParts(
         new LocalReplica(
             node.clock(),
             environment.shards(),
+            node.ring(),
             node.engine(),
             barrier,
             guard,

@@ -3,7 +3,6 @@ package io.quorate.node.restore;
 import io.quorate.coordinator.lock.Attempt;
 import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.lock.Participant;
-import io.quorate.coordinator.lock.SerialRows;
 import io.quorate.coordinator.paxos.PaxosRegister;
 import io.quorate.coordinator.paxos.Proposal;
 import io.quorate.coordinator.paxos.ProposalNumber;
@@ -122,7 +121,7 @@ final class ArchivedTransactions {
 
   private static Map<Place, PaxosRegister> registers(UUID host, Mutation mutation) {
     Map<Place, PaxosRegister> found = new LinkedHashMap<>();
-    RegisterRows.registers(SerialRows.fragment(mutation.bytes()))
+    RegisterRows.registers(mutation.fragment())
         .forEach((key, register) ->
             found.put(new Place(host, partition(key.table(), mutation), key.scope()), register));
     return found;

@@ -170,7 +170,7 @@ public final class Registers {
             coordinator.write(
                 table,
                 mutation,
-                new RequestContext(level, cluster.deadline(WRITE_NANOS), null, session),
+                new RequestContext(level, cluster.deadline(WRITE_NANOS), null, session, false),
                 answer(once)));
     once.timeOut(cluster, CLIENT_TIMEOUT_NANOS, Outcome.UNKNOWN);
   }
@@ -208,7 +208,7 @@ public final class Registers {
         coordinator ->
             coordinator.read(
                 KeyedTables.read(table, register),
-                new RequestContext(level, cluster.deadline(READ_NANOS), null, session),
+                new RequestContext(level, cluster.deadline(READ_NANOS), null, session, false),
                 Callback.of(
                     result -> {
                       value[0] = value(result.fragment());

@@ -129,6 +129,16 @@ public final class Mutation {
     return keyLength;
   }
 
+  /** Returns a copy of the partition key. */
+  public byte[] key() {
+    return Arrays.copyOfRange(bytes, keyOffset(), fragmentOffset());
+  }
+
+  /** Returns a copy of the rows. */
+  public byte[] fragment() {
+    return Arrays.copyOfRange(bytes, fragmentOffset(), bytes.length);
+  }
+
   /** Returns whether another mutation has the same partition key. Its table may differ. */
   public boolean hasKeyOf(Mutation other) {
     return Arrays.equals(
