@@ -3,7 +3,6 @@ package io.quorate.coordinator.counter;
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.MalformedPayload;
-import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
@@ -68,15 +67,6 @@ final class CounterCoordination extends TimeoutWheel.Entry
     this.trace = CoordinationTrace.of(context);
     this.leaders = ReplicaOrder.ofLeaders(replicas, quorum);
     this.waiting = answer;
-    // Unlike a read, an increment must also avoid this node if its disk is slow. A slow network
-    // would delay the way to another leader just as much.
-    Peers.Link own = replicas.internode().peers().own();
-    if (!leaders.isEmpty()
-        && replicas.isLocal(leaders.getFirst())
-        && own != null
-        && own.trouble() == Peers.Trouble.SLOW_DISK) {
-      leaders.add(leaders.removeFirst());
-    }
   }
 
   void start() {

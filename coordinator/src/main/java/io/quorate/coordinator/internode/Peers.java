@@ -86,12 +86,13 @@ public final class Peers {
   /** Returns false if the messages to a node are lost, because it is down or its link is. */
   boolean isReachable(Endpoint address) {
     NodeInfo node = metadata.get().ring().nodeAt(address);
-    if (node == null) {
-      return true;
-    }
+    return node == null || (alive.test(node.hostId()) && !isCutOff(node));
+  }
+
+  /** Returns whether the link to a node is broken, which is worse than any other sickness. */
+  public boolean isCutOff(NodeInfo node) {
     Link link = measures.links().get(node.hostId());
-    return alive.test(node.hostId())
-        && (link == null || (link.trouble() != Trouble.DEAF && link.trouble() != Trouble.SILENT));
+    return link != null && (link.trouble() == Trouble.DEAF || link.trouble() == Trouble.SILENT);
   }
 
   /**
@@ -174,7 +175,7 @@ public final class Peers {
     return isSick(node)
         || (node.hostId().equals(hostId)
             && links().stream()
-                .filter(link -> link.trouble() == Trouble.DEAF || link.trouble() == Trouble.SILENT)
+                .filter(link -> isCutOff(link.node()))
                 .anyMatch(link -> isAlive.test(link.node().hostId())));
   }
 

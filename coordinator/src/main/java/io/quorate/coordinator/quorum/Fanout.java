@@ -52,6 +52,7 @@ public final class Fanout extends TimeoutWheel.Entry {
     Internode internode = replicas.internode();
     targets.sort(
         Comparator.comparing((Target each) -> each.replica.datacenter())
+            .thenComparing(each -> internode.peers().isCutOff(each.replica))
             .thenComparing(each -> internode.peers().isSick(each.replica)));
     long writeNanos = 0;
     for (int first = 0, end = 1; first < targets.size(); end++) {

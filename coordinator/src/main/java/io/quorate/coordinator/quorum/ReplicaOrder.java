@@ -5,6 +5,7 @@ import io.quorate.coordinator.internode.SlowReplicas;
 import io.quorate.metadata.NodeInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.ToIntFunction;
@@ -18,6 +19,7 @@ public final class ReplicaOrder {
   private static final int PER_DISTANCE = 16;
   private static final int SICK = 1 << 11;
   private static final int IN_ONE_SET = 1 << 12;
+  private static final int CUT_OFF = 1 << 13;
 
   private ReplicaOrder() {}
 
@@ -33,9 +35,19 @@ public final class ReplicaOrder {
     return nearestFirst(replicas, quorum, isScan, SICK_READER);
   }
 
-  /** The same for an increment. It cannot ask two replicas, so sick nodes follow all others. */
+  /**
+   * The same for an increment. It cannot ask two replicas, so sick nodes follow all others. That
+   * includes this node if its disk is slow; a slow network would delay the way to any leader.
+   */
   public static List<NodeInfo> ofLeaders(Replicas replicas, RequestQuorum quorum) {
-    return nearestFirst(replicas, quorum, false, SICK);
+    Peers peers = replicas.internode().peers();
+    List<NodeInfo> leaders = nearestFirst(replicas, quorum, false, SICK);
+    Peers.Link own = peers.own();
+    if (own != null && own.trouble() == Peers.Trouble.SLOW_DISK) {
+      leaders.sort(Comparator.comparing(replicas::isLocal));
+    }
+    leaders.sort(Comparator.comparing(peers::isCutOff));
+    return leaders;
   }
 
   private static List<NodeInfo> nearestFirst(
@@ -77,7 +89,8 @@ public final class ReplicaOrder {
         quorum,
         replica ->
             Math.max(peers.distance(replica), Peers.IN_DATACENTER)
-                + (peers.isSick(replica) ? SICK : 0));
+                + (peers.isSick(replica) ? SICK : 0)
+                + (peers.isCutOff(replica) ? CUT_OFF : 0));
   }
 
   /** Returns a proposer if it is a live replica, else the first one; null if there is none. */

@@ -279,6 +279,7 @@ public final class BatchLog {
     }
     elsewhere.addAll(sameRack);
     elsewhere.sort(Comparator.comparing(internode.peers()::isSick));
+    elsewhere.sort(Comparator.comparing(internode.peers()::isCutOff));
     return elsewhere;
   }
 

@@ -1,0 +1,48 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.cluster.KeyedTables;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** If this breaks, an increment avoids a slow replica for one that it cannot reach at all. */
+class TwoSickReplicasTest {
+  private final StoryCluster story = new StoryCluster(4, _ -> {}).withTable(2, "");
+
+  /** The first node coordinates. Seed 7001367 of AVAILABILITY has found this. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aSlowReplicaLeadsRatherThanOneThatIsCutOff(int slowNode) {
+    SimulatedHost slow = story.cluster.hosts().get(slowNode);
+    story.run("CREATE TABLE k.counts (k int PRIMARY KEY, n counter)");
+    slow.slowSyncs(TimeUnit.MILLISECONDS.toNanos(120));
+    for (int k = 0; k < 20; k++) {
+      story.run("UPDATE k.t SET v = 1 WHERE k = " + k); // the nodes measure their syncs
+    }
+    story.world.links().cutOneWay(story.last.name(), story.first.name());
+    story.runFor(7);
+
+    Set<UUID> both = Set.of(id(slow), id(story.last));
+    List<Integer> keys =
+        IntStream.range(0, 100)
+            .filter(k -> story.cluster.metadata().holders("k", KeyedTables.token(k)).equals(both))
+            .boxed()
+            .toList();
+    assertThat(keys).isNotEmpty();
+    for (int k : keys) {
+      story.run(story.first, ConsistencyLevel.ONE, "UPDATE k.counts SET n = n + 1 WHERE k = " + k);
+    }
+  }
+
+  private UUID id(SimulatedHost host) {
+    return story.cluster.node(host).coordinator().localHostId();
+  }
+}
