@@ -53,9 +53,12 @@ class AvailabilityCheckerTest {
         .allMatch(each -> each.startsWith("K8, a request is late"));
   }
 
-  /** A proposer that only third nodes hear, a slow relay, and a near replica that was sick. */
+  /**
+   * A proposer that only third nodes hear, a slow relay, a near replica that was sick, and a
+   * coordinator that dies during a slow transaction.
+   */
   @ParameterizedTest
-  @ValueSource(longs = {5000110, 5000390, 5001171})
+  @ValueSource(longs = {5000110, 5000390, 5001171, 7001838})
   @Tag("soak")
   void pastFailuresStayFixed(long seed) {
     assertThat(Simulation.run(Scenario.AVAILABILITY.recipe(seed)).violations()).isEmpty();

@@ -228,6 +228,8 @@ public final class AvailabilityChecker implements RequestWatch {
     request.dueNanos = request.beginNanos + allowance.nanos();
     boolean isLate = Math.min(request.endNanos, world.nowNanos()) > request.dueNanos;
     if (!isLate && !request.hasEnded()) {
+      // Slow disks allow minutes, and the coordinator may die meanwhile.
+      request.dueNanos = Math.min(request.dueNanos, world.nowNanos() + RECOVERY_NANOS);
       return false;
     } else if (request.dueNanos >= request.deadlineNanos && isTimeout(request.failure)) {
       story.count("requests_without_replicas"); // they are too slow for the client's time limit
