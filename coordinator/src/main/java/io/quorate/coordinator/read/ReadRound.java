@@ -146,13 +146,16 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
     private final NodeInfo replica;
     private final List<ReadProgress> ranges;
     private final Consumer<A> taker;
-    private final long sentNanos = replicas.nowNanos();
+    private final boolean isDoubtful;
+    private final long sentNanos;
 
     Contact(NodeInfo replica, List<ReadProgress> ranges, Consumer<A> taker) {
       this.replica = replica;
       this.ranges = ranges;
       this.taker = taker;
-      hasAsked |= !isDoubtful(replica);
+      this.isDoubtful = isDoubtful(replica);
+      this.sentNanos = replicas.isLocal(replica) ? 0 : replicas.nowNanos();
+      hasAsked |= !isDoubtful;
       hasNewRequests |= !ranges.isEmpty();
     }
 
@@ -174,7 +177,7 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
 
     private void measure(long now) {
       slowReplicas().answered(replica, now, now - sentNanos);
-      if (!isScan && !ranges.isEmpty() && !isDoubtful(replica)) {
+      if (!isScan && !ranges.isEmpty() && !isDoubtful) {
         long workNanos = Math.max(0, now - sentNanos - replicas.travelNanos(replica));
         replicas.internode().readTimes().add(now, workNanos);
       }
