@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.coordinator.replica.GainGuard;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.RecordingCallback;
@@ -243,6 +244,17 @@ class GainedRangesTest {
     nodes.restart(last);
     nodes.world.runFor(SECONDS.toNanos(10));
     assertThat(hasRegister(last, key)).isTrue();
+  }
+
+  @Test
+  void aNodeThatHasVotedVotesAgainWithoutTheMetadataRing() {
+    int key = decideBeforeTheRowsAreRemoved();
+    last.kill();
+    cutOff(last);
+    nodes.restart(last);
+    GainGuard guard = nodes.cluster.node(last).parts().data().replicas().local().guard();
+    assertThat(nodes.cluster.metadata(last).isChanging()).isTrue();
+    assertThat(guard.mayHaveOutdatedRegisters(table, KeyedTables.token(key))).isFalse();
   }
 
   /** Returns the key of a conditional update for which the last node has voted. */

@@ -232,12 +232,14 @@ public final class OutdatedRows implements GainGuard {
     Procedure registers =
         untilDone(number, removeRegisters(tokens)).await(acceptor::forgetRegisters);
     StreamingLog voting = fetchLog.votingMarker();
+    Procedure vote =
+        untilDone(number, steps().io(voting::create)).run(() -> registersRemovedFor.add(number));
+    boolean removesRegisters = !tokens.isEmpty() && !voting.exists();
     return steps()
+        .then(removesRegisters ? NOTHING : vote)
         .await(node.engine().maintenance()::cancelCleanups)
         .then(tokens.isEmpty() ? NOTHING : preparation)
-        .then(tokens.isEmpty() || voting.exists() ? NOTHING : registers)
-        .then(untilDone(number, steps().io(voting::create)))
-        .run(() -> registersRemovedFor.add(number))
+        .then(removesRegisters ? registers.then(vote) : NOTHING)
         .forEach(
             tokens.entrySet(),
             table ->
