@@ -44,6 +44,9 @@ final class Allowance {
 
   private static final long WRITE_SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
+  /** The end of a commit log segment and the start of the next one. It matters on slow disks. */
+  private static final int SEGMENT_STEPS = 3;
+
   private final WatchedRequest request;
   private final TrueHealth health;
   private final Map<SimulatedHost, ClusterMetadata> present;
@@ -110,6 +113,7 @@ final class Allowance {
   long nanos() {
     boolean isInTurns = request.kind.isPlainRead() || request.kind == Kind.TRANSACTION;
     long nanos = SLACK_NANOS + stepNanos * request.kind.steps * (isInTurns ? pieces : 1);
+    nanos += SEGMENT_STEPS * slowDiskNanos();
     long slower = candidates.values().stream().filter(each -> each > stepNanos).count();
     slower += hasBadRelay ? 1 : 0;
     if (request.kind == Kind.FEED && slower > 0) {
@@ -123,6 +127,16 @@ final class Allowance {
         ? nanos
         : nanos
             + slower * (WRITE_SILENCE_NANOS + 2 * stepNanos) * Math.max(1, request.kind.steps / 4);
+  }
+
+  /** Returns the longest step on a slow disk that the request needs, without its round trip. */
+  private long slowDiskNanos() {
+    return Stream.concat(Stream.of(coordinator), candidates.keySet().stream())
+        .filter(host -> health.hadSlowDisk(host, sinceNanos))
+        .mapToLong(host -> health.stepNanos(host, sinceNanos))
+        .filter(nanos -> nanos <= stepNanos)
+        .max()
+        .orElse(0);
   }
 
   private void need(long nanos, @Nullable Exemption otherwise) {

@@ -125,7 +125,7 @@ final class TrueHealth {
       }
       state.outage.note(process == null || host.pausedUntilNanos() > now, now);
       state.stepNanos.put(
-          isDamaged.test(host) ? NEVER : processorNanos(host) + diskNanos(host), now);
+          isDamaged.test(host) ? NEVER : processorNanos(host) + 2 * host.longestWriteNanos(), now);
       if (process != null && process.engine().writePacer().isPacing()) {
         state.behindAtNanos = now;
       }
@@ -139,12 +139,6 @@ final class TrueHealth {
       }
       sampleLinks(state, now);
     }
-  }
-
-  /** On a slow disk, it matters that a write may meet the start of a commit log segment. */
-  private static long diskNanos(SimulatedHost host) {
-    long nanos = host.longestWriteNanos();
-    return nanos * (nanos > SLOW_WRITE_NANOS ? 5 : 2);
   }
 
   private static long processorNanos(SimulatedHost host) {
