@@ -101,7 +101,7 @@ final class ReadProgress {
   /** The refusal that gives most hope for another attempt; null if there was none. */
   private @Nullable ReplicaRefusal refusal;
 
-  private Predicate<NodeInfo> isSilent = _ -> false;
+  private Predicate<NodeInfo> isDoubtful = _ -> false;
   private boolean isMerged;
   private boolean isAdvancing;
   private boolean isEnded;
@@ -120,8 +120,8 @@ final class ReadProgress {
   }
 
   /** Lets some replicas count as late as soon as they are asked. */
-  ReadProgress distrusting(Predicate<NodeInfo> silent) {
-    isSilent = silent;
+  ReadProgress distrusting(Predicate<NodeInfo> doubtful) {
+    isDoubtful = doubtful;
     return this;
   }
 
@@ -158,7 +158,7 @@ final class ReadProgress {
     List<NodeInfo> reliedOn = select(RELIED_ON);
     for (int i = 0; i < states.length; i++) {
       if (states[i] == State.SPARE && quorum.wants(reliedOn, replicas.get(i))) {
-        states[i] = isSilent.test(replicas.get(i)) ? State.LATE : State.ASKED;
+        states[i] = isDoubtful.test(replicas.get(i)) ? State.LATE : State.ASKED;
         steps.ask(replicas.get(i));
         return true;
       }

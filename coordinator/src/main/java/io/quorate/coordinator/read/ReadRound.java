@@ -155,7 +155,8 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
       this.taker = taker;
       this.isDoubtful = isDoubtful(replica);
       this.sentNanos = replicas.isLocal(replica) ? 0 : replicas.nowNanos();
-      hasAsked |= !isDoubtful;
+      hasAsked = true;
+      isReplacing |= isDoubtful && !ranges.isEmpty();
       hasNewRequests |= !ranges.isEmpty();
     }
 
