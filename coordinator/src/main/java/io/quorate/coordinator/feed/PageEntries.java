@@ -123,7 +123,7 @@ final class PageEntries {
   FeedCursor.Position position(UUID node, FeedCursor.Position before) {
     Source source = Objects.requireNonNull(sources.get(node));
     List<FeedEntry> entries = source.tail.entries();
-    // A node that answers in a new series has checked the entry, and now the series stands for it.
+    // An entry of an earlier series is not needed: a disk that lacks it also lacks the new series.
     boolean continues = source.tail.series() == before.series() && !source.tail.isLost();
     long lastEntry = continues ? before.lastEntry() : 0;
     for (int i = 0; i < entries.size(); i++) {

@@ -185,7 +185,7 @@ final class TailRead {
       return;
     }
     historyEpoch = ChangeFeeds.historyEpoch(metadata, table);
-    // A copy that lacks an earlier entry has a ceiling below the position, which the series shows.
+    // An old entry may have expired. Without it, a copy ends so early that FeedLog.knows tells.
     long entry = request.lastEntry();
     boolean isRecent = entry > Math.max(0, request.position() - FeedState.MARGIN_NANOS);
     lacksLastEntry = isRecent && entry < head && request.series() != feed.log.series();

@@ -129,11 +129,7 @@ final class Proposer {
   }
 
   /**
-   * See {
-   *
-   * <p>/** See {
-   *
-   * <p>/** Called on the shard of the partition.
+   * Returns the queue of a partition; null if it has none. Called on the shard of the partition.
    */
   @Nullable PaxosQueue find(Partition partition) {
     return queues.get(shards.owner(partition.token()).index()).get(partition);

@@ -29,7 +29,6 @@ public record DigestRequest(RowsRequest rows) implements ReplicaRequest<Digest> 
   @Override
   public void serve(
       LocalReplica local, long deadlineNanos, Callback<Digest, ReplicaRefusal> answer) {
-
     rows.serve(local, deadlineNanos, answer.from(Digest::of));
   }
 

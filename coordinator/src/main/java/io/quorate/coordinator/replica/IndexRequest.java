@@ -48,7 +48,6 @@ public record IndexRequest(IndexCommand command, List<TokenRange> owned, Awaited
   @Override
   public void serve(
       LocalReplica local, long deadlineNanos, Callback<Candidates, ReplicaRefusal> answer) {
-
     local.search(this, answer);
   }
 

@@ -47,7 +47,6 @@ public record RangeRequest(RangeCommand command, AwaitedUpdates updates)
   @Override
   public void serve(
       LocalReplica local, long deadlineNanos, Callback<RangeRows, ReplicaRefusal> answer) {
-
     local.readRange(command, updates, answer);
   }
 

@@ -32,7 +32,6 @@ public record RowsRequest(ReadCommand command, AwaitedUpdates updates)
   @Override
   public void serve(
       LocalReplica local, long deadlineNanos, Callback<ReadResult, ReplicaRefusal> answer) {
-
     local.read(command, updates, answer);
   }
 

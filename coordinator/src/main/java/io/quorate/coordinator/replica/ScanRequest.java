@@ -44,7 +44,6 @@ public record ScanRequest(RangeRequest range, boolean wantsDigest, byte @Nullabl
   @Override
   public void serve(
       LocalReplica local, long deadlineNanos, Callback<ScanAnswer, ReplicaRefusal> answer) {
-
     local.scan(this, answer);
   }
 

@@ -51,7 +51,6 @@ public record VectorRequest(VectorCommand command, long nowSeconds, AwaitedUpdat
   @Override
   public void serve(
       LocalReplica local, long deadlineNanos, Callback<Neighbours, ReplicaRefusal> answer) {
-
     local.search(this, deadlineNanos, answer);
   }
 

@@ -94,7 +94,6 @@ public record ViewRequest(
   @Override
   public void serve(
       LocalReplica local, long deadlineNanos, Callback<ViewAnswer, ReplicaRefusal> answer) {
-
     TableMetadata stored = local.table(table);
     for (TableMetadata each : stored == null ? List.<TableMetadata>of() : stored.views()) {
       if (each.id().equals(view)) {

@@ -33,7 +33,6 @@ public record WriteRequest(UUID table, Mutation mutation, long epoch, WriteClass
 
   @Override
   public void serve(LocalReplica local, long deadlineNanos, Callback<Long, ReplicaRefusal> answer) {
-
     local.write(this, answer);
   }
 
