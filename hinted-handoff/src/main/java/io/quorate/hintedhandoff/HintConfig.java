@@ -10,7 +10,7 @@ package io.quorate.hintedhandoff;
  * @param maxBufferedBytes the largest size of hints that wait to be written to disk
  * @param fileBytes the size at which a file is closed and the next one started
  * @param syncIntervalNanos the longest time before a written hint is synced
- * @param maxInflight the largest number of unanswered hints to one target that is near
+ * @param maxInflight the largest number of unanswered hints to one target that answers quickly
  * @param maxTargets the largest number of simultaneous deliveries
  * @param bytesPerSecond the throttle of the delivery to one target
  * @param batchBytes the size of one read from a file, for a target that is near

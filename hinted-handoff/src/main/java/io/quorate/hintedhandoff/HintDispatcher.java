@@ -233,7 +233,11 @@ public final class HintDispatcher {
     private int next;
     private int inflight;
     private long inflightBytes;
-    private long mostBytes = BURST_BYTES;
+
+    /** The sum of the {@link #weight weights} of the hints in flight. */
+    private long inflightWeight;
+
+    private long bursts = 1;
     private long batchSequence;
     private boolean isAborted;
     private boolean isSending;
@@ -274,6 +278,7 @@ public final class HintDispatcher {
       while (!isAborted && hasRoom() && next < current.hints().size()) {
         int place = next++;
         inflightBytes += current.hints().get(place).mutation().length;
+        inflightWeight += weight(current.hints().get(place));
         long sequence = batchSequence;
         long sentNanos = store.clock().nanos();
         inflight++;
@@ -288,10 +293,21 @@ public final class HintDispatcher {
       }
     }
 
-    /** The window of a distant target is larger, and only its batches limit the bytes. */
+    /**
+     * The window of a distant target is larger, and only its batches limit the bytes. Small hints
+     * to a slow target share their places. Otherwise a commit log that lags by a second would get
+     * one window a second, however few bytes that is.
+     */
     private boolean hasRoom() {
-      return inflight < window.size()
-          && (inflightBytes < mostBytes || window.size() > config.maxInflight());
+      boolean sharesPlace =
+          inflight < bursts * config.maxInflight() && inflightWeight < BURST_BYTES;
+      return (inflight < window.size() || sharesPlace)
+          && (inflightBytes < bursts * BURST_BYTES || window.size() > config.maxInflight());
+    }
+
+    /** Returns the size of a hint, but at most the part of a burst that one place stands for. */
+    private int weight(Hint hint) {
+      return Math.min(hint.mutation().length, Math.ceilDiv(BURST_BYTES, config.maxInflight()));
     }
 
     private void answered(long sequence, int place, long sentNanos, boolean isApplied) {
@@ -300,6 +316,7 @@ public final class HintDispatcher {
       }
       inflight--;
       inflightBytes -= batch.hints().get(place).mutation().length;
+      inflightWeight -= weight(batch.hints().get(place));
       answers[place] = isApplied ? Answer.APPLIED : Answer.FAILED;
       isAborted |= !isApplied;
       if (!isSending) { // an answer without a message says nothing about the link
@@ -313,7 +330,7 @@ public final class HintDispatcher {
      * size of the hints.
      */
     private void adaptWindow(int hintBytes, long tookNanos) {
-      mostBytes = BURST_BYTES * (1 + tookNanos / BURST_NANOS);
+      bursts = 1 + tookNanos / BURST_NANOS;
       long usualNanos = sender.writeNanos(target);
       long millis = usualNanos < NEAR_NANOS ? 1 : TimeUnit.NANOSECONDS.toMillis(usualNanos);
       int most = config.maxInflight() * (int) Math.min(millis, MAX_GROWTH);

@@ -45,6 +45,7 @@ class HintedHandoffTest {
     final Set<UUID> reachable = new LinkedHashSet<>();
     int inflight;
     int maxInflight;
+    long answerNanos = MILLI;
     int answersLeft = Integer.MAX_VALUE;
     HintStore store;
     HintDispatcher dispatcher;
@@ -103,7 +104,7 @@ class HintedHandoffTest {
       inflight++;
       maxInflight = Math.max(maxInflight, inflight);
       world.after(
-          MILLI + world.random().nextLong(MILLI),
+          answerNanos + world.random().nextLong(MILLI),
           () -> {
             inflight--;
             boolean arrives =
@@ -143,6 +144,33 @@ class HintedHandoffTest {
       node.write(target, word(i), false, outcomes::add);
     }
     node.world.runFor(2 * SECOND);
+  }
+
+  /** Clients do not wait for this target, so it gets new hints all the time. */
+  @Test
+  void smallHintsEndAlthoughEachAnswerTakesASecond() {
+    Node node = deliverSlowly(3_000, 100);
+
+    assertThat(node.received).hasSize(3_000);
+    assertThat(node.maxInflight).isLessThanOrEqualTo(Math.ceilDiv(32 << 10, 100));
+  }
+
+  @Test
+  void slowAnswersDoNotRaiseTheNumberOfLargeHintsInFlight() {
+    assertThat(deliverSlowly(200, 2_000).maxInflight).isEqualTo(HintConfig.DEFAULT.maxInflight());
+  }
+
+  private Node deliverSlowly(int count, int bytes) {
+    Node node = new Node(1, HintConfig.DEFAULT);
+    node.answerNanos = SECOND;
+    for (int i = 0; i < count; i++) {
+      node.write(A, "x".repeat(bytes), false, outcomes::add);
+    }
+    node.world.runFor(2 * SECOND);
+    node.reachable.add(A);
+    node.dispatcher.targetAlive(A);
+    node.world.runFor(15 * SECOND);
+    return node;
   }
 
   /** Each of these answers comes before the call that sends the hint has returned. */
