@@ -161,7 +161,7 @@ final class Liveness {
   /** Waits for the hints and the repair rounds on which the last checks of the workloads rely. */
   void awaitRepairs() {
     awaitIdle(); // the last requests may have altered a keyspace
-    if (run.has(Workload.REGISTERS)) {
+    if (run.has(Workload.REGISTERS, Workload.BULK)) {
       run.story.count(
           "converged_after_ms",
           run.await(REPAIR_SECONDS, this::hintsAreDelivered, () -> "hints are not delivered"));

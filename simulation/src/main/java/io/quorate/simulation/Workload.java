@@ -265,8 +265,6 @@ public enum Workload implements Ingredient {
     @Override
     public void awaitJobs(Simulation run) {
       jobs.begin(Job.HINTS);
-      // Ordinary clients outrun the slowest replica, so only batch work lets its hints end.
-      rows.beBatchWorkWhile(() -> jobs.running().equals(List.of(Job.HINTS)));
       demandWrites(run);
       run.after(
           1_000L * Simulation.PROGRESS_SECONDS,

@@ -40,11 +40,34 @@ class LastingLoadTest {
     assertThat(counts.get("ended_jobs")).isEqualTo(5 * counts.get("seeds"));
   }
 
-  /** No quorum waits for the node with the slowest disk. Its commit log must slow batch work. */
+  /** No quorum waits for the node with the slowest disk. Its hints must still get a share. */
   @ParameterizedTest
   @ValueSource(longs = {1798795196000001L, 890028, 890034, 891061, 891448})
   void hintsEndAlthoughOneDiskIsSlower(long seed) {
     assertThat(Simulation.run(Scenario.LASTING.recipe(seed)).violations()).isEmpty();
+  }
+
+  @Test
+  void batchWorkLetsTheHintsOfASlowerDiskEnd() {
+    SimulatedWorld world = new SimulatedWorld(1);
+    SimulatedCluster cluster = new SimulatedCluster(world, 3);
+    cluster.setMemtableBytes(2 << 20);
+    cluster.setRowSizes(RowSizes.DEFAULT);
+    cluster.startAll();
+    createTable(cluster);
+    world.runFor(SECONDS.toNanos(1));
+    cluster.hosts().forEach(host -> host.limitBandwidth(3_000_000));
+    cluster.hosts().getLast().limitBandwidth(1_500_000);
+    BulkRows rows = new BulkRows(cluster, 192, ConsistencyLevel.QUORUM);
+    rows.saturate(6, () -> true);
+    world.runFor(SECONDS.toNanos(15));
+    assertThat(cluster.hosts()).anyMatch(cluster::hasHints);
+
+    rows.becomeBatchWork();
+
+    world.runUntil(
+        () -> cluster.hosts().stream().noneMatch(cluster::hasHints), SECONDS.toNanos(240));
+    assertThat(cluster.hosts()).noneMatch(cluster::hasHints);
   }
 
   /** The slowest replica is in another data centre. It refused writes, but took them as hints. */
@@ -100,6 +123,14 @@ class LastingLoadTest {
         });
   }
 
+  private static void createTable(SimulatedCluster cluster) {
+    Registers schema = new Registers(cluster, new History());
+    schema.change(
+        new MetadataChange.CreateKeyspace(
+            new KeyspaceMetadata("bulk", new Replication.Simple(3), true), false));
+    schema.change(new MetadataChange.CreateTable(BulkRows.TABLE, false));
+  }
+
   private static double p99(List<Double> millis) {
     return millis.stream().sorted().toList().get(millis.size() * 99 / 100);
   }
@@ -143,11 +174,7 @@ class LastingLoadTest {
       cluster.setBackups(SimulatedBackups.config(0));
       cluster.beforeStart(host -> host.limitBandwidth(32 << 20));
       cluster.startAll();
-      Registers schema = new Registers(cluster, new History());
-      schema.change(
-          new MetadataChange.CreateKeyspace(
-              new KeyspaceMetadata("bulk", new Replication.Simple(3), true), false));
-      schema.change(new MetadataChange.CreateTable(BulkRows.TABLE, false));
+      createTable(cluster);
       operator.beginOnRequest();
       runSeconds(1);
 

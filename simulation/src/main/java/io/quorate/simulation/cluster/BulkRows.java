@@ -48,7 +48,7 @@ public final class BulkRows {
 
   private long lastMicros;
   private int writes;
-  private BooleanSupplier isBatch = () -> false;
+  private boolean isBatch;
 
   public BulkRows(SimulatedCluster cluster, int rows, ConsistencyLevel level) {
     this.level = level;
@@ -78,9 +78,8 @@ public final class BulkRows {
     }
   }
 
-  /** Lets the clients be batch work while a condition holds. */
-  public void beBatchWorkWhile(BooleanSupplier condition) {
-    isBatch = condition;
+  public void becomeBatchWork() {
+    isBatch = true;
   }
 
   public int count() {
@@ -141,8 +140,7 @@ public final class BulkRows {
   }
 
   private RequestContext context() {
-    return new RequestContext(
-        level, cluster.deadline(TIMEOUT_NANOS), null, null, isBatch.getAsBoolean());
+    return new RequestContext(level, cluster.deadline(TIMEOUT_NANOS), null, null, isBatch);
   }
 
   private <T> void send(

@@ -12,11 +12,14 @@ import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;
 import io.quorate.node.backup.BackupControl;
+import io.quorate.node.data.HintedHandoff;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +46,10 @@ public final class LongJobs {
     REPAIR,
     BACKUP,
     INDEX_BUILD,
-    /** All nodes serve, and each has had a moment without hints for the others. */
+    /**
+     * All nodes serve, and each has had a moment without hints. Clients may outrun a replica whose
+     * disk is behind, so that one needs only the hints from before all nodes served.
+     */
     HINTS
   }
 
@@ -175,11 +181,36 @@ public final class LongJobs {
 
   private Steps hints() {
     List<SimulatedHost> left = new ArrayList<>(cluster.hosts());
+    Map<HintedHandoff, Map<UUID, Long>> marks = new IdentityHashMap<>();
     return _ -> {
       if (cluster.hosts().stream().allMatch(cluster::serves)) {
-        left.removeIf(host -> !cluster.hosts().contains(host) || !cluster.hasHints(host));
+        left.removeIf(host -> !cluster.hosts().contains(host) || hasDelivered(host, marks));
       }
       return left.isEmpty();
     };
+  }
+
+  /**
+   * @param marks the last files of hints that each process had when it was first asked
+   */
+  private boolean hasDelivered(SimulatedHost host, Map<HintedHandoff, Map<UUID, Long>> marks) {
+    if (!cluster.hasHints(host)) {
+      return true;
+    }
+    HintedHandoff hints = cluster.node(host).parts().data().hints();
+    Map<UUID, Long> mark = marks.get(hints);
+    if (mark == null) {
+      hints.mark(cluster.shard(host, 0), files -> marks.putIfAbsent(hints, files));
+      return false;
+    }
+    return hints.undelivered(mark).isEmpty()
+        && hints.stats().targets().stream().allMatch(each -> isBehind(each.target()));
+  }
+
+  private boolean isBehind(UUID hostId) {
+    return cluster.serving().stream()
+        .map(cluster::node)
+        .anyMatch(node ->
+            node.core().hostId().equals(hostId) && node.engine().writePacer().isDiskBehind());
   }
 }
