@@ -6,7 +6,9 @@ import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.hintedhandoff.HintStats;
+import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.data.HintedHandoff;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
@@ -14,6 +16,9 @@ import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.LongJobs;
+import io.quorate.simulation.cluster.LongJobs.Job;
+import io.quorate.simulation.cluster.Operator;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.maintenance.CompactionOptions;
@@ -24,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -51,6 +57,7 @@ class PacedWritesTest {
   private SimulatedCluster cluster;
   private CqlClient cql;
   private int mostBacklog;
+  private int mostOfRegisters;
   private boolean isLastRemote;
 
   /** Sends writes to a table, and counts their answers. */
@@ -150,6 +157,10 @@ class PacedWritesTest {
     return cluster.node(cluster.hosts().get(node)).engine();
   }
 
+  private int backlog(int node, UUID table) {
+    return engine(node).writePacer().status(table).backlog();
+  }
+
   private void limitCompaction(int... bytesPerSecond) {
     for (int i = 0; i < bytesPerSecond.length; i++) {
       engine(i).maintenance().configure(new CompactionOptions(1, bytesPerSecond[i], 0.8, 8));
@@ -166,11 +177,15 @@ class PacedWritesTest {
       int before = writer.written;
       world.runFor(10 * SECOND);
       windows.add(writer.written - before);
-      backlogs.add(engine(cluster.hosts().size() - 1).writePacer().status(table).backlog());
+      backlogs.add(backlog(cluster.hosts().size() - 1, table));
+      for (int node = 0; node < cluster.hosts().size(); node++) {
+        mostOfRegisters = Math.max(mostOfRegisters, backlog(node, InternalTable.REGISTERS.id()));
+      }
     }
     mostBacklog = Collections.max(backlogs);
     System.out.printf(
-        "writes %s%nbacklog %s%nfailures %d%n", windows, backlogs, writer.failures.size());
+        "writes %s%nbacklog %s%nof registers at most %d%nfailures %d%n",
+        windows, backlogs, mostOfRegisters, writer.failures.size());
     return windows.stream().mapToInt(Integer::intValue).summaryStatistics();
   }
 
@@ -243,11 +258,29 @@ class PacedWritesTest {
     measure(writer.inFlight(4), 250);
 
     assertThat(writer.failures.stream().distinct()).isEmpty();
-    // On this small disk, even the least rate is near the limit: Paxos writes each value three
-    // times.
-    assertThat(mostBacklog)
-        .as("the slower replica protects itself")
-        .isLessThan(2 * Backlog.SLOWEST);
+    assertThat(mostBacklog).isLessThan(30);
+    // The slower replica still takes the least rate, while a long merge of its registers ends.
+    assertThat(mostOfRegisters).isLessThanOrEqualTo(Backlog.SHARED_REFUSED + Backlog.PACED);
+  }
+
+  /** The pause is the negative control of {@link Job#HINTS}. */
+  @Test
+  void aReplicaThatClientsOutrunStillGetsItsOlderHints() {
+    start(UNIFIED, DISK, DISK, DISK);
+    limitCompaction(400_000, 400_000, 150_000);
+    HintedHandoff paused = cluster.node(cluster.hosts().getFirst()).parts().data().hints();
+    paused.setPaused(true, () -> {});
+    new Writer("t", 4_000).inFlight(4);
+    assertThat(world.runUntil(() -> paused.stats().pending() > 100, 120 * SECOND)).isTrue();
+    LongJobs jobs =
+        new LongJobs(cluster, new Operator(cluster, Map.of("datacenter1", 3), 0, world.random()));
+    jobs.begin(Job.HINTS);
+    assertThat(world.runUntil(() -> jobs.running().isEmpty(), 60 * SECOND)).isFalse();
+
+    paused.setPaused(false, () -> {});
+
+    assertThat(world.runUntil(() -> jobs.running().isEmpty(), 240 * SECOND)).isTrue();
+    assertThat(hints()).isNotEmpty();
   }
 
   @Test

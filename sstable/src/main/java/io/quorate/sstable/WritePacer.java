@@ -180,6 +180,16 @@ public final class WritePacer {
   }
 
   /**
+   * Returns the wait of an ordinary write that also goes to a shared table, as Paxos writes to its
+   * registers. The shared table adds at most the longest delay. So coordinators refuse nothing
+   * because of it.
+   */
+  public long waitOfBothNanos(UUID tableId, UUID sharedId) {
+    long sharedNanos = Math.min(waitNanos(sharedId, false), WriteThrottle.LONGEST_NANOS);
+    return Math.max(waitNanos(tableId, false), sharedNanos);
+  }
+
+  /**
    * Returns whether the write of a client should be refused. Behind a long lag of the commit log,
    * it would time out, and its coordinator would never learn that it has to wait.
    */
@@ -196,6 +206,21 @@ public final class WritePacer {
     return table != null
         && table.backlog().runs() > Backlog.SLOWEST
         && waitNanos(tableId, true) > REFUSED_WAIT_NANOS;
+  }
+
+  /**
+   * Like {@link #refusesClient}, for a write of {@link #waitOfBothNanos}. Up to {@link
+   * Backlog#SLOWEST}, a refusal would cost a round of Paxos, and the row would be taken as a hint.
+   */
+  public boolean refusesEither(UUID tableId, UUID sharedId) {
+    return log.lagNanos() > REFUSED_WAIT_NANOS
+        || refusesAbove(tableId, Backlog.SLOWEST)
+        || refusesAbove(sharedId, Backlog.SHARED_REFUSED);
+  }
+
+  private boolean refusesAbove(UUID tableId, int runs) {
+    Table table = refusesClient(tableId, false) ? files.tables().get(tableId) : null;
+    return table != null && table.backlogOfWrites().runs() > runs;
   }
 
   /** Returns the pace of a table; null if there is no such table. */

@@ -9,7 +9,6 @@ import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.MemoryHold;
 import io.quorate.coordinator.replica.PurgeHorizon;
-import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.coordinator.write.BatchLog;
@@ -496,7 +495,7 @@ public final class Acceptor {
       /** A replica that is far behind takes no new update, but ends those for which reads wait. */
       private boolean shedsLoad(PaxosRequest request, PaxosRegister register) {
         return (request instanceof PaxosRequest.Accept || request instanceof PaxosRequest.Commit)
-            && engine.writePacer().refusesClient(partition.table(), false)
+            && engine.writePacer().refusesEither(partition.table(), InternalTable.REGISTERS.id())
             && register.isSettled();
       }
 
@@ -573,11 +572,10 @@ public final class Acceptor {
         if (!open.hasRoomFor(partition)) {
           answer.failed(new ReplicaRefusal("too many conditional updates have no known outcome"));
         } else if (register.mayAccept(accept.proposal().number())) {
-          store(
-              register,
-              register.withAccepted(accept.proposal()),
-              new PaxosReply.Accepted(
-                  (int) (local.waitNanos(partition.table(), WriteClass.INTERACTIVE) / 1_000)));
+          long waitNanos =
+              engine.writePacer().waitOfBothNanos(partition.table(), InternalTable.REGISTERS.id());
+          PaxosReply reply = new PaxosReply.Accepted((int) (waitNanos / 1_000));
+          store(register, register.withAccepted(accept.proposal()), reply);
         } else {
           answer.succeeded(new PaxosReply.Higher(register.promised()));
         }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -274,10 +275,8 @@ final class PaxosRound extends TimeoutWheel.Entry {
         return;
       }
       if (reply instanceof PaxosReply.Accepted(int waitMicros) && waitMicros > 0) {
-        replicas
-            .waits()
-            .note(
-                replica, request.partition().table(), WriteClass.INTERACTIVE, 1_000L * waitMicros);
+        UUID table = request.partition().table();
+        replicas.waits().note(replica, table, WriteClass.URGENT, 1_000L * waitMicros);
       }
       if (ended) {
         if (reply instanceof PaxosReply.Missing && predecessor != null) {
@@ -341,6 +340,9 @@ final class PaxosRound extends TimeoutWheel.Entry {
 
     @Override
     public void failed(ReplicaRefusal refusal) {
+      if (refusal.isOverload() && request instanceof PaxosRequest.Accept) {
+        replicas.waits().noteRefusal(replica, request.partition().table(), WriteClass.URGENT);
+      }
       if (unanswered.remove(this) && !ended) {
         refused(replica);
       }

@@ -5,7 +5,6 @@ import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
-import io.quorate.environment.Done;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
@@ -51,7 +50,7 @@ public final class ReplicaWaits {
     this.replicas = replicas;
   }
 
-  /** Records the wait that an acknowledgement names. */
+  /** Records the wait that an acknowledgement names. The writer of an acceptor is URGENT. */
   public void note(NodeInfo replica, UUID table, WriteClass writer, long waitNanos) {
     untilNanos.put(
         new Key(replica.hostId(), table, writer),
@@ -84,15 +83,14 @@ public final class ReplicaWaits {
       RequestContext context,
       Callback<T, RequestFailure> answer,
       Consumer<Callback<T, RequestFailure>> request) {
-    long now = replicas.nowNanos();
+    WriteClass writer = WriteClass.ofClient(context.isBatch());
     ClusterMetadata metadata = replicas.ring().metadata();
     for (Written each : partitions) {
       String keyspace = each.table.keyspace();
-      ToLongFunction<NodeInfo> waits =
-          node -> waitNanos(node, each.table.id(), WriteClass.ofClient(context.isBatch()), now);
       RequestQuorum quorum =
           RequestQuorum.ofWrite(metadata, keyspace, each.token, level, replicas.localDatacenter());
-      Predicate<NodeInfo> hasRoom = node -> waits.applyAsLong(node) <= WriteThrottle.LONGEST_NANOS;
+      Predicate<NodeInfo> hasRoom =
+          node -> waitNanos(node, each.table.id(), writer, level) <= WriteThrottle.LONGEST_NANOS;
       if (quorum.unavailable(hasRoom.and(replicas::isAlive)).isPresent()
           && quorum.unavailable(replicas::isAlive).isEmpty()) {
         answer.failed(
@@ -118,43 +116,62 @@ public final class ReplicaWaits {
       untilNanos.values().removeIf(until -> until - now <= 0);
     }
     WriteClass writer = WriteClass.ofClient(context.isBatch());
-    long longestNanos = 0;
-    for (Written each : partitions) {
-      longestNanos = Math.max(longestNanos, neededNanos(each, level, writer, now));
-    }
-    return longestNanos == 0 ? answer : new Held<>(longestNanos, context.deadlineNanos(), answer);
+    ClusterMetadata metadata = replicas.ring().metadata();
+    ToLongFunction<Written> needed = each -> neededNanos(metadata, each, level, writer);
+    long knownNanos = partitions.stream().mapToLong(needed).reduce(0, Math::max);
+    return answer.onSuccess(value -> {
+      // The answers to this request name newer waits, and no acceptor delays its answer itself.
+      long waitNanos = partitions.stream().mapToLong(needed).reduce(knownNanos, Math::max);
+      after(now, waitNanos, context.deadlineNanos(), () -> answer.succeeded(value));
+    });
   }
 
   /** Runs a task after a wait, but well before a deadline. */
   public void after(long waitNanos, long deadlineNanos, Runnable task) {
-    new Held<Done>(waitNanos, deadlineNanos, Callback.ended(task)).succeeded(Done.DONE);
+    after(replicas.nowNanos(), waitNanos, deadlineNanos, task);
+  }
+
+  private void after(long beganNanos, long waitNanos, long deadlineNanos, Runnable task) {
+    long mostNanos = Math.min(WriteThrottle.LONGEST_NANOS, (deadlineNanos - beganNanos) / 2);
+    long dueNanos = beganNanos + Math.min(waitNanos, mostNanos);
+    if (dueNanos - replicas.nowNanos() <= 0) {
+      task.run();
+    } else {
+      replicas.internode().speculations().enter(new Held(task), dueNanos);
+    }
   }
 
   /** Returns the rest of a replica's wait; at most 0 if it has none. */
-  public long waitNanos(NodeInfo replica, UUID table, WriteClass writer, long nowNanos) {
+  public long waitNanos(NodeInfo replica, UUID table, WriteClass writer) {
     if (replicas.isLocal(replica)) {
       return replicas.local().waitNanos(table, writer);
     }
-    long nanos =
-        untilNanos.getOrDefault(new Key(replica.hostId(), table, writer), nowNanos) - nowNanos;
-    // Acceptors name only the wait of interactive clients, which is the shorter one.
-    return writer == WriteClass.BATCH
-        ? Math.max(nanos, waitNanos(replica, table, WriteClass.INTERACTIVE, nowNanos))
-        : nanos;
+    long nanos = notedNanos(replica, table, WriteClass.INTERACTIVE); // batch work waits no less
+    return writer == WriteClass.BATCH ? Math.max(nanos, notedNanos(replica, table, writer)) : nanos;
+  }
+
+  /** The waits of acceptors include their registers, so they hold no plain write. */
+  private long waitNanos(NodeInfo replica, UUID table, WriteClass writer, ConsistencyLevel level) {
+    long nanos = level.isSerial() ? notedNanos(replica, table, WriteClass.URGENT) : 0;
+    return Math.max(nanos, waitNanos(replica, table, writer));
+  }
+
+  private long notedNanos(NodeInfo replica, UUID table, WriteClass writer) {
+    Long until = untilNanos.get(new Key(replica.hostId(), table, writer));
+    return until == null ? 0 : until - replicas.nowNanos();
   }
 
   /** Returns the wait after which enough live replicas of a partition are ready for the level. */
   private long neededNanos(
-      Written partition, ConsistencyLevel level, WriteClass writer, long nowNanos) {
+      ClusterMetadata metadata, Written partition, ConsistencyLevel level, WriteClass writer) {
     String datacenter = replicas.localDatacenter();
     TableMetadata table = partition.table;
     RequestQuorum quorum =
-        RequestQuorum.ofWrite(
-            replicas.ring().metadata(), table.keyspace(), partition.token, level, datacenter);
+        RequestQuorum.ofWrite(metadata, table.keyspace(), partition.token, level, datacenter);
     List<Wait> waits = new ArrayList<>();
     for (NodeInfo replica : quorum.targets()) {
       if (replicas.canAnswer(replica, quorum)) {
-        waits.add(new Wait(replica, waitNanos(replica, table.id(), writer, nowNanos)));
+        waits.add(new Wait(replica, waitNanos(replica, table.id(), writer, level)));
       }
     }
     waits.sort(Comparator.comparingLong(Wait::nanos));
@@ -170,37 +187,16 @@ public final class ReplicaWaits {
     return nanos;
   }
 
-  /** An answer that is given no earlier than some time, unless it is an error. */
-  private final class Held<T> extends TimeoutWheel.Entry implements Callback<T, RequestFailure> {
-    private final long dueNanos;
-    private final Callback<T, RequestFailure> answer;
-    private Runnable give = () -> {};
+  private static final class Held extends TimeoutWheel.Entry {
+    private final Runnable task;
 
-    Held(long waitNanos, long deadlineNanos, Callback<T, RequestFailure> answer) {
-      long now = replicas.nowNanos();
-      long mostNanos = Math.min(WriteThrottle.LONGEST_NANOS, (deadlineNanos - now) / 2);
-      this.dueNanos = now + Math.min(waitNanos, mostNanos);
-      this.answer = answer;
-    }
-
-    @Override
-    public void succeeded(T value) {
-      if (dueNanos - replicas.nowNanos() <= 0) {
-        answer.succeeded(value);
-      } else {
-        give = () -> answer.succeeded(value);
-        replicas.internode().speculations().enter(this, dueNanos);
-      }
+    Held(Runnable task) {
+      this.task = task;
     }
 
     @Override
     public void timedOut() {
-      give.run();
-    }
-
-    @Override
-    public void failed(RequestFailure failure) {
-      answer.failed(failure);
+      task.run();
     }
   }
 }

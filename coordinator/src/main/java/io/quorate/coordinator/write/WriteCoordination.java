@@ -202,7 +202,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     long waitNanos =
         waiting == null || waits.isEmpty()
             ? 0
-            : waits.waitNanos(replica, mutation.tableId(), writer, replicas.nowNanos());
+            : waits.waitNanos(replica, mutation.tableId(), writer);
     if (waitNanos > servedNanos) {
       exists();
       waits.after(waitNanos, deadlineNanos, () -> acknowledged(replica));

@@ -63,4 +63,28 @@ class ReplicaWaitsTest {
     nodes.run(1_000 * MILLI);
     assertThat(tookNanos.get() / MILLI).isBetween(millis, millis + 20);
   }
+
+  /** The proposer's own acceptor names the wait of its registers in this way. */
+  @ParameterizedTest
+  @CsvSource({"SERIAL, 100", "QUORUM, 0"})
+  void aWaitThatAnAcceptorNamesDuringTheRequestHoldsOnlyPaxos(ConsistencyLevel level, long millis)
+      throws IOException {
+    SimulatedReplicas nodes = new SimulatedReplicas(1, new Replication.Simple(1));
+    SimulatedReplicas.Peer only = nodes.peer(1);
+    AtomicLong tookNanos = new AtomicLong(-MILLI);
+    only.onShard(() -> {
+      ReplicaWaits waits = only.replicas.waits();
+      long beganNanos = nodes.world.nowNanos();
+      Callback<Done, ?> held =
+          waits.hold(
+              List.of(new ReplicaWaits.Written(SimulatedReplicas.TABLE, 0)),
+              level,
+              new RequestContext(ConsistencyLevel.QUORUM, only.deadline()),
+              Callback.ended(() -> tookNanos.set(nodes.world.nowNanos() - beganNanos)));
+      waits.note(only.info, SimulatedReplicas.TABLE_ID, WriteClass.URGENT, 100 * MILLI);
+      held.succeeded(Done.DONE);
+    });
+    nodes.run(1_000 * MILLI);
+    assertThat(tookNanos.get() / MILLI).isBetween(millis, millis + 20);
+  }
 }

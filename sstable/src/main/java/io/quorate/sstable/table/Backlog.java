@@ -24,6 +24,13 @@ public record Backlog(int runs, boolean isOfGarbage, boolean pacesWrites) {
   public static final int SLOWEST = 36;
 
   /**
+   * Above this backlog, a table that the writers of all tables share refuses them. A replica that
+   * delays alone can hold stays below it: one merge takes up to {@link #SLOWEST} runs, which count
+   * until it ends, and as many may arrive meanwhile.
+   */
+  public static final int SHARED_REFUSED = 2 * SLOWEST;
+
+  /**
    * Returns the rate of writes, as a multiple of the speed of merges. It halves with each eight
    * runs, which keeps it steady, and with each four above {@link #USUAL}, which limits the backlog.
    */
