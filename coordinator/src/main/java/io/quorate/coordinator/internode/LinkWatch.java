@@ -5,6 +5,7 @@ import io.quorate.coordinator.internode.Peers.Trouble;
 import io.quorate.metadata.NodeInfo;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -191,6 +192,8 @@ final class LinkWatch {
       }
     }
     Long neighbour = nearest.get(self.datacenter());
+    // A lone neighbour has no equal, but should not be slower than another data centre.
+    nearest.computeIfPresent(self.datacenter(), (_, _) -> Collections.min(nearest.values()));
     long syncMicros = disk.syncNanos() / 1_000;
     condition = new Condition(bounded(syncMicros), neighbour == null ? 0 : bounded(neighbour + 1));
     own.update(ownSymptom(self, disk.isFarBehind(), isClockWrong), nowMicros);

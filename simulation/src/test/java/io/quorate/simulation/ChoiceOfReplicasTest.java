@@ -10,17 +10,17 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** If this breaks, an increment avoids a slow replica for one that it cannot reach at all. */
-class TwoSickReplicasTest {
-  private final StoryCluster story = new StoryCluster(4, _ -> {}).withTable(2, "");
-
+/** If this breaks, a request relies on a bad replica although it has a better one. */
+class ChoiceOfReplicasTest {
   /** The first node coordinates. Seed 7001367 of AVAILABILITY has found this. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void aSlowReplicaLeadsRatherThanOneThatIsCutOff(int slowNode) {
+    StoryCluster story = new StoryCluster(4, _ -> {}).withTable(2, "");
     SimulatedHost slow = story.cluster.hosts().get(slowNode);
     story.run("CREATE TABLE k.counts (k int PRIMARY KEY, n counter)");
     slow.slowSyncs(TimeUnit.MILLISECONDS.toNanos(120));
@@ -30,7 +30,7 @@ class TwoSickReplicasTest {
     story.world.links().cutOneWay(story.last.name(), story.first.name());
     story.runFor(7);
 
-    Set<UUID> both = Set.of(id(slow), id(story.last));
+    Set<UUID> both = Set.of(id(story, slow), id(story, story.last));
     List<Integer> keys =
         IntStream.range(0, 100)
             .filter(k -> story.cluster.metadata().holders("k", KeyedTables.token(k)).equals(both))
@@ -42,7 +42,26 @@ class TwoSickReplicasTest {
     }
   }
 
-  private UUID id(SimulatedHost host) {
+  /** No third node of the data centre shows that the neighbour is slow (seed 8000083). */
+  @Test
+  void aReadDoesNotWaitForANeighbourThatIsSlowerThanAnotherDatacenter() {
+    StoryCluster story =
+        new StoryCluster(
+                4,
+                nodes -> nodes.hosts().subList(2, 4).forEach(it -> nodes.setDatacenter(it, "far")))
+            .withTable(4, "");
+    long delayNanos = TimeUnit.MILLISECONDS.toNanos(150);
+    story.world.links().delay(story.cluster.hosts().get(1).name(), delayNanos);
+    story.runFor(5);
+    for (int k = 0; k < 200; k++) {
+      long beganNanos = story.world.nowNanos();
+      story.run("SELECT v FROM k.t WHERE k = " + k);
+      assertThat(story.world.nowNanos() - beganNanos).as("read %d", k).isLessThan(delayNanos);
+      story.world.runFor(delayNanos / 5);
+    }
+  }
+
+  private static UUID id(StoryCluster story, SimulatedHost host) {
     return story.cluster.node(host).coordinator().localHostId();
   }
 }
