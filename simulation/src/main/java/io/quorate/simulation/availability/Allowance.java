@@ -175,7 +175,7 @@ final class Allowance {
           sets.add(new Owners(others, metadata.otherMissingReplicas(keyspace), lacking, former));
         }
         needReplicas(table, sets);
-        needSeenReplicas(table, token, owners);
+        needSeenReplicas(table, token, sets);
       }
     }
     if (request.kind == Kind.TRANSACTION
@@ -343,15 +343,18 @@ final class Allowance {
   }
 
   /** A causal context names groups of replicas, and the request needs one replica of each. */
-  private void needSeenReplicas(TableMetadata table, long token, List<NodeInfo> owners) {
+  private void needSeenReplicas(TableMetadata table, long token, List<Owners> sets) {
     for (Set<UUID> group : request.seen.groups(CausalRequest.partition(table, token))) {
-      need(
-          owners.stream()
-              .filter(node -> group.contains(node.hostId()))
-              .mapToLong(node -> ask(coordinator, node, table))
-              .min()
-              .orElse(NEVER),
-          null);
+      List<NodeInfo> members =
+          sets.getFirst().nodes.stream().filter(node -> group.contains(node.hostId())).toList();
+      ToLongFunction<NodeInfo> times = node -> ask(coordinator, node, table);
+      long nanos = members.stream().mapToLong(times).min().orElse(NEVER);
+      need(nanos, null);
+      if (!request.kind.isPlainRead()
+          && members.stream().filter(this::isNear).mapToLong(times).allMatch(it -> it > nanos)) {
+        isRelayed = true;
+        hasBadRelay |= hasBadRelay(sets);
+      }
     }
   }
 
