@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.cluster.KeyedTables;
 import java.util.List;
 import java.util.Set;
@@ -12,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, a request relies on a bad replica although it has a better one. */
@@ -59,6 +61,28 @@ class ChoiceOfReplicasTest {
       assertThat(story.world.nowNanos() - beganNanos).as("read %d", k).isLessThan(delayNanos);
       story.world.runFor(delayNanos / 5);
     }
+  }
+
+  /** The late answers after a pause are no measure for the other replicas. */
+  @ParameterizedTest
+  @EnumSource(names = {"QUORUM", "ALL"})
+  void aPauseDoesNotProlongTheWaitForTheNextSilentReplica(ConsistencyLevel level) {
+    StoryCluster story = new StoryCluster(3, _ -> {}).withTable(3, "");
+    SimulatedHost second = story.cluster.hosts().get(1);
+    long pauseNanos = TimeUnit.MILLISECONDS.toNanos(700);
+    second.pause(pauseNanos);
+    for (int k = 0; k < 300; k++) {
+      String select = "SELECT v FROM k.t WHERE k = " + k;
+      story.client.send(story.first, select, QueryParameters.of(level), _ -> {});
+    }
+    story.runFor(1);
+
+    story.last.pause(pauseNanos);
+    long beganNanos = story.world.nowNanos();
+    for (int k = 0; k < 10; k++) {
+      story.run("SELECT v FROM k.t WHERE k = " + k);
+    }
+    assertThat(story.world.nowNanos() - beganNanos).isLessThan(pauseNanos / 3);
   }
 
   private static UUID id(StoryCluster story, SimulatedHost host) {

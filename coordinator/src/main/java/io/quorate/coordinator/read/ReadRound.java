@@ -146,17 +146,15 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
     private final NodeInfo replica;
     private final List<ReadProgress> ranges;
     private final Consumer<A> taker;
-    private final boolean isDoubtful;
     private final long sentNanos;
 
     Contact(NodeInfo replica, List<ReadProgress> ranges, Consumer<A> taker) {
       this.replica = replica;
       this.ranges = ranges;
       this.taker = taker;
-      this.isDoubtful = isDoubtful(replica);
       this.sentNanos = replicas.isLocal(replica) ? 0 : replicas.nowNanos();
       hasAsked = true;
-      isReplacing |= isDoubtful && !ranges.isEmpty();
+      isReplacing |= !ranges.isEmpty() && isDoubtful(replica);
       hasNewRequests |= !ranges.isEmpty();
     }
 
@@ -178,7 +176,10 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
 
     private void measure(long now) {
       slowReplicas().answered(replica, now, now - sentNanos);
-      if (!isScan && !ranges.isEmpty() && !isDoubtful) {
+      // One slow replica must not set the wait for all. So an answer counts only if a spare
+      // replica could have been faster, and was not.
+      boolean hasWon = !isDone && speculation != null && speculation.waitNanos > 0;
+      if (!isScan && !ranges.isEmpty() && hasWon && !isDoubtful(replica)) {
         long workNanos = Math.max(0, now - sentNanos - replicas.travelNanos(replica));
         replicas.internode().readTimes().add(now, workNanos);
       }
