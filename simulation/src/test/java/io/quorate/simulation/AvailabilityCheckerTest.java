@@ -67,7 +67,7 @@ class AvailabilityCheckerTest {
   @Test
   @Tag("soak")
   void eachKindOfRequestIsJudgedBesideFaults() {
-    Map<String, Long> counts = ScenarioRuns.pass(Scenario.AVAILABILITY, 20);
+    Map<String, Long> counts = ScenarioRuns.pass(Scenario.AVAILABILITY, 25);
 
     assertThat(counts.get(AvailabilityChecker.JUDGED_BESIDE_FAULTS)).isGreaterThan(2_000);
     assertThat(counts)

@@ -91,7 +91,8 @@ final class Allowance {
     }
     if (request.kind == Kind.LOGGED_BATCH) {
       needBatchLog();
-    } else if (request.kind == Kind.STATEMENT && health.isClockApart(coordinator, sinceNanos)) {
+    } else if ((request.kind == Kind.STATEMENT || request.kind == Kind.TRANSACTION)
+        && health.isClockApart(coordinator, sinceNanos)) {
       need(NEVER, Exemption.CLOCK);
     }
   }

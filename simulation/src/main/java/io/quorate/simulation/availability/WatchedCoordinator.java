@@ -48,7 +48,7 @@ final class WatchedCoordinator implements Coordinator {
     this.real = real;
   }
 
-  /** Returns whether a reported request has failed. */
+  /** Returns whether a reported request has failed, or has left its statement no time. */
   boolean hasFailed() {
     return hasFailed;
   }
@@ -74,6 +74,7 @@ final class WatchedCoordinator implements Coordinator {
     return Callback.of(
         result -> {
           checker.end(request, null);
+          hasFailed |= request.endNanos + Allowance.SLACK_NANOS > request.deadlineNanos;
           answer.succeeded(result);
         },
         failure -> {
