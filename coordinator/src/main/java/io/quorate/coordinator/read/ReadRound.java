@@ -199,9 +199,8 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
 
   private void refused(NodeInfo replica, List<ReadProgress> ranges, ReplicaRefusal refusal) {
     if (refusal.isTimeout()) {
-      trace.add(
-          "no answer from %s in time", replica); // the read has the same deadline, and handles it
-      return;
+      trace.add("no answer from %s in time", replica);
+      return; // the read has the same deadline, and handles it
     }
     trace.refused(replica, refusal.why());
     replicas.internode().refusedAsStale(refusal.neededEpoch());

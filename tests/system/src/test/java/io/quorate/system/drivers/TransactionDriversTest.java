@@ -331,7 +331,8 @@ class TransactionDriversTest {
           .isInstanceOfSatisfying(
               ServerException.class,
               error ->
-                  assertThat(ErrorText.of(error)).contains("timeout: The transaction timed out"));
+                  assertThat(ErrorText.of(error))
+                      .startsWith("write timeout: The transaction timed out"));
     }
   }
 
