@@ -108,6 +108,9 @@ public final class CommitLog {
    */
   private final AtomicBoolean asleep = new AtomicBoolean(true);
 
+  /** Each shard calls {@link #release} after a flush. No write should wait behind so many tasks. */
+  private final AtomicBoolean isReleaseQueued = new AtomicBoolean();
+
   /** Number of the round after which writes gather; 0 when they do not. */
   private final AtomicLong gatheringAfter = new AtomicLong();
 
@@ -727,7 +730,12 @@ public final class CommitLog {
    * be purged. May be called on any thread.
    */
   public void release() {
-    thread.execute(this::endUnneededSegment);
+    if (!isReleaseQueued.getAndSet(true)) {
+      thread.execute(() -> {
+        isReleaseQueued.getAndSet(false); // also makes the state of the later callers visible
+        endUnneededSegment();
+      });
+    }
     segments.release();
   }
 
