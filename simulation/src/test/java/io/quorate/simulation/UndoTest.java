@@ -179,9 +179,23 @@ class UndoTest {
   @Tag("ci")
   void noWriteFailsOrIsLostBesideATruncation(ConsistencyLevel level) {
     start(3, "");
-    List<Response> answers = beside("TRUNCATE k.t", level, i -> insert(ROWS + i));
+    UUID table = story.cluster.metadata().table("k", "t").id();
+    List<String> afterSeals = new ArrayList<>();
+    IntFunction<String> write =
+        i -> {
+          if (story.cluster.hosts().stream()
+              .allMatch(host -> story.cluster.node(host).engine().sealedAt(table) > 0)) {
+            afterSeals.add(String.valueOf(ROWS + i));
+          }
+          return insert(ROWS + i);
+        };
+    List<Response> answers = beside("TRUNCATE k.t", level, write);
     assertThat(answers).noneMatch(Response.Failure.class::isInstance);
     story.await(() -> story.cluster.hosts().stream().noneMatch(story.cluster::hasHints));
+    assertThat(afterSeals)
+        .as("writes after the seals need no undo")
+        .isNotEmpty()
+        .isSubsetOf(CqlClient.lines((Response.Rows) story.run("SELECT k FROM k.t")));
     undo(snapshots().getFirst());
     assertThat(story.values()).isEqualTo(ROWS + answers.size());
   }
