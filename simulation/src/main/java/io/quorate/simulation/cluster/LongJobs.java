@@ -17,7 +17,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -181,7 +181,7 @@ public final class LongJobs {
 
   private Steps hints() {
     List<SimulatedHost> left = new ArrayList<>(cluster.hosts());
-    Map<HintedHandoff, Map<UUID, Long>> marks = new IdentityHashMap<>();
+    Map<HintedHandoff, Map<UUID, Long>> marks = new HashMap<>();
     return _ -> {
       if (cluster.hosts().stream().allMatch(cluster::serves)) {
         left.removeIf(host -> !cluster.hosts().contains(host) || hasDelivered(host, marks));
