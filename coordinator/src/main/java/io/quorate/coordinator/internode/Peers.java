@@ -63,16 +63,18 @@ public final class Peers {
       long troubledNanos) {}
 
   /**
-   * @param typical the quickest link to each data centre
+   * @param typical the quickest sound link to each data centre
+   * @param leastNanos the shortest round trip to each data centre, also of a link with a trouble
    */
-  private record Measures(Map<UUID, Link> links, Map<String, Link> typical) {}
+  private record Measures(
+      Map<UUID, Link> links, Map<String, Link> typical, Map<String, Long> leastNanos) {}
 
   private final UUID hostId;
   private final Supplier<ClusterMetadata> metadata;
   private final Map<UUID, Trouble> reported = new ConcurrentHashMap<>(); // never iterated
   private final Map<UUID, Long> upSinceNanos = new ConcurrentHashMap<>(); // never iterated
   private volatile Predicate<UUID> alive = node -> true;
-  private volatile Measures measures = new Measures(Map.of(), Map.of());
+  private volatile Measures measures = new Measures(Map.of(), Map.of(), Map.of());
 
   Peers(UUID hostId, Supplier<ClusterMetadata> metadata) {
     this.hostId = hostId;
@@ -100,7 +102,11 @@ public final class Peers {
    */
   void publish(Map<UUID, Link> links) {
     Map<String, Link> typical = new HashMap<>();
+    Map<String, Long> leastNanos = new HashMap<>();
     for (Link link : links.values()) {
+      if (link.roundTripNanos() > 0) {
+        leastNanos.merge(link.node().datacenter(), link.roundTripNanos(), Math::min);
+      }
       if (link.trouble() == null && !link.node().hostId().equals(hostId)) {
         typical.merge(
             link.node().datacenter(),
@@ -108,7 +114,7 @@ public final class Peers {
             (one, other) -> one.roundTripNanos() <= other.roundTripNanos() ? one : other);
       }
     }
-    measures = new Measures(links, typical);
+    measures = new Measures(links, typical, leastNanos);
   }
 
   /** Records the trouble that a node reports about itself; null if it reports none. */
@@ -183,6 +189,11 @@ public final class Peers {
   public long roundTripNanos(NodeInfo node) {
     Link link = link(node);
     return link == null ? 0 : link.roundTripNanos();
+  }
+
+  /** Returns the shortest round trip to any node of a data centre; 0 while it is unknown. */
+  public long leastRoundTripNanos(String datacenter) {
+    return measures.leastNanos().getOrDefault(datacenter, 0L);
   }
 
   /**

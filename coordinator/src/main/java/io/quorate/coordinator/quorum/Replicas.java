@@ -195,9 +195,13 @@ public final class Replicas {
     return 3 * overdueAfterNanos(MIN_OVERDUE_NANOS) + overdueAfterNanos(MIN_OVERDUE_NANOS, asked);
   }
 
-  /** Returns the round trip to a replica in another data centre; 0 for the other replicas. */
+  /**
+   * Returns the round trip to the data centre of a distant replica; 0 for the other replicas. The
+   * quickest link counts, so that a slow replica does not prolong the wait for itself.
+   */
   public long travelNanos(NodeInfo replica) {
-    return replica.datacenter().equals(datacenter) ? 0 : internode.peers().roundTripNanos(replica);
+    String its = replica.datacenter();
+    return its.equals(datacenter) ? 0 : internode.peers().leastRoundTripNanos(its);
   }
 
   /** Returns the usual time of a round of Paxos: until a majority has stored a request. */
