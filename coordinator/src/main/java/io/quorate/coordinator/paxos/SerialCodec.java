@@ -164,9 +164,7 @@ final class SerialCodec {
       case ErrorDetails.WriteFailure it ->
           writeUnknown(out, it.consistency(), it.received(), it.required());
       default -> {
-        // A proposer that is not ready must not make a valid statement look invalid.
-        boolean isOverload =
-            failure.code() == ErrorCode.OVERLOADED || failure.code() == ErrorCode.IS_BOOTSTRAPPING;
+        boolean isOverload = failure.code() == ErrorCode.OVERLOADED;
         if (!failure.hasNoEffect()) {
           writeUnknown(out, ConsistencyLevel.SERIAL, 0, 1);
         } else if (failure.code() == ErrorCode.SERVER_ERROR) {

@@ -57,6 +57,10 @@ public final class Errors {
         && refusal.response().details() instanceof ErrorDetails.Reason reason) {
       return new RequestFailure(refusal.response().code(), message, reason, true);
     }
+    if (e instanceof RequestException refusal
+        && refusal.response().code() == ErrorCode.IS_BOOTSTRAPPING) {
+      return RequestFailure.overloaded(message); // the statement is valid, and may be repeated
+    }
     return e instanceof RequestException refusal
             && refusal.response().details() instanceof ErrorDetails.FunctionFailure function
         ? RequestFailure.ofFunction(message, function)
