@@ -26,7 +26,7 @@ public final class ReplicaOrder {
   /**
    * Returns the replicas for a read: this node, its rack, its data centre, and then the nearest
    * other ones. In each data centre, {@link SlowReplicas} and cold nodes come late, and sick nodes
-   * last. Nodes whose answers count in several sets come first unless they are slow. While
+   * last. Near nodes whose answers count in several sets come first unless they are slow. While
    * ownership changes, these are both old and new owners.
    *
    * @param isScan also avoids the replicas that are slow only at scans and lookups
@@ -72,7 +72,9 @@ public final class ReplicaOrder {
             rank += peers.isSick(replica) ? sickRank : 0;
           }
           boolean isFastInSeveralSets =
-              quorum.weight(replica) > 1 && (rank & (SLOW_AT_SCANS | SLOW | sickRank)) == 0;
+              quorum.weight(replica) > 1
+                  && peers.distance(replica) <= Peers.IN_DATACENTER
+                  && (rank & (SLOW_AT_SCANS | SLOW | sickRank)) == 0;
           return isFastInSeveralSets ? rank : rank + IN_ONE_SET;
         });
   }
