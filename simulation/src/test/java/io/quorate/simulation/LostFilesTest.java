@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -37,6 +38,11 @@ class LostFilesTest {
             "files.NOT_WATCHED",
             PlantedMistake.Trial.ofTest(() -> new LostFilesTest().aRunningNodeStops("")),
             new Edit("node.LostFiles", "inventory.check()", "List.<Loss>of()")),
+        new PlantedMistake(
+            "files.SYNC_OF_A_DELETED_LOG",
+            PlantedMistake.Trial.ofTest(
+                () -> new LostFilesTest().noWriteToADeletedLogIsAcknowledged("")),
+            new Edit("node.monitor.WatchedFiles", "afterSync.run();", "")),
         new PlantedMistake(
             "files.MISSING_IS_EMPTY",
             PlantedMistake.Trial.ofTest(
@@ -111,9 +117,16 @@ class LostFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"storage/commitlog/", "TABLE/.*sst"})
-  void writesBetweenADeletionAndTheNextCheckAreKept(String prefix) throws IOException {
+  @ValueSource(strings = {"", "storage/commitlog/"})
+  void noWriteToADeletedLogIsAcknowledged(String prefix) throws IOException {
     lose(prefix);
+
+    assertThatThrownBy(() -> write(3)).hasMessageContaining("is missing");
+  }
+
+  @Test
+  void writesAfterTheDeletionOfAnSSTableAreKept() throws IOException {
+    lose("TABLE/.*sst");
     write(3);
     nodes.runFor(3);
     host.disk().replace(Path.of("/data/ACCEPT_LOSS"), new byte[0]);
@@ -137,6 +150,7 @@ class LostFilesTest {
   @Test
   void anOperatorAcceptsOneLoss() throws IOException {
     lose("storage/commitlog/");
+    assertThatThrownBy(() -> write(3)).hasMessageContaining("is missing");
     assertFails("is missing");
     host.disk().replace(Path.of("/data/ACCEPT_LOSS"), new byte[0]);
     assertHasBothRowsAlone();

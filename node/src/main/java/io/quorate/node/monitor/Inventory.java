@@ -298,9 +298,31 @@ public final class Inventory {
     due.addAll(ofTables);
     List<Loss> losses = new ArrayList<>();
     for (KeptFile file : due) {
-      file.check(losses);
+      Loss loss = file.loss();
+      if (loss != null) {
+        losses.add(loss);
+      }
     }
     return losses;
+  }
+
+  /**
+   * Returns the check that follows each sync of a file. The sync of a deleted log succeeds, but its
+   * writes must not be acknowledged.
+   */
+  WatchedFiles.Work checkAfterSync(Path path) {
+    String name = nameOf(path);
+    Part part = Part.of(name);
+    if (part != Part.COMMIT_LOG && part != Part.METADATA_LOG && part != Part.HINTS) {
+      return () -> {};
+    }
+    return () -> {
+      KeptFile file = kept.get(name);
+      Loss loss = file == null ? null : file.loss();
+      if (loss != null) {
+        throw new IOException(loss.toString());
+      }
+    };
   }
 
   /** Lets the next start find a replaced file, which looks like the right one by then. */
@@ -421,11 +443,10 @@ public final class Inventory {
       unmarked.remove(name, this);
     }
 
-    synchronized void check(List<Loss> losses) throws IOException {
+    synchronized @Nullable Loss loss() throws IOException {
       Object found = identity(name);
-      if (!isRemoved && (found == null || !found.equals(identity))) {
-        losses.add(new Loss(part, data.resolve(name), found == null));
-      }
+      boolean isLost = !isRemoved && (found == null || !found.equals(identity));
+      return isLost ? new Loss(part, data.resolve(name), found == null) : null;
     }
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,9 @@ public final class WatchedFiles implements FileSystem {
   private final Map<Operation, LongAdder> errors = new EnumMap<>(Operation.class);
   private final LongAdder full = new LongAdder();
   private final AtomicReference<@Nullable String> last = new AtomicReference<>();
+
+  /** The files that are open for writing. A log stays open while it gets its final name. */
+  private final Map<Path, WatchedFile> writable = new ConcurrentHashMap<>(); // never iterated
 
   public WatchedFiles(FileSystem files, Path dataDirectory) {
     this.inventory = new Inventory(files, dataDirectory);
@@ -114,7 +118,12 @@ public final class WatchedFiles implements FileSystem {
         throw noted(operation, e);
       }
     }
-    return new WatchedFile(file);
+    WatchedFile watched = new WatchedFile(file, path);
+    if (mode != Mode.READ) {
+      watched.afterSync = inventory.checkAfterSync(path);
+      writable.put(path, watched);
+    }
+    return watched;
   }
 
   @Override
@@ -167,6 +176,10 @@ public final class WatchedFiles implements FileSystem {
     run(
         Operation.RENAME,
         () -> inventory.removing(from, () -> inventory.naming(to, () -> files.rename(from, to))));
+    WatchedFile open = writable.remove(from);
+    if (open != null) {
+      open.afterSync = inventory.checkAfterSync(to);
+    }
   }
 
   /** Not counted: links to another disk fail, and the file is copied instead. */
@@ -202,8 +215,11 @@ public final class WatchedFiles implements FileSystem {
 
   private final class WatchedFile implements StoredFile {
     private final StoredFile file;
+    private final Path openedAs;
+    private volatile Work afterSync = () -> {};
 
-    WatchedFile(StoredFile file) {
+    WatchedFile(StoredFile file, Path openedAs) {
+      this.openedAs = openedAs;
       this.file = file;
     }
 
@@ -225,12 +241,13 @@ public final class WatchedFiles implements FileSystem {
 
     @Override
     public StoredFile forScans() {
-      return new WatchedFile(file.forScans());
+      return new WatchedFile(file.forScans(), openedAs);
     }
 
     @Override
     public void sync() throws IOException {
       run(Operation.SYNC, file::sync);
+      afterSync.run();
     }
 
     @Override
@@ -250,6 +267,7 @@ public final class WatchedFiles implements FileSystem {
 
     @Override
     public void close() throws IOException {
+      writable.remove(openedAs, this);
       file.close();
     }
   }
