@@ -56,7 +56,20 @@ final class Cluster {
   /** Null until the nodes are known. Guarded by this. */
   private @Nullable String datacenter;
 
+  /** The contact point that has answered first; null before. */
+  private volatile @Nullable InetSocketAddress entrance;
+
+  /** The contact points, each followed by the further addresses of its name that were tried. */
+  private final List<InetSocketAddress> contacts;
+
+  /** Guarded by this. */
+  private final KnownNodes known = new KnownNodes();
+
+  /** The connections of {@link Scout}s. */
+  private final Map<InetSocketAddress, NodePool> scouts = new ConcurrentHashMap<>();
+
   private Cluster(SessionConfig config) {
+    this.contacts = new CopyOnWriteArrayList<>(config.contactPoints());
     this.config = config;
     this.contactLookup = new ContactLookup(config.contactPoints());
     int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
@@ -72,25 +85,47 @@ final class Cluster {
   static Cluster connect(SessionConfig config) {
     Cluster cluster = new Cluster(config);
     List<String> failures = new ArrayList<>();
-    for (InetSocketAddress contact : config.contactPoints()) {
-      try {
-        cluster.joinThrough(contact);
-        return cluster;
-      } catch (ConnectionException e) {
-        failures.add(String.valueOf(e.getMessage()));
-      } catch (ServerException e) {
-        if (!Execution.concernsNode(e.code())) {
-          cluster.close();
-          throw e;
+    try {
+      for (InetSocketAddress contact : config.contactPoints()) {
+        String failure = cluster.tryToJoin(contact);
+        if (failure == null || cluster.joinsAtOtherAddress(contact)) {
+          return cluster;
         }
-        failures.add(Connection.text(contact) + ": " + e.getMessage());
-      } catch (RuntimeException e) {
-        cluster.close();
-        throw e;
+        failures.add(failure);
+      }
+      throw new ConnectionException(String.join("; ", failures));
+    } catch (RuntimeException e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
+  /** One name may lead to all nodes, also to those that are down. */
+  private boolean joinsAtOtherAddress(InetSocketAddress contact) {
+    for (InetSocketAddress other : ContactLookup.lookUp(contact)) {
+      if (!contacts.contains(other)) {
+        contacts.add(contacts.indexOf(contact) + 1, other);
+        if (tryToJoin(other) == null) {
+          return true;
+        }
       }
     }
-    cluster.close();
-    throw new ConnectionException(String.join("; ", failures));
+    return false;
+  }
+
+  /** Returns the reason why another node has to be tried; null after a success. */
+  private @Nullable String tryToJoin(InetSocketAddress contact) {
+    try {
+      joinThrough(contact);
+      return null;
+    } catch (ConnectionException e) {
+      return String.valueOf(e.getMessage());
+    } catch (ServerException e) {
+      if (!Execution.concernsNode(e.code())) {
+        throw e;
+      }
+      return Connection.text(contact) + ": " + e.getMessage();
+    }
   }
 
   private void joinThrough(InetSocketAddress contact) {
@@ -107,6 +142,7 @@ final class Cluster {
     // Each step has its own time limit.
     BlockingCall.await(
         opened, 4 * config.connectTimeout().toMillis() + config.requestTimeout().toMillis());
+    entrance = contact;
     if (config.onlyContactPoints()) {
       return;
     }
@@ -155,15 +191,15 @@ final class Cluster {
       }
       return named;
     }
-    List<Node> contacts =
-        config.contactPoints().stream()
+    List<Node> contacted =
+        contacts.stream()
             .flatMap(contact -> nodes.stream().filter(node -> node.address().equals(contact)))
             .toList();
-    if (contacts.isEmpty()) {
+    if (contacted.isEmpty()) {
       throw new ConnectionException("the contact point has no row in system.local");
     }
-    Node first = contacts.get(0);
-    if (contacts.stream().anyMatch(node -> !node.datacenter().equals(first.datacenter()))) {
+    Node first = contacted.get(0);
+    if (contacted.stream().anyMatch(node -> !node.datacenter().equals(first.datacenter()))) {
       DriverLog.nodeProblem(
           first.address(),
           "makes "
@@ -192,8 +228,22 @@ final class Cluster {
    */
   private final class PoolObserver implements NodePool.Observer {
     @Override
-    public String expectedCluster(String told) {
-      return Objects.requireNonNullElse(name.compareAndExchange(null, told), told);
+    public @Nullable String sharedName() {
+      InetSocketAddress first = entrance;
+      return first == null ? null : SessionTls.nameOf(first);
+    }
+
+    @Override
+    public @Nullable String refusal(
+        InetSocketAddress address, String cluster, @Nullable String hostId) {
+      String refusal = checkCluster(cluster);
+      return refusal != null || config.onlyContactPoints() ? refusal : checkNode(address, hostId);
+    }
+
+    /** If no contact point answers, the exception has the reasons. */
+    @Override
+    public boolean wantsWarnings() {
+      return entrance != null;
     }
 
     @Override
@@ -217,6 +267,8 @@ final class Cluster {
       updateNodeStates();
       if (connection == control && !closed) {
         moveControl();
+      } else if (config.onlyContactPoints()) {
+        scheduleRefresh();
       }
     }
 
@@ -244,6 +296,24 @@ final class Cluster {
     }
   }
 
+  private @Nullable String checkCluster(String told) {
+    String expected = Objects.requireNonNullElse(name.compareAndExchange(null, told), told);
+    return told.equals(expected)
+        ? null
+        : "belongs to the cluster '" + told + "', not to '" + expected + "'";
+  }
+
+  private synchronized @Nullable String checkNode(
+      InetSocketAddress address, @Nullable String hostId) {
+    if (known.noteAnswer(address, hostId)) {
+      scheduleRefresh();
+      if (hostId != null && known.contains(hostId)) {
+        scout(address);
+      }
+    }
+    return known.refusal(address);
+  }
+
   private static void register(Connection connection, List<Response.Event.Type> types) {
     connection.send(new Request.Register(types), new Connection.IgnoringCallback());
   }
@@ -263,6 +333,10 @@ final class Cluster {
         pool.down();
         DriverLog.nodeProblem(pool.address(), "is reported as down");
         listeners.forEach(listener -> listener.down(pool.address()));
+        Connection used = control;
+        if (used != null && used.address().equals(pool.address())) {
+          moveControl(); // a node that is cut off does not learn of new addresses
+        }
       } else if (!isDown && pool.isDown()) {
         pool.up();
         DriverLog.nodeChange(pool.address(), "is no longer reported as down");
@@ -290,24 +364,31 @@ final class Cluster {
     if (closed) {
       return;
     }
-    Set<InetSocketAddress> known = new LinkedHashSet<>();
-    for (Node node : read.topology().nodes()) {
-      known.add(node.address());
+    Map<InetSocketAddress, @Nullable String> before = new HashMap<>();
+    pools.keySet().forEach(address -> before.put(address, known.datacenterAt(address)));
+    List<Node> nodes = known.replace(read.topology().nodes());
+    for (NodePool pool : List.copyOf(pools.values())) {
+      InetSocketAddress address = pool.address();
+      String was = before.get(address);
+      String is = known.datacenterAt(address);
+      // A pool keeps its data centre, because running statements have it in their routes.
+      if (is == null
+          || (was != null && !was.equals(is))
+          || (pool.isConnected() && known.refusal(address) != null)) {
+        pools.remove(address);
+        pool.retire();
+        downReports.reset(address);
+        DriverLog.nodeChange(
+            address, is == null ? "is no longer in the cluster" : "is another node now");
+      }
+    }
+    for (Node node : nodes) {
       if (!pools.containsKey(node.address())) {
         pool(node.address()).open(null);
       }
     }
-    pools
-        .entrySet()
-        .removeIf(entry -> {
-          boolean gone = !known.contains(entry.getKey());
-          if (gone) {
-            entry.getValue().retire();
-            DriverLog.nodeChange(entry.getKey(), "is no longer in the cluster");
-          }
-          return gone;
-        });
-    routes = new Routes(read.topology(), read.datacenter(), pools);
+    routes =
+        new Routes(new TokenMap(nodes, read.topology().replications()), read.datacenter(), pools);
   }
 
   void addListener(NodeListener listener) {
@@ -327,6 +408,9 @@ final class Cluster {
 
   private void refresh() {
     refreshScheduled.set(false);
+    if (config.onlyContactPoints() && !closed && !isConnected()) {
+      searchContacts();
+    }
     Connection connection = control;
     if (closed || connection == null) {
       return;
@@ -347,7 +431,7 @@ final class Cluster {
     candidates.addAll(pools.values());
     for (NodePool pool : candidates) {
       Connection connection = pool.connection();
-      if (connection != null && connection != control) {
+      if (connection != null && connection != control && !pool.isDown()) {
         controlThrough(connection)
             .whenComplete((nothing, error) -> {
               if (error != null) {
@@ -357,19 +441,121 @@ final class Cluster {
         return;
       }
     }
-    contactLookup.begin(this::tryContact);
+    searchContacts();
+  }
+
+  private void searchContacts() {
+    contactLookup.begin(this::scout);
     scheduleRefresh();
   }
 
+  private boolean isConnected() {
+    return pools.values().stream().anyMatch(NodePool::isConnected);
+  }
+
+  /** Sends a {@link Scout} to an address, if no node is connected. */
+  private synchronized void scout(InetSocketAddress address) {
+    if (closed
+        || isConnected()
+        || scouts.containsKey(address)
+        || (config.onlyContactPoints() && pools.containsKey(address))) {
+      return;
+    }
+    NodePool pool = new NodePool(loops, address, config, new Scout());
+    scouts.put(address, pool);
+    pool.open(error -> {
+      if (error != null) {
+        pool.close();
+        // The node slows down a client whose logins fail.
+        long pauseMillis = error instanceof ServerException ? NodePool.LAST_PAUSE_MILLIS : 0;
+        later(TimeUnit.MILLISECONDS.toNanos(pauseMillis), () -> endScout(address), () -> {});
+      }
+    });
+  }
+
+  private synchronized void endScout(InetSocketAddress address) {
+    NodePool pool = scouts.remove(address);
+    if (pool != null) {
+      pool.close();
+    }
+  }
+
   /**
-   * Connects to an address of a contact point while no node is connected. All nodes may have got
-   * new addresses, for example because the containers of the cluster were restarted. The next
-   * refresh uses the connection, and removes the old addresses.
+   * A connection that only asks for the nodes. All of them may have new addresses, for example
+   * because their containers were restarted. It gets no statements, so its node may be any one.
    */
-  private synchronized void tryContact(InetSocketAddress address) {
-    boolean isConnected = pools.values().stream().anyMatch(NodePool::isConnected);
-    if (!closed && !isConnected && !pools.containsKey(address)) {
+  private final class Scout implements NodePool.Observer {
+    private volatile @Nullable String hostId;
+
+    @Override
+    public @Nullable String sharedName() {
+      return observer.sharedName();
+    }
+
+    @Override
+    public @Nullable String refusal(
+        InetSocketAddress address, String cluster, @Nullable String told) {
+      hostId = told;
+      return checkCluster(cluster);
+    }
+
+    @Override
+    public boolean wantsWarnings() {
+      return false;
+    }
+
+    @Override
+    public void opened(Connection connection) {
+      InetSocketAddress address = connection.address();
+      if (config.onlyContactPoints()) {
+        moveTo(address);
+        endScout(address);
+        return;
+      }
+      TopologyReader.read(connection, Cluster.this::localDatacenter)
+          .whenComplete((read, error) -> {
+            endScout(address);
+            if (error == null) {
+              found(address, hostId, read);
+            } else {
+              DriverLog.nodeProblem(
+                  address,
+                  "did not report the nodes: " + BlockingCall.unwrapped(error).getMessage());
+            }
+          });
+    }
+
+    @Override
+    public void closed(Connection connection) {}
+
+    @Override
+    public void retired(Connection connection) {}
+
+    @Override
+    public void event(InetSocketAddress from, Response.Event event) {}
+  }
+
+  private synchronized void found(
+      InetSocketAddress address, @Nullable String hostId, TopologyReader.Read read) {
+    if (closed || isConnected()) {
+      return;
+    }
+    if (read.topology().nodes().stream().noneMatch(node -> known.contains(node.hostId()))) {
+      DriverLog.nodeProblem(
+          address, "has none of the earlier nodes; using its cluster from now on");
+    }
+    known.noteAnswer(address, hostId);
+    adopt(read);
+    pool(address).up();
+  }
+
+  /** Follows a contact point to its new address, in a session that uses no other nodes. */
+  private synchronized void moveTo(InetSocketAddress address) {
+    if (!closed && !isConnected()) {
+      pools.values().forEach(NodePool::retire);
+      pools.clear();
       pool(address).open(null);
+      routes = new Routes(TokenMap.NONE, "", pools);
     }
   }
 
@@ -462,6 +648,7 @@ final class Cluster {
   void close() {
     closed = true;
     pools.values().forEach(NodePool::close);
+    scouts.values().forEach(NodePool::close);
     loops
         .shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
         .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);

@@ -133,10 +133,22 @@ final class Connection {
     }
   }
 
+  /** Decides which nodes a session accepts. Called on the event loop. */
+  interface Trust {
+    /** Returns a host name that a certificate may have instead of the address of its node. */
+    @Nullable String sharedName();
+
+    /**
+     * Returns why the node that has answered at an address must not be used, or null.
+     *
+     * @param hostId null for Cassandra and for Quorate 0.3.0
+     */
+    @Nullable String refusal(InetSocketAddress address, String cluster, @Nullable String hostId);
+  }
+
   /** Is told about events of the whole connection. Called on the event loop. */
   interface Listener {
-    /** Returns the name of the session's cluster, which is the first name that a node has told. */
-    String expectedCluster(String told);
+    Trust trust();
 
     void closed(Connection connection);
 
@@ -304,7 +316,8 @@ final class Connection {
             startup();
             return;
           }
-          SslHandler tls = encryption.handler(address, config.connectTimeout());
+          SslHandler tls =
+              encryption.handler(address, listener.trust().sharedName(), config.connectTimeout());
           future.channel().pipeline().addFirst(tls);
           tls.handshakeFuture()
               .addListener(handshake -> {
@@ -325,7 +338,10 @@ final class Connection {
   }
 
   static String text(InetSocketAddress address) {
-    return address.getHostString() + ":" + address.getPort();
+    String host = address.getHostString();
+    return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host)
+        + ":"
+        + address.getPort();
   }
 
   private void startup() {
@@ -557,7 +573,9 @@ final class Connection {
             List<String> names =
                 supported.options().getOrDefault(QueryParameters.CLUSTER_OPTION, List.of());
             if (!names.isEmpty()) {
-              checkCluster(names.get(0));
+              List<String> ids =
+                  supported.options().getOrDefault(QueryParameters.HOST_OPTION, List.of());
+              checkNode(names.get(0), ids.isEmpty() ? null : ids.get(0));
               return;
             }
           }
@@ -570,21 +588,21 @@ final class Connection {
     TopologyReader.clusterName(this)
         .whenComplete((name, error) -> {
           if (error == null) {
-            checkCluster(name);
+            checkNode(name, null);
           } else {
             fail("did not report its cluster name: " + BlockingCall.unwrapped(error).getMessage());
           }
         });
   }
 
-  /** The address of a node may have gone to a node of another cluster. */
-  private void checkCluster(String name) {
-    String expected = listener.expectedCluster(name);
-    if (name.equals(expected)) {
+  /** The address of a node may have gone to another node, even of another cluster. */
+  private void checkNode(String cluster, @Nullable String hostId) {
+    String refusal = listener.trust().refusal(address, cluster, hostId);
+    if (refusal == null) {
       keyspaces = version == ProtocolVersion.V4 ? new KeyspaceSwitch(this) : null;
       ready.accept(this);
     } else {
-      fail("belongs to the cluster '" + name + "', not to '" + expected + "'");
+      fail(refusal);
     }
   }
 
@@ -612,6 +630,7 @@ final class Connection {
       heartbeatSentNanos = now;
       send(new Request.Options(), new IgnoringCallback());
     } else if (now - heartbeatSentNanos > TimeUnit.SECONDS.toNanos(SILENCE_SECONDS)) {
+      closeReason = ": it did not answer a heartbeat";
       close();
       return;
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Looks up the current addresses of the contact points. A lookup waits for a DNS server, so it has
@@ -42,7 +43,7 @@ final class ContactLookup {
   private void run(Consumer<InetSocketAddress> receiver) {
     try {
       for (InetSocketAddress contact : contactPoints) {
-        lookUp(contact, receiver);
+        lookUp(contact).forEach(receiver);
       }
     } finally {
       nextNanos = System.nanoTime() + PAUSE_NANOS;
@@ -50,13 +51,15 @@ final class ContactLookup {
     }
   }
 
-  private static void lookUp(InetSocketAddress contact, Consumer<InetSocketAddress> receiver) {
+  /** Returns all present addresses of a contact point. Blocks. */
+  static List<InetSocketAddress> lookUp(InetSocketAddress contact) {
     try {
-      for (InetAddress address : InetAddress.getAllByName(contact.getHostString())) {
-        receiver.accept(new InetSocketAddress(address, contact.getPort()));
-      }
+      return Stream.of(InetAddress.getAllByName(contact.getHostString()))
+          .map(address -> new InetSocketAddress(address, contact.getPort()))
+          .toList();
     } catch (UnknownHostException e) {
       // The name may exist again at the next lookup, when its container has started.
+      return List.of();
     }
   }
 }

@@ -20,6 +20,10 @@ final class DriverLog {
     NODES.log(Level.WARNING, "node " + Connection.text(node) + " " + problem);
   }
 
+  static void fallback(String line) {
+    System.getLogger("io.quorate.client").log(Level.INFO, line);
+  }
+
   static void nodeChange(InetSocketAddress node, String change) {
     NODES.log(Level.INFO, "node " + Connection.text(node) + " " + change);
   }

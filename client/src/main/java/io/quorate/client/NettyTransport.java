@@ -38,6 +38,9 @@ final class NettyTransport {
   }
 
   static EventLoopGroup loops(int threads, ThreadFactory factory) {
+    if (!USES_EPOLL && System.getProperty("os.name", "").equals("Linux")) {
+      DriverLog.fallback("using NIO, because Netty's epoll is missing or cannot be loaded");
+    }
     return USES_EPOLL ? WithEpoll.loops(threads, factory) : new NioEventLoopGroup(threads, factory);
   }
 

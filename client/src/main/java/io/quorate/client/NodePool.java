@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodePool {
   private static final long FIRST_PAUSE_MILLIS = 50;
-  private static final long LAST_PAUSE_MILLIS = 5_000;
+  static final long LAST_PAUSE_MILLIS = 5_000;
+
+  private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** At most so many more connections are opened to reach all shards, for each shard. */
   private static final int MAX_TRIES = 3;
@@ -36,9 +38,9 @@ final class NodePool {
   private static final int SLOW_START_STEPS = 10;
 
   /** Is told about the connections of all pools. Called on their event loops. */
-  interface Observer {
-    /** See {@link Connection.Listener#expectedCluster}. */
-    String expectedCluster(String told);
+  interface Observer extends Connection.Trust {
+    /** Returns whether a node without a connection deserves a warning at present. */
+    boolean wantsWarnings();
 
     void opened(Connection connection);
 
@@ -71,8 +73,8 @@ final class NodePool {
 
   private final CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
 
-  /** True if the log says that the node has no connection. */
-  private final AtomicBoolean isLoggedAsLost = new AtomicBoolean();
+  /** The time of the last warning that the node has no connection; null if it has had one since. */
+  private final AtomicReference<@Nullable Long> warnedNanos = new AtomicReference<>();
 
   private final NodeHealth health = new NodeHealth();
 
@@ -219,8 +221,8 @@ final class NodePool {
         health.latencies(loop),
         new Connection.Listener() {
           @Override
-          public String expectedCluster(String told) {
-            return observer.expectedCluster(told);
+          public Connection.Trust trust() {
+            return observer;
           }
 
           @Override
@@ -244,7 +246,7 @@ final class NodePool {
         error -> {
           connectFailure = error.getMessage();
           firstAttempt.complete(false);
-          if (!closed && !isConnected() && !isLoggedAsLost.getAndSet(true)) {
+          if (!closed && !isConnected() && observer.wantsWarnings() && isWarningDue()) {
             DriverLog.nodeProblem(address, "has no connection: " + error.getMessage());
           }
           if (error instanceof ServerException refusal
@@ -268,7 +270,7 @@ final class NodePool {
           add(connection);
           observer.opened(connection);
           firstAttempt.complete(true);
-          if (isLoggedAsLost.getAndSet(false)) {
+          if (warnedNanos.getAndSet(null) != null) {
             DriverLog.nodeChange(address, "is connected again");
           }
           if (done != null) {
@@ -276,6 +278,16 @@ final class NodePool {
           }
           reachAllShards();
         });
+  }
+
+  /**
+   * The warning is repeated, because its reason may change, and a single line is soon overlooked.
+   */
+  private boolean isWarningDue() {
+    Long last = warnedNanos.get();
+    long now = System.nanoTime();
+    return (last == null || now - last > WARNING_PAUSE_NANOS)
+        && warnedNanos.compareAndSet(last, now);
   }
 
   /** Returns the number of connections that this pool should have. */

@@ -221,8 +221,9 @@ public final class SessionBuilder {
   }
 
   /**
-   * Encrypts all connections. The certificate of a node must name the host of its contact point, or
-   * its IP address if the session has learnt of it from another node.
+   * Encrypts all connections. The certificate of a node must name the host of its contact point. A
+   * node that the session has discovered needs its IP address, or the host name of the contact
+   * point that has answered.
    *
    * @param authorities a PEM file with the certificates of the authorities that the session trusts
    * @throws IllegalArgumentException when the file cannot be read, or has no certificate

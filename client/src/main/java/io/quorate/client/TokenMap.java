@@ -13,7 +13,12 @@ record TokenMap(List<Node> nodes, Map<String, Replication> replications) {
   static final TokenMap NONE = new TokenMap(List.of(), Map.of());
 
   /** A node with its address for clients. */
-  record Node(InetSocketAddress address, String datacenter, String rack, List<Long> tokens) {}
+  record Node(
+      String hostId,
+      InetSocketAddress address,
+      String datacenter,
+      String rack,
+      List<Long> tokens) {}
 
   /**
    * The replication of a keyspace.

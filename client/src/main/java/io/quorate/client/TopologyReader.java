@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the topology from the system tables of one node. */
 final class TopologyReader {
-  private static final String LOCAL = "SELECT data_center, rack, tokens FROM system.local";
+  private static final String LOCAL = "SELECT data_center, rack, tokens, host_id FROM system.local";
   private static final String PEERS =
-      "SELECT native_address, native_port, data_center, rack, tokens FROM system.peers_v2";
+      "SELECT native_address, native_port, data_center, rack, tokens, host_id FROM system.peers_v2";
 
   /** For Cassandra 3 and ScyllaDB, whose nodes all have the same port. */
   private static final String OLD_PEERS =
-      "SELECT rpc_address AS native_address, data_center, rack, tokens FROM system.peers";
+      "SELECT rpc_address AS native_address, data_center, rack, tokens, host_id FROM system.peers";
 
   private static final String KEYSPACES =
       "SELECT keyspace_name, replication FROM system_schema.keyspaces";
@@ -75,7 +75,13 @@ final class TopologyReader {
     List<Node> nodes = new ArrayList<>();
     for (Row row : local) {
       String datacenter = String.valueOf(row.getString("data_center"));
-      nodes.add(new Node(address, datacenter, String.valueOf(row.getString("rack")), tokens(row)));
+      nodes.add(
+          new Node(
+              String.valueOf(row.value("host_id")),
+              address,
+              datacenter,
+              String.valueOf(row.getString("rack")),
+              tokens(row)));
     }
     boolean hasPorts =
         peers.columns().stream().anyMatch(column -> column.name().equals("native_port"));
@@ -84,6 +90,7 @@ final class TopologyReader {
           && row.getString("data_center") != null) {
         nodes.add(
             new Node(
+                String.valueOf(row.value("host_id")),
                 new InetSocketAddress(
                     peer, hasPorts ? row.getInt("native_port") : address.getPort()),
                 String.valueOf(row.getString("data_center")),

@@ -31,9 +31,10 @@
  *       DownReports} derives this from the reports of the nodes.
  *   <li>{@code Cluster}: the nodes that the session has found. {@code NodePool}, {@code
  *       Connection}: the connections to them. {@code TokenMap}, {@code Routes}: the nodes to try
- *       for a statement. {@code ContactLookup}: finds the contact points again when all nodes have
- *       new addresses. {@code SessionTls}, {@code PasswordLogin}: the first steps of a connection.
- *       {@code NettyTransport}: the event loops and sockets of Netty.
+ *       for a statement. {@code KnownNodes}: checks which node answers at an address. {@code
+ *       ContactLookup}: finds the contact points again when all nodes have new addresses. {@code
+ *       SessionTls}, {@code PasswordLogin}: the first steps of a connection. {@code
+ *       NettyTransport}: the event loops and sockets of Netty.
  *   <li>{@code Execution}: the execution of a statement, with retries on other nodes. {@code
  *       RetryBackoff}: the delays between retries. {@code RetryBudget}: limits them. {@code
  *       TextKind}: tells reads, writes and transactions apart. {@code AnyNodeRequest}: prepares a

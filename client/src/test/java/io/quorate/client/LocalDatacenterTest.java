@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,23 @@ class LocalDatacenterTest {
       session.execute(WRITE);
       session.execute(lock.withSerialConsistency(ConsistencyLevel.SERIAL));
       assertThat(remote.asked()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void nodesOfTwoDatacentersSwapTheirAddresses() throws Exception {
+    try (Session session = throughRemote().build()) {
+      UUID localId = local.hostId;
+      local.hostId = remote.hostId;
+      local.datacenter = "dc2";
+      remote.hostId = localId;
+      remote.datacenter = "dc1";
+      local.closeConnections(); // no event tells the session of the swap
+      while (remote.asked() == 0) {
+        session.executeAsync(LOCAL_WRITE).exceptionally(error -> null).join();
+        assertThat(local.asked()).isZero();
+      }
     }
   }
 

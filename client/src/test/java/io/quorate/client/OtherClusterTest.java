@@ -2,7 +2,9 @@ package io.quorate.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.protocol.Request;
 import java.time.Duration;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -17,6 +19,35 @@ class OtherClusterTest {
   @Test
   void cassandraIsAskedByAQuery() throws Exception {
     replaceTheNode(true);
+  }
+
+  @Test
+  void anotherClusterOfTheSameNameGetsNoStatement() throws Exception {
+    try (ScriptedCluster cluster = new ScriptedCluster(2);
+        Session session = cluster.connect()) {
+      cluster.awaitConnections(session);
+      ScriptedCluster.Node node = cluster.node(1);
+      node.stranger = UUID.randomUUID();
+      node.ownRequests().clear();
+      node.closeConnections();
+      while (node.ownRequests().stream().filter(Request.Startup.class::isInstance).count() < 3) {
+        write(session);
+        assertThat(node.asked()).isZero();
+      }
+    }
+  }
+
+  @Test
+  void aClusterThatWasCreatedAgainIsFoundAtTheContactPoint() throws Exception {
+    try (ScriptedCluster cluster = new ScriptedCluster(1);
+        Session session = cluster.connect()) {
+      cluster.node(0).hostId = UUID.randomUUID();
+      cluster.node(0).closeConnections();
+      while (!write(session).isEmpty()) {
+        Thread.sleep(10);
+      }
+      assertThat(cluster.node(0).asked()).isPositive();
+    }
   }
 
   private static void replaceTheNode(boolean isCassandra) throws Exception {

@@ -33,11 +33,11 @@ class RoutesTest {
     for (int i = 0; i < 4; i++) {
       InetSocketAddress address = InetSocketAddress.createUnresolved("n" + i, 9042);
       pools.put(address, pool(address));
-      nodes.add(new Node(address, "dc1", "r1", List.of(i * (1L << 61) - (1L << 62))));
+      nodes.add(new Node("n" + i, address, "dc1", "r1", List.of(i * (1L << 61) - (1L << 62))));
     }
     InetSocketAddress far = InetSocketAddress.createUnresolved("far", 9042);
     pools.put(far, pool(far));
-    nodes.add(new Node(far, "dc2", "r1", List.of()));
+    nodes.add(new Node("far", far, "dc2", "r1", List.of()));
     return new TokenMap(nodes, Map.of("ks", new Replication(3, true)));
   }
 
@@ -48,8 +48,18 @@ class RoutesTest {
 
   private static final class NoObserver implements NodePool.Observer {
     @Override
-    public String expectedCluster(String told) {
-      return told;
+    public String sharedName() {
+      return null;
+    }
+
+    @Override
+    public String refusal(InetSocketAddress address, String cluster, String hostId) {
+      return null;
+    }
+
+    @Override
+    public boolean wantsWarnings() {
+      return false;
     }
 
     @Override

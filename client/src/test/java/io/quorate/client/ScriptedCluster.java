@@ -35,6 +35,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -121,6 +123,11 @@ final class ScriptedCluster implements AutoCloseable {
     volatile String datacenter = "dc1";
 
     volatile String clusterName = "ours";
+
+    volatile UUID hostId = UUID.randomUUID();
+
+    /** The id of a node that answers here, but that the system tables do not have; usually null. */
+    volatile @Nullable UUID stranger;
 
     /** The cluster clock; null for a node that does not tell it. */
     volatile @Nullable LongSupplier clock;
@@ -302,6 +309,9 @@ final class ScriptedCluster implements AutoCloseable {
             new HashMap<>(shard == null ? Map.of() : shard.options());
         if (!ignoresRequestIds) {
           options.put(QueryParameters.CLUSTER_OPTION, List.of(clusterName));
+          options.put(
+              QueryParameters.HOST_OPTION,
+              List.of(Objects.requireNonNullElse(stranger, hostId).toString()));
           options.put(ConditionalMark.OPTION, List.of(ConditionalMark.DESCRIPTION));
         }
         LongSupplier time = clock;
@@ -339,8 +349,9 @@ final class ScriptedCluster implements AutoCloseable {
             List.of(
                 column("data_center", Scalar.TEXT),
                 column("rack", Scalar.TEXT),
+                column("host_id", Scalar.UUID),
                 column("tokens", texts())),
-            List.of(List.of(datacenter, "r1", tokens)));
+            List.of(List.of(datacenter, "r1", hostId, tokens)));
       }
       if (query.contains("peers")) {
         return rows(
@@ -349,6 +360,7 @@ final class ScriptedCluster implements AutoCloseable {
                 column("native_port", Scalar.INT),
                 column("data_center", Scalar.TEXT),
                 column("rack", Scalar.TEXT),
+                column("host_id", Scalar.UUID),
                 column("tokens", texts())),
             nodes.stream()
                 .filter(node -> node != this)
@@ -358,6 +370,7 @@ final class ScriptedCluster implements AutoCloseable {
                         node.address().getPort(),
                         node.datacenter,
                         "r1",
+                        node.hostId,
                         List.of(Long.toString(node.token))))
                 .toList());
       }

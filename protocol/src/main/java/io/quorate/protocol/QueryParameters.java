@@ -56,6 +56,9 @@ public record QueryParameters(
   /** The option of the SUPPORTED message that has the name of the cluster. */
   public static final String CLUSTER_OPTION = "QUORATE_CLUSTER";
 
+  /** The option of the SUPPORTED message that has the host id of the node. */
+  public static final String HOST_OPTION = "QUORATE_HOST_ID";
+
   public static final long NO_TIMESTAMP = Long.MIN_VALUE;
   public static final int NO_NOW = Integer.MIN_VALUE;
 

@@ -66,12 +66,18 @@ public final class Quorate implements Callable<Integer> {
   /** A logger that is collected loses its level. */
   private static final Logger DRIVER_LOG = Logger.getLogger("io.quorate.client");
 
+  private static final Logger NODES_LOG = Logger.getLogger("io.quorate.client.nodes");
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   public static void main(String[] arguments) {
     Locale.setDefault(Locale.ROOT); // scripts read the numbers, and statements contain them
-    // The commands report lost nodes and the warnings of servers themselves.
+    // Most commands report lost nodes and the warnings of servers themselves.
     DRIVER_LOG.setLevel(Level.OFF);
+    if (arguments.length > 0 && List.of("bench", "migrate").contains(arguments[0])) {
+      System.setProperty("java.util.logging.SimpleFormatter.format", "warning: %5$s%n");
+      NODES_LOG.setLevel(Level.WARNING);
+    }
     System.exit(run(arguments));
   }
 

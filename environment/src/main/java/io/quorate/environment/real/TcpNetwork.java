@@ -15,8 +15,10 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.quorate.environment.Bucket;
 import io.quorate.environment.Clock;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +52,15 @@ final class TcpNetwork implements Network {
 
   /** The time in which a peer must read the last bytes before its connection is closed. */
   private static final long CLOSE_SECONDS = 10;
+
+  /**
+   * The idle time before a TCP keepalive, and the time between two. In CQL, only clients can send
+   * heartbeats. Firewalls and load balancers forget a connection after a minute or more.
+   */
+  private static final int KEEPALIVE_SECONDS = 20;
+
+  /** A client that answers none of so many keepalives is gone. */
+  private static final int KEEPALIVE_COUNT = 5;
 
   private final MultiThreadIoEventLoopGroup acceptor;
   private final MultiThreadIoEventLoopGroup loops;
@@ -119,6 +131,7 @@ final class TcpNetwork implements Network {
                                 NettyShard.of(channel, shards), handshake, protocol));
                   }
                 });
+    setKeepalive(bootstrap);
     Channel channel = bind(bootstrap, endpoint);
     channels.add(channel);
     return new Listener() {
@@ -132,6 +145,21 @@ final class TcpNetwork implements Network {
         channel.close();
       }
     };
+  }
+
+  private static void setKeepalive(ServerBootstrap bootstrap) {
+    if (Epoll.isAvailable()) {
+      bootstrap
+          .childOption(EpollChannelOption.TCP_KEEPIDLE, KEEPALIVE_SECONDS)
+          .childOption(EpollChannelOption.TCP_KEEPINTVL, KEEPALIVE_SECONDS)
+          .childOption(EpollChannelOption.TCP_KEEPCNT, KEEPALIVE_COUNT);
+    } else {
+      bootstrap
+          .childOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), KEEPALIVE_SECONDS)
+          .childOption(
+              NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), KEEPALIVE_SECONDS)
+          .childOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), KEEPALIVE_COUNT);
+    }
   }
 
   private TlsHandshake offerTls(Channel channel) {

@@ -79,6 +79,7 @@ public record ClientParts(
         new Clients(
             environment,
             node.settings(),
+            node.hostId(),
             node.self().nativeTransport(),
             queries,
             data.coordinator()::nextTimestampMicros,

@@ -17,6 +17,7 @@ import io.quorate.protocol.Response.StatusEvent.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -43,6 +44,7 @@ public final class Clients {
   public Clients(
       Environment environment,
       NodeSettings settings,
+      UUID hostId,
       Endpoint ownAddress,
       Queries queries,
       LongSupplier timestamps,
@@ -56,6 +58,7 @@ public final class Clients {
         new CqlServer(
             environment,
             config.clusterName(),
+            hostId,
             queries::newAdmission,
             timestamps,
             requestMemory,

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -62,6 +63,7 @@ public final class CqlServer {
   private final Environment environment;
   private final Processor processor;
   private final String clusterName;
+  private final String hostId;
   private final LongSupplier timestamps;
   private final MemoryBudget memory;
   private final List<ShardStats> stats;
@@ -131,6 +133,7 @@ public final class CqlServer {
   CqlServer(
       Environment environment,
       String clusterName,
+      UUID hostId,
       Processor processor,
       LongSupplier timestamps,
       MemoryBudget memory,
@@ -140,6 +143,7 @@ public final class CqlServer {
     this.environment = environment;
     this.processor = processor;
     this.clusterName = clusterName;
+    this.hostId = hostId.toString();
     this.timestamps = timestamps;
     this.memory = memory;
     this.limits = limits;
@@ -274,6 +278,7 @@ public final class CqlServer {
             .options());
     options.put(QueryParameters.CLOCK_OPTION, List.of(Long.toString(timestamps.getAsLong())));
     options.put(QueryParameters.CLUSTER_OPTION, List.of(clusterName));
+    options.put(QueryParameters.HOST_OPTION, List.of(hostId));
     return new Response.Supported(options);
   }
 

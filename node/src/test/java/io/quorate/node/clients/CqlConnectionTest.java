@@ -314,6 +314,7 @@ class CqlConnectionTest {
         new CqlServer(
             world.addHost(ENDPOINT.host(), 1).boot(),
             "test",
+            new UUID(0, 1),
             (connection, memory) ->
                 new Admission.Anonymous((request, answer) -> unanswered.add(answer)),
             () -> 0,
