@@ -43,6 +43,9 @@ public final class CertificateAuthority {
   /** A certificate is valid this long before it was issued, because clocks differ. */
   private static final Duration LEEWAY = Duration.ofHours(1);
 
+  /** The end of a certificate that never expires (RFC 5280, section 4.1.2.5). */
+  static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
+
   private final CertifiedKey own;
 
   private CertificateAuthority(CertifiedKey own) {
@@ -58,7 +61,7 @@ public final class CertificateAuthority {
     }
     // Two authorities are trusted at once while one replaces the other, so their names differ.
     String name = "Quorate CA %08x".formatted(new SecureRandom().nextInt());
-    CertifiedKey created = selfSigned(name, newKeys());
+    CertifiedKey created = selfSigned(name, newKeys(), Instant.now().plus(OWN_VALIDITY));
     created.write(directory, "ca");
     return new CertificateAuthority(created);
   }
@@ -104,12 +107,14 @@ public final class CertificateAuthority {
   private CertifiedKey issue(
       X500Name subject, List<GeneralName> names, Duration validity, KeyPurposeId... purposes)
       throws IOException {
+    Instant now = Instant.now();
+    NettyTls.checkDates("ca.crt", own.chain());
     KeyPair keys = newKeys();
     X500Name issuer =
         X500Name.getInstance(own.certificate().getSubjectX500Principal().getEncoded());
     try {
       X509v3CertificateBuilder draft =
-          draft(issuer, subject, keys, validity)
+          draft(issuer, subject, keys, now.minus(LEEWAY), now.plus(validity))
               .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
               .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
               .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes))
@@ -127,12 +132,15 @@ public final class CertificateAuthority {
     }
   }
 
-  /** Returns a certificate that is its own issuer. */
-  static CertifiedKey selfSigned(String name, KeyPair keys) throws IOException {
+  /**
+   * Returns a certificate that is its own issuer. It is valid since 1970, because the clock may be
+   * ahead now.
+   */
+  static CertifiedKey selfSigned(String name, KeyPair keys, Instant until) throws IOException {
     KeyUsage usage = new KeyUsage(KeyUsage.keyCertSign | KeyUsage.digitalSignature);
     try {
       X509v3CertificateBuilder draft =
-          draft(named(name), named(name), keys, OWN_VALIDITY)
+          draft(named(name), named(name), keys, Instant.EPOCH, until)
               .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
               .addExtension(Extension.keyUsage, true, usage);
       return sign(draft, keys.getPrivate(), keys);
@@ -156,14 +164,13 @@ public final class CertificateAuthority {
   }
 
   private static X509v3CertificateBuilder draft(
-      X500Name issuer, X500Name subject, KeyPair keys, Duration validity)
+      X500Name issuer, X500Name subject, KeyPair keys, Instant from, Instant until)
       throws IOException, GeneralSecurityException {
-    Instant now = Instant.now();
     return new JcaX509v3CertificateBuilder(
             issuer,
             new BigInteger(127, new SecureRandom()),
-            Date.from(now.minus(LEEWAY)),
-            Date.from(now.plus(validity)),
+            Date.from(from),
+            Date.from(until),
             subject,
             keys.getPublic())
         .addExtension(

@@ -75,7 +75,7 @@ final class NettyTls implements Tls {
     CertifiedKey own = null;
     if (certificate != null && key != null) {
       own = CertifiedKey.parse(certificate, key);
-      checkDates(certificate, own.chain());
+      checkDates(certificate.toString(), own.chain());
     }
     try {
       SslContext fromClients = own == null ? null : fromClients(own, keys.clientIssuers());
@@ -91,7 +91,7 @@ final class NettyTls implements Tls {
     }
   }
 
-  private static void checkDates(Pem file, List<X509Certificate> chain) throws IOException {
+  static void checkDates(String file, List<X509Certificate> chain) throws IOException {
     Instant now = Instant.now();
     for (X509Certificate each : chain) {
       Instant from = each.getNotBefore().toInstant();
@@ -100,7 +100,11 @@ final class NettyTls implements Tls {
         throw new IOException(file + " has a certificate that expired at " + until + ": renew it");
       }
       if (now.isBefore(from)) {
-        throw new IOException(file + " has a certificate that is not valid before " + from);
+        throw new IOException(
+            file
+                + " has a certificate that is not valid before "
+                + from
+                + ": correct the clock of this machine, or issue it again under a correct clock");
       }
     }
   }

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A certificate that proves the knowledge of the cluster's secret. A node generates a key,
  *       and writes {@code HMAC-SHA256(secret, public key)} into the common name of a self-signed
  *       certificate. A copy of the certificate is useless, because the TLS handshake also demands a
- *       signature by the private key. The secret itself is never sent.
+ *       signature by the private key. The secret itself is never sent. Such a certificate is valid
+ *       at all times, so no wrong clock locks a node out.
  * </ul>
  *
  * <p>Addresses are not checked: they change, and each node may do everything anyway.
@@ -57,7 +58,8 @@ final class NodeTrust extends X509ExtendedTrustManager {
   /** Returns a new key whose certificate proves the knowledge of a secret. */
   static CertifiedKey prove(String secret) throws IOException, GeneralSecurityException {
     KeyPair keys = CertificateAuthority.newKeys();
-    return CertificateAuthority.selfSigned(proof(secret, keys.getPublic()), keys);
+    return CertificateAuthority.selfSigned(
+        proof(secret, keys.getPublic()), keys, CertificateAuthority.NEVER);
   }
 
   private static String proof(String secret, PublicKey key) throws GeneralSecurityException {

@@ -113,7 +113,9 @@ class ClientTlsTest {
     // The forger's authority has the name of ours. Otherwise the JDK would send no certificate.
     String name = NodeTrust.subject(PemFiles.certificates(caFile()).getFirst(), "CN").getFirst();
     Path forger = ours.directory().resolve("forger");
-    CertificateAuthority.selfSigned(name, CertificateAuthority.newKeys()).write(forger, "ca");
+    CertificateAuthority.selfSigned(
+            name, CertificateAuthority.newKeys(), CertificateAuthority.NEVER)
+        .write(forger, "ca");
     for (CertifiedKey own :
         List.of(
             ours.authority().client("shop", EXPIRED),

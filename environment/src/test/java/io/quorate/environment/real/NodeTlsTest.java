@@ -93,7 +93,8 @@ class NodeTlsTest {
     String overheard = NodeTrust.subject(proof.certificate(), "CN").getFirst();
     attack(
         node,
-        CertificateAuthority.selfSigned(overheard, CertificateAuthority.newKeys()),
+        CertificateAuthority.selfSigned(
+            overheard, CertificateAuthority.newKeys(), CertificateAuthority.NEVER),
         "TLSv1.3");
     sendUntilClosed(connect(node), stream("plaintext"));
     sendUntilClosed(connect(node), "\026\003\001\000\005hello, garbage".getBytes(ISO_8859_1));

@@ -161,12 +161,23 @@ public final class KeyReloader {
     if (certificate != null && expiresSoon(certificate)) {
       problems.add(
           Alert.CERTIFICATE_EXPIRES.because(
-              "the certificate '%s' is valid only until %s"
+              "the certificate '%s' %s %s"
                   .formatted(
                       certificate.getSubjectX500Principal().getName(),
+                      hasExpired()
+                          ? "fails all new connections, because it expired at"
+                          : "is valid only until",
                       certificate.getNotAfter().toInstant())));
     }
     return problems;
+  }
+
+  /** Returns whether the certificate in use, or one of its issuers, has expired. */
+  public boolean hasExpired() {
+    X509Certificate certificate = firstToExpire;
+    return certificate != null
+        && environment.clock().wallSeconds()
+            > certificate.getNotAfter().toInstant().getEpochSecond();
   }
 
   private boolean expiresSoon(X509Certificate certificate) {
