@@ -21,17 +21,19 @@ COPY quorate docker/entrypoint.sh docker/healthcheck.sh /opt/quorate/
 COPY docs/monitoring /opt/quorate/monitoring
 ENV JAVA_HOME=/opt/jre PATH=$PATH:/opt/quorate
 # Tools for Cassandra call its shell and nodetool by name, such as the CassandraContainer of Testcontainers.
+# Any other user that a container is given belongs to group 0.
 RUN mkdir -p /var/lib/quorate /var/backups/quorate /etc/quorate \
     && printf '#!/bin/sh\nexec quorate shell "$@"\n' > /opt/quorate/cqlsh \
     && printf '#!/bin/sh\nexec quorate nodetool "$@"\n' > /opt/quorate/nodetool \
     && chmod 755 /opt/quorate/*.sh /opt/quorate/cqlsh /opt/quorate/nodetool \
     && (getent passwd 999 >/dev/null || echo 'quorate:x:999:999::/var/lib/quorate:/bin/false' >> /etc/passwd) \
-    && chmod 750 /var/backups/quorate \
-    && chown 999:999 /var/lib/quorate /var/backups/quorate /etc/quorate
+    && chmod 770 /var/lib/quorate /var/backups/quorate && chmod 775 /etc/quorate \
+    && chown 999:0 /var/lib/quorate /var/backups/quorate /etc/quorate
 # Optional: without the cache a server takes twice as long to start. A slow machine may not make it.
 RUN timeout 600 quorate startup-cache \
     || { tail -n 40 /opt/quorate/quorate.aot.log; echo "the image has no startup cache"; }
 USER 999
+ENV HOME=/var/lib/quorate
 VOLUME /var/lib/quorate
 EXPOSE 7000 7080 9042
 # No start period: during it, Docker checks only every five seconds. The retries cover the start.

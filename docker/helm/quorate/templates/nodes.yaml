@@ -7,7 +7,7 @@ spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: {{ .Values.replicas }}
   podManagementPolicy: Parallel # the first start waits until all seeds are running
-  minReadySeconds: 10 # the other nodes notice that a node is back, before the next one restarts
+  minReadySeconds: 10 # drivers connect to a node that is back, before the next one restarts
   selector:
     matchLabels: {{- include "quorate.nodes" . | nindent 6 }}
   template:
@@ -72,6 +72,7 @@ spec:
           startupProbe:
             httpGet: {path: /health/live, port: admin}
             periodSeconds: 2
+            timeoutSeconds: 2
             failureThreshold: 450
           livenessProbe:
             httpGet: {path: /health/live, port: admin}
@@ -88,11 +89,13 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorate}
             - {name: secrets, mountPath: /etc/quorate, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
             {{- if .Values.rackFromZone }}
             - {name: zone, mountPath: /run/zone, readOnly: true}
             {{- end }}
       volumes:
         - {{- include "quorate.secrets" . | nindent 10 }}
+        - {name: tmp, emptyDir: {}} # for native libraries, also when the data disk is full
         {{- if .Values.rackFromZone }}
         - {name: zone, emptyDir: {}}
         - name: kubernetes-api

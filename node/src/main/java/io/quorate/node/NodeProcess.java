@@ -9,7 +9,9 @@ import io.quorate.environment.FileSystem;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.real.ImpairedEnvironment;
 import io.quorate.environment.real.Impairment;
+import io.quorate.environment.real.NativeLibraries;
 import io.quorate.environment.real.PrivateFiles;
+import io.quorate.environment.real.QueuedOutput;
 import io.quorate.environment.real.RealEnvironment;
 import io.quorate.node.config.AuditSettings;
 import io.quorate.node.config.ConfigFile;
@@ -21,8 +23,11 @@ import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.Problem;
 import io.quorate.sstable.table.CompressionSettings;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +35,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +54,17 @@ public final class NodeProcess {
   private static final long STOP_SECONDS = 30;
   private static final String PASSWORD_FILE = "superuser-password";
   private static final String NAME_CACHE_SECONDS = "1";
+
+  /** A collector of logs may pause for seconds. One that has stopped must not prevent the exit. */
+  private static final Duration LAST_LINES = Duration.ofSeconds(5);
+
+  /** The same for a node that has failed, whose other threads go on meanwhile. */
+  private static final Duration LAST_LINES_OF_FAILURE = Duration.ofSeconds(2);
+
+  private static final QueuedOutput OUT =
+      QueuedOutput.to(new FileOutputStream(FileDescriptor.out), "stdout");
+  private static final QueuedOutput ERR =
+      QueuedOutput.to(new FileOutputStream(FileDescriptor.err), "stderr");
 
   private NodeProcess() {}
 
@@ -68,9 +85,18 @@ public final class NodeProcess {
     if (Boolean.getBoolean("quorate.ends.with.parent")) {
       endWithParent();
     }
-    logStart(Path.of(arguments[0]), config);
-    warnOfMachine(config);
-    run(config);
+    // The log and all libraries write to these two.
+    System.setOut(new PrintStream(OUT, true, System.out.charset()));
+    System.setErr(new PrintStream(ERR, true, System.err.charset()));
+    try {
+      logStart(Path.of(arguments[0]), config);
+      loadLibraries(config.dataDirectory());
+      warnOfMachine(config);
+      run(config);
+    } catch (RuntimeException | Error e) {
+      log.error("the start failed", e);
+      halt("this node cannot start: " + e);
+    }
   }
 
   private static NodeConfig read(Path file) {
@@ -156,6 +182,9 @@ public final class NodeProcess {
     MachineCheck check = new MachineCheck(config, Machine.current());
     List<Problem> problems = new ArrayList<>();
     check.memory().ifPresent(problems::add);
+    check
+        .libraries(NativeLibraries.missing(!config.security().tls().isOff()))
+        .ifPresent(problems::add);
     check.heapForShards().or(check::heapForBudgets).ifPresent(problems::add);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
       check.openFiles(unix.getMaxFileDescriptorCount(), neededFiles).ifPresent(problems::add);
@@ -188,6 +217,9 @@ public final class NodeProcess {
                 .getTotalSwapSpaceSize())
         .ifPresent(problems::add);
     check.authorityKey(Files::exists).ifPresent(problems::add);
+    for (QueuedOutput output : List.of(OUT, ERR)) {
+      check.logOutput(output.lostLines(), output.blocked()).ifPresent(problems::add);
+    }
     Path backups = config.backups().directory();
     try {
       check
@@ -216,28 +248,25 @@ public final class NodeProcess {
     return Files.getFileStore(existing);
   }
 
-  /**
-   * Without this library, the node would stop at its first strong compression. Hardened machines
-   * let no program run from the temporary directory, so the data directory is tried too.
-   */
-  private static void loadZstandard(FileSystem files, Path dataDirectory) {
+  /** Without Zstandard, the node would stop at its first strong compression. */
+  private static void loadLibraries(Path dataDirectory) {
+    NativeLibraries.prepare(dataDirectory);
     String failure = CompressionSettings.loadZstandard();
     if (failure != null) {
-      try {
-        files.createDirectories(dataDirectory);
-        System.setProperty("ZstdTempFolder", dataDirectory.toAbsolutePath().toString());
-        failure = CompressionSettings.loadZstandard();
-      } catch (IOException e) {
-        failure = FileFailure.describe(e);
-      }
+      halt("cannot load the library of Zstandard: " + failure + ". " + MachineCheck.LIBRARY_ADVICE);
     }
-    if (failure != null) {
-      System.err.println(
-          "cannot load the library of Zstandard: "
-              + failure
-              + ". Name a directory from which programs may run:"
-              + " QUORATE_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY");
-      System.exit(1);
+  }
+
+  /**
+   * Ends the process without a drain. The reason is the last line, if both outputs are one file.
+   */
+  private static void halt(String why) {
+    try {
+      OUT.awaitWritten(LAST_LINES_OF_FAILURE.minus(OUT.blocked()));
+      System.err.println(why);
+      ERR.awaitWritten(LAST_LINES_OF_FAILURE.minus(ERR.blocked()));
+    } finally {
+      Runtime.getRuntime().halt(1);
     }
   }
 
@@ -246,7 +275,7 @@ public final class NodeProcess {
     Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
     Security.setProperty("networkaddress.cache.negative.ttl", NAME_CACHE_SECONDS);
     RealEnvironment world = new RealEnvironment(config.shards(), NodeProcess::taskFailed);
-    loadZstandard(world.environment().files(), config.dataDirectory());
+
     Node node =
         new Node(
             impairIfAsked(world.environment()),
@@ -270,11 +299,21 @@ public final class NodeProcess {
 
               @Override
               public void failed(String why) {
-                System.err.println(why);
-                Runtime.getRuntime().halt(1);
+                halt(why);
               }
             });
-    node.checkMachineWith(neededFiles -> problemsInProduction(config, neededFiles));
+    node.checkMachineWith(
+        new MachineCheck.Inspection() {
+          @Override
+          public List<Problem> problems(long neededFiles) {
+            return problemsInProduction(config, neededFiles);
+          }
+
+          @Override
+          public long lostLogLines() {
+            return OUT.lostLines() + ERR.lostLines();
+          }
+        });
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, world), "stop"));
     node.start();
     waitForever();
@@ -286,8 +325,7 @@ public final class NodeProcess {
     try {
       return file == null ? real : new ImpairedEnvironment(real, Path.of(file)).environment();
     } catch (IOException e) {
-      System.err.println(e.getMessage());
-      System.exit(1);
+      halt(String.valueOf(e.getMessage()));
       return real;
     }
   }
@@ -334,6 +372,8 @@ public final class NodeProcess {
       Thread.currentThread().interrupt();
     }
     world.close();
+    OUT.awaitWritten(LAST_LINES);
+    ERR.awaitWritten(LAST_LINES);
   }
 
   /**
@@ -346,8 +386,8 @@ public final class NodeProcess {
       return;
     }
     try {
-      System.err.println("this node stops because its state may be inconsistent: " + failure);
       log.error("a task failed", failure);
+      halt("this node stops because its state may be inconsistent: " + failure);
     } finally {
       // Must happen even if there is no memory left for the messages.
       Runtime.getRuntime().halt(1);

@@ -21,6 +21,8 @@
  *       experiments, as an {@link io.quorate.environment.real.Impairment} says.
  *   <li>{@code S3Store}: object storage, with {@code S3Upload} and {@code S3Download}.
  *   <li>{@code ExternalCommand}: commands of the operator.
+ *   <li>{@link io.quorate.environment.real.NativeLibraries}: the place from which they load.
+ *   <li>{@link io.quorate.environment.real.QueuedOutput}: a standard output that never blocks.
  * </ul>
  */
 @NullMarked

@@ -47,7 +47,7 @@ public final class AdminPort {
     AdminAccess access = new AdminAccess(parts.access().authenticator(), parts.access().audit());
     this.server =
         new AdminServer(environment.shards().count(), node.config().adminHostNames(), access);
-    new StatusApi(parts, problems).addTo(server);
+    new StatusApi(parts, problems, machine == null ? () -> 0 : machine::lostLogLines).addTo(server);
     server.post(
         "/v1/drain", (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
     server.post(
@@ -58,6 +58,7 @@ public final class AdminPort {
               environment.shards().get(0).schedule(REPLY_NANOS, node.life()::requestExit);
             }));
     ClusterRoutes cluster = new ClusterRoutes(node, problems.thread(), server);
+    new HealthApi(parts, new Reachability(node, cluster)).addTo(server);
     new OverviewApi(parts, problems).addTo(server, cluster);
     new HistoryApi(environment.clock(), parts.data().clock(), history, problems.thread())
         .addTo(cluster);

@@ -281,6 +281,17 @@ final class ClusterRoutes {
     reply.send(response);
   }
 
+  /** Adds a route that only other nodes call. */
+  void addForNodes(String name, Route route) {
+    routes.put(name, route);
+  }
+
+  /** Calls a route of {@link #addForNodes} at another node. The answer may never come. */
+  void ask(
+      NodeInfo to, String name, Map<String, String> parameters, Callback<String, String> answer) {
+    ask(to, new Question(name, parameters, null), answer);
+  }
+
   /** Asks a node. Called on the first shard. The answer may come on any thread, or never. */
   private void ask(NodeInfo to, Question question, Callback<String, String> answer) {
     if (to.hostId().equals(node.hostId())) {

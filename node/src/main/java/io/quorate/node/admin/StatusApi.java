@@ -40,6 +40,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * The state of this node and of its cluster.
  *
  * <pre>
- *   GET  /health/live  /health/ready  /metrics
+ *   GET  /metrics
  *   GET  /v1/status?keyspace=  /v1/info  /v1/ring?keyspace=  /v1/describecluster
  *        /v1/gossip  /v1/version  /v1/seeds  /v1/hints
  *   POST /v1/hints/delivery?paused=    pauses or resumes the delivery of hints
@@ -62,10 +63,12 @@ final class StatusApi {
   private final NodeCore node;
   private final ProblemWatch problems;
 
+  private final LongSupplier lostLogLines;
   private final long startedNanos;
   private volatile @Nullable Metrics metrics;
 
-  StatusApi(NodeParts parts, ProblemWatch problems) {
+  StatusApi(NodeParts parts, ProblemWatch problems, LongSupplier lostLogLines) {
+    this.lostLogLines = lostLogLines;
     this.node = parts.core();
     this.parts = parts;
     this.problems = problems;
@@ -74,8 +77,7 @@ final class StatusApi {
   }
 
   void addTo(AdminServer server) {
-    server.get("/health/live", (request, reply) -> reply.accept(live()));
-    server.get("/health/ready", (request, reply) -> reply.accept(ready()));
+
     server.get("/metrics", (request, reply) -> reply.accept(metrics()));
     server.get(
         "/v1/status",
@@ -106,35 +108,11 @@ final class StatusApi {
     server.post("/v1/hints/truncate", this::truncateHints);
   }
 
-  private static Reply live() {
-    return Reply.text(200, "live\n");
-  }
-
-  /**
-   * Ready means joined, serving clients, and accepting writes. A rolling update should stop at a
-   * node whose disk is full or hanging.
-   */
-  private Reply ready() {
-    if (!node.life().isNormal()) {
-      return Reply.text(503, "not ready: " + node.life().state() + "\n");
-    }
-    if (!parts.isServing()) {
-      return Reply.text(503, "not ready: the port for clients is closed\n");
-    }
-    if (node.engine().status().isDiskHanging()) {
-      return Reply.text(503, "not ready: the disk is hanging\n");
-    }
-    String refusal = node.engine().status().writeRefusal();
-    return refusal == null
-        ? Reply.text(200, "ready\n")
-        : Reply.text(503, "not ready: writes are refused: " + refusal + "\n");
-  }
-
   private Reply metrics() {
     Metrics known = metrics;
     if (known == null) {
       // Created on the first request: many nodes are never scraped, and this keeps the start fast.
-      known = new Metrics(parts, problems);
+      known = new Metrics(parts, problems, lostLogLines);
       metrics = known;
     }
     return new Reply(200, "text/plain; version=0.0.4; charset=utf-8", known.scrape());

@@ -17,7 +17,8 @@
  * <p>Requests:
  *
  * <ul>
- *   <li>{@code StatusApi}: health, metrics, the state of the node and of its cluster.
+ *   <li>{@code HealthApi}: the probes. {@code Reachability} checks the links for them.
+ *   <li>{@code StatusApi}: metrics, the state of the node and of its cluster.
  *   <li>{@code OverviewApi}: the metrics and statements of all nodes, and the console for browsers
  *       ({@code ConsolePage}).
  *   <li>{@code CheckupApi}: the production checklist.

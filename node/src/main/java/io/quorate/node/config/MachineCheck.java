@@ -5,6 +5,7 @@ import io.quorate.environment.Messaging;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.node.state.Problem;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,12 @@ import org.jspecify.annotations.Nullable;
  * replica.
  */
 public final class MachineCheck {
+  public static final String LIBRARY_ADVICE =
+      "Name a directory from which programs may run: QUORATE_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY";
+
+  /** The same time after which a disk counts as hanging. */
+  private static final long BLOCKED_LOG_SECONDS = 10;
+
   private static final long LEAST_OPEN_FILES = 10_000;
 
   /** For the code and the threads of the JVM. */
@@ -38,9 +45,12 @@ public final class MachineCheck {
   private static final Pattern HEAP_OPTION =
       Pattern.compile("^-(Xmx|XX:Max(HeapSize|RAMPercentage))");
 
-  /** Runs the checks on the real machine. Blocks. */
+  /** The real machine and process of a node. */
   public interface Inspection {
+    /** Runs the checks. Blocks. */
     List<Problem> problems(long neededFiles);
+
+    long lostLogLines();
   }
 
   private final NodeConfig config;
@@ -146,6 +156,26 @@ public final class MachineCheck {
         "heap",
         "the size of the heap is left to the JVM",
         "Set QUORATE_HEAP (package: in /etc/quorate/quorate.env), and restart the node.");
+  }
+
+  /** Checks that all native libraries are loaded. */
+  public Optional<Problem> libraries(List<String> missing) {
+    return problemIf(
+        !missing.isEmpty(),
+        "native-libraries",
+        "slower Java code replaces " + String.join(" and ", missing),
+        LIBRARY_ADVICE);
+  }
+
+  /** Checks the standard output, or the standard error. */
+  public Optional<Problem> logOutput(long lostLines, Duration blocked) {
+    return problemIf(
+        lostLines > 0 || blocked.toSeconds() >= BLOCKED_LOG_SECONDS,
+        "log-output",
+        lostLines > 0
+            ? lostLines + " lines of the log were lost since the start"
+            : "the output of the log is blocked",
+        "Check the program or the disk that takes the output of the node.");
   }
 
   public Optional<Problem> swap(long swapBytes) {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
@@ -33,7 +34,7 @@ public final class Metrics {
   private final NodeParts parts;
   private final NodeCore node;
 
-  public Metrics(NodeParts parts, ProblemWatch problems) {
+  public Metrics(NodeParts parts, ProblemWatch problems, LongSupplier lostLogLines) {
     this.node = parts.core();
 
     this.parts = parts;
@@ -45,6 +46,10 @@ public final class Metrics {
     diskMetrics();
     taskMetrics();
     gauge("quorate.heap.used.bytes", "Used part of the Java heap", n -> usedHeap());
+    counter(
+        "quorate.log.lost.lines",
+        "Lines of the log that a blocked or failing output has lost",
+        _ -> lostLogLines.getAsLong());
     ProcessMetrics.addTo(registry, problems.machine());
     registry
         .getPrometheusRegistry()

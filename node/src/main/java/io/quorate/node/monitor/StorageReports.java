@@ -50,7 +50,7 @@ public final class StorageReports implements StorageEvents {
   }
 
   /** Returns whether a sync of the commit log failed. Writes are then refused until a restart. */
-  boolean isPoisoned() {
+  public boolean isPoisoned() {
     return poisoned;
   }
 

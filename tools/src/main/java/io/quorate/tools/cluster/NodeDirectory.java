@@ -204,11 +204,11 @@ public final class NodeDirectory {
         loginAt(config.listenAddress(), config.adminPort()).credentials());
   }
 
-  /** Asks whether the node is ready. That needs neither a login nor TLS. */
+  /** Asks whether the node serves clients. That needs neither a login nor TLS. */
   AdminClient.Answer readiness() {
     NodeConfig config = config();
     return new AdminClient(config.listenAddress(), config.adminPort(), (int) ADMIN_LIMIT.toMillis())
-        .ask("GET", "/health/ready", Map.of());
+        .ask("GET", "/health/ready", Map.of("for", "clients"));
   }
 
   /** Returns the files that the configuration names for a port; none if it is not this node's. */

@@ -148,6 +148,8 @@ class KubernetesTest {
         .hasSize(2)
         .allSatisfy(service -> {
           assertThat(service.getSpec().getSelector()).isEqualTo(labels);
+          // Clients must find a node that is cut off, and nodes one that starts.
+          assertThat(service.getSpec().getPublishNotReadyAddresses()).isTrue();
           for (ServicePort port : service.getSpec().getPorts()) {
             assertThat(port.getPort()).isEqualTo(port(port.getName()));
           }

@@ -1,0 +1,137 @@
+package io.quorate.node.admin;
+
+import io.quorate.environment.Callback;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.node.core.NodeCore;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether the other nodes can rely on this one, so that the next node may be restarted.
+ *
+ * <ol>
+ *   <li>This node reaches at least half of the nodes of its data centre, itself included. If that
+ *       has fewer than three nodes, the whole cluster counts.
+ *   <li>Since then, each other node has answered that it sees this node as up. Nodes that are down
+ *       are awaited only for a while after the start.
+ * </ol>
+ *
+ * <p>The second condition has to hold once. Otherwise one node that is half alive would make all
+ * others unready. No node waits for the readiness of another, so a cluster can start from cold.
+ * Nothing is sent without a probe. Owned by the first shard.
+ */
+final class Reachability {
+  private static final String ROUTE = "sees-as-up";
+
+  /** A node may only seem down, because DNS caches have its old address for 30 seconds. */
+  private static final long DOWN_GRACE_NANOS = TimeUnit.SECONDS.toNanos(45);
+
+  /** Probes often have a limit of one second. A later answer counts for the next probe. */
+  private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final NodeCore node;
+  private final ClusterRoutes cluster;
+  private final long startedNanos;
+  private final Set<UUID> confirmed = new TreeSet<>();
+  private final List<Consumer<@Nullable String>> probes = new ArrayList<>();
+  private boolean wasConfirmedByAll;
+
+  /** Adds a route, so it must be created before the messaging starts. */
+  Reachability(NodeCore node, ClusterRoutes cluster) {
+    this.node = node;
+    this.cluster = cluster;
+    this.startedNanos = node.clock().nanos();
+    cluster.addForNodes(
+        ROUTE,
+        AdminServer.json(request -> {
+          NodeInfo asking = node.metadata().member(UUID.fromString(request.required("node")));
+          return asking != null && reaches(asking);
+        }));
+  }
+
+  private boolean reaches(NodeInfo other) {
+    return node.isAlive(other.hostId()) && !node.internode().peers().isCutOff(other);
+  }
+
+  /**
+   * Gives a probe the reason why this node is not ready, or null. It names no addresses, because
+   * probes need no login.
+   */
+  void check(Consumer<@Nullable String> probe) {
+    Collection<NodeInfo> all = node.metadata().members();
+    List<NodeInfo> local =
+        all.stream().filter(each -> each.datacenter().equals(node.self().datacenter())).toList();
+    Collection<NodeInfo> counted = local.size() < 3 ? all : local;
+    long reached = counted.stream().filter(this::reaches).count();
+    if (2 * reached < counted.size()) {
+      confirmed.clear();
+      wasConfirmedByAll = false;
+      probe.accept("this node reaches only " + reached + " of " + counted.size() + " nodes");
+      return;
+    }
+    probes.add(probe);
+    List<NodeInfo> awaited = awaited();
+    if (awaited.isEmpty()) {
+      answerProbes();
+    } else if (probes.size() == 1) {
+      awaited.stream().filter(each -> node.isAlive(each.hostId())).forEach(this::ask);
+      node.shard().schedule(ROUND_NANOS, this::answerProbes);
+    }
+  }
+
+  private List<NodeInfo> awaited() {
+    if (wasConfirmedByAll) {
+      return List.of();
+    }
+    boolean awaitsDown = node.clock().nanos() - startedNanos < DOWN_GRACE_NANOS;
+    return node.metadata().members().stream()
+        .filter(each -> !each.hostId().equals(node.hostId()) && !confirmed.contains(each.hostId()))
+        .filter(each -> awaitsDown || node.isAlive(each.hostId()))
+        .toList();
+  }
+
+  private void ask(NodeInfo other) {
+    cluster.ask(
+        other,
+        ROUTE,
+        Map.of("node", node.hostId().toString()),
+        Callback.of(
+            seesAsUp -> {
+              if (Boolean.parseBoolean(seesAsUp.strip())) {
+                confirm(other);
+              }
+            },
+            // Release 0.3.0 lacks the route, but its refusal has made the round trip.
+            refusal -> confirm(other)));
+  }
+
+  private void confirm(NodeInfo other) {
+    confirmed.add(other.hostId());
+    if (awaited().isEmpty()) {
+      answerProbes();
+    }
+  }
+
+  private void answerProbes() {
+    if (probes.isEmpty()) {
+      return;
+    }
+    int missing = awaited().size();
+    wasConfirmedByAll = missing == 0;
+    String objection =
+        wasConfirmedByAll
+            ? null
+            : "waiting for " + missing + " of the other nodes to reach this node";
+    List<Consumer<@Nullable String>> answered = List.copyOf(probes);
+    probes.clear();
+    answered.forEach(probe -> probe.accept(objection));
+  }
+}
