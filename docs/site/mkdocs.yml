@@ -64,6 +64,7 @@ nav:
       - docs/internals/repair.md
       - docs/internals/change-feed.md
       - docs/internals/metadata.md
+      - docs/internals/connections.md
       - docs/internals/ownership.md
       - docs/internals/storage.md
       - docs/internals/backups.md

@@ -69,7 +69,7 @@ final class EpochBarrier extends TimeoutWheel.Entry {
       replicas
           .internode()
           .ask(
-              node.internode(),
+              node.address(),
               Verb.ADOPTED,
               replicas.nowNanos()
                   + replicas.internode().timeoutNanos(node, Verb.ADOPTED, TIMEOUT_NANOS),

@@ -76,7 +76,7 @@ public final class TraceLookup implements Traces {
       answer.failed(RequestFailure.unavailable(ConsistencyLevel.ONE, 1, 0));
     } else {
       internode.ask(
-          owner.internode(),
+          owner.address(),
           Verb.TRACE,
           out -> Wire.writeId(out, id),
           internode.epoch(),

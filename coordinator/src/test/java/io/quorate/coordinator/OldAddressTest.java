@@ -26,7 +26,7 @@ class OldAddressTest {
     Peer coordinator = nodes.peer(1);
     Peer gone = nodes.peer(3);
     gone.host.crash();
-    nodes.world.links().misdirect(gone.host.name(), nodes.peer(2).host.name());
+    nodes.world.links().setRecord(gone.host.name(), nodes.peer(2).host.name());
     RecordingCallback<Done, RequestFailure> all = coordinator.write(1, ConsistencyLevel.ALL);
     RecordingCallback<Done, RequestFailure> most = coordinator.write(2, ConsistencyLevel.QUORUM);
     nodes.run(2 * SimulatedReplicas.TIMEOUT_NANOS);

@@ -44,8 +44,10 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
+import io.quorate.environment.TlsMode;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -305,7 +307,7 @@ public final class SimulatedReplicas {
       environment
           .messaging()
           .start(
-              new Messaging.Identity("test", info.internode(), info.internode()),
+              new Messaging.Identity("test", info.hostId(), info.internode(), TlsMode.OFF),
               (from, message) -> {
                 messages++;
                 ByteBuf arrived = altered(from, message);
@@ -315,7 +317,7 @@ public final class SimulatedReplicas {
               });
     }
 
-    private void receive(Endpoint from, ByteBuf message) {
+    private void receive(NodeAddress from, ByteBuf message) {
       boolean isRequest = message.getByte(0) == 1;
       if (latenessNanos > 0 && isRequest) {
         environment
@@ -327,7 +329,7 @@ public final class SimulatedReplicas {
       }
     }
 
-    private @Nullable ByteBuf altered(Endpoint from, ByteBuf message) {
+    private @Nullable ByteBuf altered(NodeAddress from, ByteBuf message) {
       Verb verb = message.getByte(0) == 1 ? Verb.of(message.getByte(1)) : null;
       if (verb != Verb.PAXOS) {
         boolean isRead = verb == Verb.READ || verb == Verb.READ_DIGEST || verb == Verb.READ_RANGE;
@@ -337,10 +339,7 @@ public final class SimulatedReplicas {
       PaxosRequest sent = PaxosRequest.read(message.slice(head, message.readableBytes() - head));
       paxosRequests.add(sent.getClass());
       Peer sender =
-          peers.stream()
-              .filter(peer -> peer.info.internode().equals(from))
-              .findFirst()
-              .orElseThrow();
+          peers.stream().filter(peer -> peer.info.address().equals(from)).findFirst().orElseThrow();
       PaxosRequest arrived = alteration.alter(sender, this, sent);
       if (arrived == null) {
         return null;

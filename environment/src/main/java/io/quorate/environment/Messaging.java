@@ -2,12 +2,18 @@ package io.quorate.environment;
 
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Messages between nodes, without guarantee: a message can be delayed, duplicated, reordered or
  * lost, but not altered. A message is written to one connection only. So a message and its
  * duplicate never reach two processes, such as a node before and after a restart. A sender that
- * needs an answer sets a timeout. Safe for use from every shard.
+ * needs an answer sets a timeout.
+ *
+ * <p>A message for a host ID reaches that node or none, whichever node has the address. Only nodes
+ * of release 0.3.0 do not check this. Safe for use from every shard.
  */
 public interface Messaging {
 
@@ -36,7 +42,7 @@ public interface Messaging {
   /**
    * Starts to receive messages.
    *
-   * @param identity the name and address that this node sends to its peers
+   * @param identity the names and the address that this node sends to its peers
    * @param receiver called on one of the node's shards for each message
    * @throws IOException when the endpoint cannot be bound, with a message for the operator
    */
@@ -47,18 +53,18 @@ public interface Messaging {
    * together. Takes ownership of {@code message}. The message is dropped when the peer cannot be
    * reached or its queue is full.
    */
-  void send(Endpoint to, Traffic traffic, ByteBuf message);
+  void send(NodeAddress to, Traffic traffic, ByteBuf message);
 
   /** Sends a message of the class {@link Traffic#REQUESTS}. */
-  default void send(Endpoint to, ByteBuf message) {
+  default void send(NodeAddress to, ByteBuf message) {
     send(to, Traffic.REQUESTS, message);
   }
 
   /**
-   * As {@link #send(Endpoint, ByteBuf)}, for a message on which nobody waits: it may be sent with
-   * the next one to the same node, at most 20 ms later. This saves that node a wake-up.
+   * As {@link #send(NodeAddress, ByteBuf)}, for a message on which nobody waits: it may be sent
+   * with the next one to the same node, at most 20 ms later. This saves that node a wake-up.
    */
-  default void sendLater(Endpoint to, ByteBuf message) {
+  default void sendLater(NodeAddress to, ByteBuf message) {
     send(to, message);
   }
 
@@ -72,16 +78,36 @@ public interface Messaging {
    * The identity of a node in messages.
    *
    * @param cluster the cluster name; peers with another one are refused
+   * @param clusterId returns null until the node knows it. Peers with another one are refused
+   * @param process a random number, which tells this start of the node from all others
    * @param listen the address on which this node listens
-   * @param advertised the address at which peers reach this node; receivers see it as {@code from}
+   * @param advertised the address at which peers reach this node; receivers see it in {@code from}
    * @param tls with TLS, both nodes prove that they belong to the cluster, by the keys that were
    *     given to {@link Network#tls}
    */
-  record Identity(String cluster, Endpoint listen, Endpoint advertised, TlsMode tls) {
-    /** An identity without TLS. */
-    public Identity(String cluster, Endpoint listen, Endpoint advertised) {
-      this(cluster, listen, advertised, TlsMode.OFF);
+  record Identity(
+      String cluster,
+      Supplier<@Nullable UUID> clusterId,
+      UUID hostId,
+      long process,
+      Endpoint listen,
+      Endpoint advertised,
+      TlsMode tls,
+      RivalListener rivals) {
+    /** The identity of a node that never moves, in a cluster without an ID. */
+    public Identity(String cluster, UUID hostId, Endpoint address, TlsMode tls) {
+      this(cluster, () -> null, hostId, 0, address, address, tls, (_, _) -> {});
     }
+  }
+
+  /** Learns that a peer refuses this process, because it knows another one with its host ID. */
+  interface RivalListener {
+    /**
+     * Called on any thread. Must not block.
+     *
+     * @param isRunning whether the other process has answered since; otherwise it may have ended
+     */
+    void reported(Endpoint peer, boolean isRunning);
   }
 
   /** Receives messages. */
@@ -91,6 +117,6 @@ public interface Messaging {
      *
      * @param message valid during the call only; retain it to keep it
      */
-    void receive(Endpoint from, ByteBuf message);
+    void receive(NodeAddress from, ByteBuf message);
   }
 }

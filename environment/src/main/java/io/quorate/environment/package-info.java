@@ -15,7 +15,9 @@
  *       {@link io.quorate.environment.Histogram}: the number of values of each size.
  *   <li>{@link io.quorate.environment.Background}: threads for blocking work. {@link
  *       io.quorate.environment.Parallelism}: the threads of one long job.
- *   <li>{@link io.quorate.environment.Messaging}: messages between nodes.
+ *   <li>{@link io.quorate.environment.Messaging}: messages between nodes, which a {@link
+ *       io.quorate.environment.NodeAddress} names. {@code environment.connections} has the rules of
+ *       their connections.
  *   <li>{@link io.quorate.environment.Network}: byte streams to clients.
  *   <li>{@link io.quorate.environment.Tls}: the keys that encrypt messages and byte streams.
  *   <li>{@link io.quorate.environment.FileSystem}: files, with an explicit sync. {@code

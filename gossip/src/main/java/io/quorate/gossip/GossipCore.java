@@ -1,6 +1,7 @@
 package io.quorate.gossip;
 
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Randomness;
 import io.quorate.gossip.GossipMessage.Ack;
 import io.quorate.gossip.GossipMessage.Ack2;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +73,7 @@ final class GossipCore {
   /** How far a generation may be ahead of the wall time in seconds: more than any wrong clock. */
   private static final long GENERATION_LEAD = 1L << 44;
 
-  record Envelope(Endpoint to, GossipMessage message) {}
+  record Envelope(NodeAddress to, GossipMessage message) {}
 
   enum Change {
     /** The node is new, or has restarted. It does not count as alive yet. */
@@ -87,7 +89,7 @@ final class GossipCore {
   record Event(Change change, Member member) {}
 
   /** A ping that was sent on behalf of another member. */
-  private record Relay(Endpoint asker, long askersNonce, UUID target, long sinceNanos) {}
+  private record Relay(NodeAddress asker, long askersNonce, UUID target, long sinceNanos) {}
 
   private final GossipConfig config;
   private final Randomness random;
@@ -194,7 +196,7 @@ final class GossipCore {
     for (PeerState peer : peers.values()) {
       Member member = peer.member();
       if (peer.isUp() && member != null) {
-        send(member.endpoint(), new Ack2(sender(), List.of(all)));
+        send(member.address(), new Ack2(sender(), List.of(all)));
       }
     }
   }
@@ -239,7 +241,7 @@ final class GossipCore {
     }
   }
 
-  void receive(Endpoint from, GossipMessage message, long now) {
+  void receive(NodeAddress from, GossipMessage message, long now) {
     advanceTime(now);
     Sender sender = message.sender();
     PeerState known = peers.get(sender.hostId());
@@ -288,9 +290,9 @@ final class GossipCore {
    * Asks a node that gossips, but is down according to its state, for a later generation. The state
    * may be forged in a way that no digest shows.
    */
-  private void challenge(Endpoint from, PeerState peer) {
+  private void challenge(NodeAddress from, PeerState peer) {
     long latest =
-        peersAt(from).stream()
+        peersAt(from.endpoint()).stream()
             .mapToLong(other -> other.generation)
             .reduce(peer.generation, Math::max);
     send(from, new Ack(sender(), List.of(), List.of(new Digest(peer.hostId, latest + 1, 0, 0))));
@@ -317,12 +319,14 @@ final class GossipCore {
   private void round() {
     lastRoundNanos = nowNanos;
     self.heartbeat++;
-    List<Endpoint> up = new ArrayList<>();
-    List<Endpoint> down = new ArrayList<>();
+    List<NodeAddress> up = new ArrayList<>();
+    List<Member> down = new ArrayList<>();
     for (PeerState peer : peers.values()) {
       Member member = peer.member();
-      if (member != null) {
-        (peer.isUp() ? up : down).add(member.endpoint());
+      if (member != null && peer.isUp()) {
+        up.add(member.address());
+      } else if (member != null) {
+        down.add(member);
       }
     }
     Syn syn = new Syn(sender(), digests());
@@ -331,13 +335,15 @@ final class GossipCore {
     // Sometimes contact a member that is down, because it may be back. The chance rises with their
     // number.
     if (!down.isEmpty() && random.nextInt(upCount + 1) < down.size()) {
-      sendToSome(down, 1, syn);
+      Member member = down.get(random.nextInt(down.size()));
+      send(member.address(), syn);
+      send(NodeAddress.anyAt(member.endpoint()), syn); // a new node there may know no seed
     }
     // An address without a live member may lead to another partition of the cluster.
     if (upCount == 0) {
-      seeds.forEach(seed -> send(seed, syn));
-      List<Endpoint> others = unheard(contacts);
-      others.removeAll(seeds);
+      seeds.forEach(seed -> send(NodeAddress.anyAt(seed), syn));
+      List<NodeAddress> others = unheard(contacts);
+      others.removeIf(other -> seeds.contains(other.endpoint()));
       sendToSome(others, MAX_ASKED_CONTACTS, syn);
     } else if (random.nextInt(upCount + 1) == 0) {
       Set<Endpoint> all = new TreeSet<>(seeds);
@@ -347,15 +353,17 @@ final class GossipCore {
   }
 
   /** Returns the addresses at which no member is up. */
-  private List<Endpoint> unheard(Collection<Endpoint> addresses) {
+  private List<NodeAddress> unheard(Collection<Endpoint> addresses) {
     List<Endpoint> unheard = new ArrayList<>(addresses);
     unheard.remove(selfMember().endpoint());
     unheard.removeIf(address -> peersAt(address).stream().anyMatch(PeerState::isUp));
-    return unheard;
+    return unheard.stream()
+        .map(NodeAddress::anyAt)
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   /** Sends a message to random candidates, and removes them from the list. */
-  private void sendToSome(List<Endpoint> candidates, int count, GossipMessage message) {
+  private void sendToSome(List<NodeAddress> candidates, int count, GossipMessage message) {
     for (int i = 0; i < count && !candidates.isEmpty(); i++) {
       send(candidates.remove(random.nextInt(candidates.size())), message);
     }
@@ -368,7 +376,7 @@ final class GossipCore {
     return digests;
   }
 
-  private void onSyn(Endpoint from, Syn syn) {
+  private void onSyn(NodeAddress from, Syn syn) {
     List<Delta> deltas = new ArrayList<>();
     List<Digest> wanted = new ArrayList<>();
     Set<UUID> mentioned = HashSet.newHashSet(syn.digests().size());
@@ -418,7 +426,7 @@ final class GossipCore {
     }
   }
 
-  private void onAck(Endpoint from, Ack ack) {
+  private void onAck(NodeAddress from, Ack ack) {
     ack.deltas().forEach(this::learn);
     List<Delta> deltas = new ArrayList<>();
     for (Digest theirs : ack.wanted()) {
@@ -435,7 +443,7 @@ final class GossipCore {
     }
   }
 
-  private void onAck2(Endpoint from, Ack2 ack) {
+  private void onAck2(NodeAddress from, Ack2 ack) {
     boolean wasKnown = isKnown(ack.sender());
     ack.deltas().forEach(this::learn);
     if (!wasKnown && isKnown(ack.sender())) {
@@ -492,7 +500,7 @@ final class GossipCore {
       peer.heartbeat = delta.heartbeat();
       supersede(member.endpoint());
       // The node learns of this one at once, and its answer shows that it is alive.
-      send(member.endpoint(), new Ack(sender(), List.of(self.whole()), List.of(peer.digest())));
+      send(member.address(), new Ack(sender(), List.of(self.whole()), List.of(peer.digest())));
     } else {
       advance(peer, delta.heartbeat());
     }
@@ -615,18 +623,18 @@ final class GossipCore {
   /** Pings a suspect, and asks other members to ping it too (SWIM, section 3.1). */
   private void probe(PeerState suspect, Member member) {
     long nonce = random.nextLong();
-    send(member.endpoint(), new Ping(sender(), nonce));
-    List<Endpoint> helpers = new ArrayList<>();
+    send(member.address(), new Ping(sender(), nonce));
+    List<NodeAddress> helpers = new ArrayList<>();
     for (PeerState peer : peers.values()) {
       Member helper = peer.member();
       if (peer.liveness == Liveness.ALIVE && helper != null) {
-        helpers.add(helper.endpoint());
+        helpers.add(helper.address());
       }
     }
     sendToSome(helpers, config.probeHelpers(), new PingRequest(sender(), nonce, suspect.hostId));
   }
 
-  private void onPingRequest(Endpoint from, PingRequest request) {
+  private void onPingRequest(NodeAddress from, PingRequest request) {
     PeerState target = peers.get(request.target());
     Member member = target == null ? null : target.member();
     if (member == null || relays.size() >= MAX_RELAYS) {
@@ -634,7 +642,7 @@ final class GossipCore {
     }
     long nonce = random.nextLong();
     relays.put(nonce, new Relay(from, request.nonce(), request.target(), nowNanos));
-    send(member.endpoint(), new Ping(sender(), nonce));
+    send(member.address(), new Ping(sender(), nonce));
   }
 
   private void onPingAck(PingAck answer) {
@@ -702,8 +710,8 @@ final class GossipCore {
     return new Sender(self.hostId, self.generation, self.heartbeat);
   }
 
-  private void send(Endpoint to, GossipMessage message) {
-    if (!to.equals(selfMember().endpoint())) {
+  private void send(NodeAddress to, GossipMessage message) {
+    if (!to.endpoint().equals(selfMember().endpoint())) {
       outbox.add(new Envelope(to, message));
     }
   }

@@ -1,6 +1,7 @@
 package io.quorate.gossip;
 
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.NodeAddress;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Map;
@@ -67,6 +68,10 @@ public record Member(
   private static final String BUILT_VIEWS = "VIEWS";
   private static final String HEALTH = "HEALTH";
   static final String STATUS = "STATUS";
+
+  public NodeAddress address() {
+    return new NodeAddress(hostId, endpoint);
+  }
 
   /** Returns a copy with another load. */
   public Member withLoadBytes(long bytes) {

@@ -3,6 +3,7 @@ package io.quorate.gossip;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.gossip.GossipCore.Envelope;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
@@ -37,7 +37,7 @@ public final class Membership {
 
   /** Sends messages to other nodes, without guarantee. Called on the shard. */
   public interface Transport {
-    void send(Endpoint to, byte[] message);
+    void send(NodeAddress to, byte[] message);
   }
 
   /** Is told about changes of other nodes. Called on the shard, when queries show the change. */
@@ -78,7 +78,7 @@ public final class Membership {
   private final LogLimit warningLimit;
 
   private @Nullable Timer timer;
-  private BiConsumer<UUID, Endpoint> onDisowned = (_, _) -> {};
+  private Consumer<NodeAddress> onDisowned = _ -> {};
   private boolean isRunning;
 
   // Written on the shard, read from any thread.
@@ -126,9 +126,9 @@ public final class Membership {
 
   /**
    * Sets the task that runs whenever a node that has {@linkplain #forget forgotten} this one says
-   * so. It runs on the shard, and gets the sender's host id and address.
+   * so. It runs on the shard, and gets the sender.
    */
-  public void onDisowned(BiConsumer<UUID, Endpoint> task) {
+  public void onDisowned(Consumer<NodeAddress> task) {
     onShard(() -> onDisowned = task);
   }
 
@@ -152,7 +152,7 @@ public final class Membership {
   }
 
   /** Handles a message. Malformed messages are logged and dropped. */
-  public void receive(Endpoint from, byte[] message) {
+  public void receive(NodeAddress from, byte[] message) {
     onShard(() -> {
       if (!isRunning) {
         return;
@@ -164,7 +164,7 @@ public final class Membership {
         core.receive(from, decoded, environment.clock().nanos());
         if (decoded instanceof GossipMessage.Removed removed
             && removed.target().equals(core.self().hostId)) {
-          onDisowned.accept(removed.sender().hostId(), from);
+          onDisowned.accept(from);
         }
       } catch (GossipCodec.Malformed e) {
         if (warningLimit.permits()) {

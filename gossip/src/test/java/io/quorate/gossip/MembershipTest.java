@@ -7,6 +7,8 @@ import io.netty.buffer.Unpooled;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
+import io.quorate.environment.TlsMode;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.gossip.GossipMessage.Delta;
@@ -70,7 +72,7 @@ class MembershipTest {
       started.addListener(this);
       try {
         messaging.start(
-            new Messaging.Identity("test", endpoint, endpoint),
+            new Messaging.Identity("test", hostId, endpoint, TlsMode.OFF),
             (from, bytes) -> started.receive(from, ByteBufUtil.getBytes(bytes)));
       } catch (IOException e) {
         throw new IllegalStateException(e);
@@ -273,7 +275,7 @@ class MembershipTest {
     }
     // Others consider the paused node down soon, and then rarely send it messages.
     for (GossipCore.Envelope envelope : waiting.subList(0, 5)) {
-      observer.receive(endpoint(2), envelope.message(), now);
+      observer.receive(NodeAddress.anyAt(endpoint(2)), envelope.message(), now);
     }
     now = converse(observer, peer, now, 10 * SECOND);
     observer.takeEvents();
@@ -317,10 +319,10 @@ class MembershipTest {
       peer.tick(now);
       for (int trip = 0; trip < 3; trip++) {
         for (GossipCore.Envelope envelope : peer.takeMessages()) {
-          observer.receive(endpoint(2), envelope.message(), now);
+          observer.receive(NodeAddress.anyAt(endpoint(2)), envelope.message(), now);
         }
         for (GossipCore.Envelope envelope : observer.takeMessages()) {
-          peer.receive(endpoint(1), envelope.message(), now);
+          peer.receive(NodeAddress.anyAt(endpoint(1)), envelope.message(), now);
         }
       }
     }
@@ -443,7 +445,9 @@ class MembershipTest {
             new GossipMessage.Sender(victim.id, victim.generation, 0),
             List.of(
                 new GossipMessage.Delta(victim.id, victim.generation, 0, 0, new TreeMap<>(wrong))));
-    node(nodes, 1).membership.receive(victim.endpoint, GossipCodec.encode(report));
+    node(nodes, 1)
+        .membership
+        .receive(NodeAddress.anyAt(victim.endpoint), GossipCodec.encode(report));
     world.runFor(5 * SECOND);
 
     assertThat(node(nodes, 1).story).containsSubsequence("down n3", "up n3");
@@ -461,7 +465,8 @@ class MembershipTest {
   private static void tell(Node listener, List<Delta> deltas) {
     GossipMessage.Sender forger = new GossipMessage.Sender(new UUID(6, 6), 1, 1);
     listener.membership.receive(
-        endpoint(66), GossipCodec.encode(new GossipMessage.Ack2(forger, deltas)));
+        NodeAddress.anyAt(endpoint(66)),
+        GossipCodec.encode(new GossipMessage.Ack2(forger, deltas)));
   }
 
   @Test
@@ -526,8 +531,8 @@ class MembershipTest {
     SimulatedWorld world = new SimulatedWorld(12);
     GossipCore one = core(world, 1);
     GossipCore two = core(world, 2);
-    one.receive(endpoint(2), laterLifeOf(two), 0);
-    two.receive(endpoint(1), laterLifeOf(one), 0);
+    one.receive(NodeAddress.anyAt(endpoint(2)), laterLifeOf(two), 0);
+    two.receive(NodeAddress.anyAt(endpoint(1)), laterLifeOf(one), 0);
     converse(one, two, 0, 20 * SECOND);
 
     assertThat(one.peers()).singleElement().matches(PeerState::isUp);
@@ -603,7 +608,9 @@ class MembershipTest {
     SimulatedWorld world = new SimulatedWorld(14);
     Map<Integer, Node> nodes = cluster(world, 3);
     forgetStories(nodes);
-    node(nodes, 1).membership.receive(new Endpoint("n2", PORT), new byte[] {1, 2, 3});
+    node(nodes, 1)
+        .membership
+        .receive(NodeAddress.anyAt(new Endpoint("n2", PORT)), new byte[] {1, 2, 3});
     world.runFor(5 * SECOND);
 
     assertQuiet(nodes, world.seed());

@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.environment.NodeAddress;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
@@ -48,6 +49,7 @@ public final class ClusterMetadata {
           BackupState.NONE,
           TransactionState.NONE,
           ChangeFeeds.NONE,
+          null,
           null);
 
   private final long epoch;
@@ -62,6 +64,7 @@ public final class ClusterMetadata {
   private final TransactionState transactions;
   private final ChangeFeeds feeds;
   private final @Nullable Restore restore;
+  private final @Nullable UUID clusterId;
   private final UUID schemaVersion;
 
   /** Computed at the first use, so that a replay of many changes does not compute it for each. */
@@ -98,7 +101,8 @@ public final class ClusterMetadata {
       BackupState backups,
       TransactionState transactions,
       ChangeFeeds feeds,
-      @Nullable Restore restore) {
+      @Nullable Restore restore,
+      @Nullable UUID clusterId) {
     this(
         null,
         epoch,
@@ -112,7 +116,8 @@ public final class ClusterMetadata {
         backups,
         transactions,
         feeds,
-        restore);
+        restore,
+        clusterId);
   }
 
   /**
@@ -132,7 +137,8 @@ public final class ClusterMetadata {
       BackupState backups,
       TransactionState transactions,
       ChangeFeeds feeds,
-      @Nullable Restore restore) {
+      @Nullable Restore restore,
+      @Nullable UUID clusterId) {
     this.repairRounds = repairRounds;
     this.roles = roles;
     this.settings = settings;
@@ -140,6 +146,7 @@ public final class ClusterMetadata {
     this.transactions = transactions;
     this.feeds = feeds;
     this.restore = restore;
+    this.clusterId = clusterId;
     this.features = Collections.unmodifiableSortedSet(features);
     this.epoch = epoch;
     this.schemaEpoch = schemaEpoch;
@@ -175,6 +182,7 @@ public final class ClusterMetadata {
     TransactionState transactions = ClusterMetadata.this.transactions;
     ChangeFeeds feeds = ClusterMetadata.this.feeds;
     @Nullable Restore restore = ClusterMetadata.this.restore;
+    @Nullable UUID clusterId = ClusterMetadata.this.clusterId;
   }
 
   /** Returns the value of the next epoch, with the parts that a change replaces. */
@@ -199,7 +207,8 @@ public final class ClusterMetadata {
         draft.backups,
         draft.transactions,
         draft.feeds,
-        draft.restore);
+        draft.restore,
+        draft.clusterId);
   }
 
   /**
@@ -316,6 +325,25 @@ public final class ClusterMetadata {
   /** Returns a node of {@link #members}. */
   public @Nullable NodeInfo member(UUID hostId) {
     return members.get(hostId);
+  }
+
+  /** Returns the member that has sent a message; null for none. Release 0.3.0 names no host ID. */
+  public @Nullable NodeInfo memberAt(NodeAddress sender) {
+    if (sender.hostId() != null) {
+      return member(sender.hostId());
+    }
+    NodeInfo owner = ring().nodeAt(sender.endpoint());
+    return owner != null
+        ? owner
+        : members().stream()
+            .filter(node -> node.internode().equals(sender.endpoint()))
+            .findFirst()
+            .orElse(null);
+  }
+
+  /** Returns the random ID of this cluster; null without {@link Feature#HOST_IDS}. */
+  public @Nullable UUID clusterId() {
+    return clusterId;
   }
 
   /** Returns the address of a node for a message, or its host ID if it is no member. */
@@ -1029,7 +1057,17 @@ public final class ClusterMetadata {
   private ClusterMetadata withFeatures(SortedSet<String> names, long newEpoch) {
     SortedSet<String> more = new TreeSet<>(features);
     more.addAll(names);
-    return at(newEpoch, draft -> draft.features = more);
+    return at(
+        newEpoch,
+        draft -> {
+          draft.features = more;
+          if (clusterId == null && more.contains(Feature.HOST_IDS)) {
+            // Host IDs are random, and all nodes must compute the same value.
+            draft.clusterId =
+                UUID.nameUUIDFromBytes(
+                    members.keySet().toString().getBytes(StandardCharsets.UTF_8));
+          }
+        });
   }
 
   private ChangeOutcome change(MetadataChange.RoundChange change) {

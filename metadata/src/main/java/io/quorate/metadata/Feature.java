@@ -117,6 +117,9 @@ public final class Feature {
   /** A proposer names the reason for which it refuses a statement, beside the text. */
   public static final String SERIAL_REASONS = "serial-reasons";
 
+  /** The cluster has an ID. Relays and the metadata ring know nodes by their host IDs. */
+  public static final String HOST_IDS = "host-ids";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -132,6 +135,7 @@ public final class Feature {
                   PAUSED_SCHEDULES,
                   PEER_CATCH_UP,
                   GRACE_PERIODS,
+                  HOST_IDS,
                   REPLICATION_CHECKS,
                   CONSTRAINTS,
                   METADATA_LIMITS,

@@ -1,6 +1,7 @@
 package io.quorate.metadata;
 
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.NodeAddress;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -17,6 +18,8 @@ import java.util.UUID;
  * @param tokens ends of the token ranges that the node owns as primary, sorted; empty for a witness
  * @param features names of the features that its build supports ({@link ClusterMetadata#features})
  * @param name a name that outlives the disk and the address of the node; empty if it has none
+ * @param raftName its name in the metadata ring. With {@link Feature#HOST_IDS} this never changes;
+ *     before, it is the address
  */
 public record NodeInfo(
     UUID hostId,
@@ -27,7 +30,8 @@ public record NodeInfo(
     String releaseVersion,
     List<Long> tokens,
     SortedSet<String> features,
-    String name) {
+    String name,
+    String raftName) {
 
   /** The release of Cassandra that nodes report. Drivers and tools enable features by it. */
   public static final String CASSANDRA_VERSION = "5.0.0";
@@ -35,6 +39,30 @@ public record NodeInfo(
   public NodeInfo {
     tokens = tokens.stream().sorted().toList();
     features = Collections.unmodifiableSortedSet(new TreeSet<>(features));
+  }
+
+  /** Creates a node whose address is its name in the metadata ring. */
+  public NodeInfo(
+      UUID hostId,
+      Endpoint internode,
+      Endpoint nativeTransport,
+      String datacenter,
+      String rack,
+      String releaseVersion,
+      List<Long> tokens,
+      SortedSet<String> features,
+      String name) {
+    this(
+        hostId,
+        internode,
+        nativeTransport,
+        datacenter,
+        rack,
+        releaseVersion,
+        tokens,
+        features,
+        name,
+        internode.toString());
   }
 
   /** Creates a node that supports no features. */
@@ -77,7 +105,27 @@ public record NodeInfo(
         releaseVersion,
         newTokens,
         features,
-        name);
+        name,
+        raftName);
+  }
+
+  public NodeInfo withRaftName(String newName) {
+    return new NodeInfo(
+        hostId,
+        internode,
+        nativeTransport,
+        datacenter,
+        rack,
+        releaseVersion,
+        tokens,
+        features,
+        name,
+        newName);
+  }
+
+  /** Returns the addressee of the messages for this node. */
+  public NodeAddress address() {
+    return new NodeAddress(hostId, internode);
   }
 
   /** Returns whether {@code other} has the same tokens, data centre and rack. */

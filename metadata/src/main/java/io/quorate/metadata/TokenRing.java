@@ -106,7 +106,7 @@ public final class TokenRing {
   }
 
   /** Returns the node with an address for other nodes; null if there is none. */
-  public @Nullable NodeInfo nodeAt(Endpoint internode) {
+  @Nullable NodeInfo nodeAt(Endpoint internode) {
     return nodesByAddress.get(internode);
   }
 

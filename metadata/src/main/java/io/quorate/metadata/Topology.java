@@ -205,8 +205,12 @@ public record Topology(
     transitions.forEach(transition -> others.addAll(transition.nodes())); // with future tokens
     others.removeIf(
         other -> other.hostId().equals(node.hostId()) || samePlace.contains(other.hostId()));
+    // A node that keeps its Raft name may take any address. For a new node, the address of another
+    // one is the sign of a lost disk.
+    NodeInfo known = nodes.get(node.hostId());
+    boolean keepsName = known != null && known.raftName().equals(node.raftName());
     for (NodeInfo other : members().values()) {
-      if (other.internode().equals(node.internode()) && others.contains(other)) {
+      if (!keepsName && other.internode().equals(node.internode()) && others.contains(other)) {
         return new Outcome.Refused(
             "address "
                 + node.internode()
@@ -214,6 +218,9 @@ public record Topology(
                 + other.hostId()
                 + "; to take its place, if it is dead for good: replace_node: "
                 + node.internode());
+      }
+      if (!keepsName && other.raftName().equals(node.raftName()) && others.contains(other)) {
+        return new Outcome.Conflict();
       }
       if (!node.name().isEmpty() && node.name().equals(other.name()) && others.contains(other)) {
         return new Outcome.Refused(

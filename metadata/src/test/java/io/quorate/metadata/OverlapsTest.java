@@ -407,6 +407,7 @@ class OverlapsTest {
           BackupState.NONE,
           TransactionState.NONE,
           ChangeFeeds.NONE,
+          null,
           null);
     }
 

@@ -28,6 +28,7 @@ import io.quorate.node.monitor.HistoryRecorder;
 import io.quorate.node.monitor.NodeParts;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.ownership.Joining;
+import io.quorate.node.ownership.RivalProcesses;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
@@ -113,12 +114,9 @@ public final class RunningNode {
   // ---------------------------------------------------------------------------------------------
   // Start
 
-  /** Connects this node with the others. It joins when it has read the log of the metadata. */
+  /** Reads the log of the metadata. Only then does this node know its cluster, and meet others. */
   void start() {
     try {
-      if (!config.isAlone()) {
-        listenToNodes();
-      }
       admin.listen(
           new Endpoint(config.listenAddress(), config.adminPort()),
           config.security().tls().admin());
@@ -128,7 +126,6 @@ public final class RunningNode {
     }
     life.enter(NodeState.JOINING);
     recorder.start();
-    node.membership().start(config.seeds());
     parts.data().hints().targetAlive(node.hostId()); // gossip reports only the other nodes
     parts
         .data()
@@ -145,19 +142,22 @@ public final class RunningNode {
     parts.metadataRing().votingRight().follow();
 
     raft().start();
-    parts.data().clock().start();
     publishLoad();
   }
 
-  private void listenToNodes() throws IOException {
+  private void listenToNodes(RivalProcesses rivals) throws IOException {
     environment
         .messaging()
         .start(
             new Messaging.Identity(
                 config.clusterName(),
+                () -> node.ring().ordered().clusterId(),
+                node.hostId(),
+                environment.random().nextLong(),
                 new Endpoint(config.listenAddress(), config.internodePort()),
                 config.internode(),
-                config.security().tls().internode()),
+                config.security().tls().internode(),
+                rivals),
             node.internode().receiver());
   }
 
@@ -203,10 +203,21 @@ public final class RunningNode {
 
   /** Starts the parts that follow the metadata, whose log has been read, and joins the cluster. */
   private void join() {
+    RivalProcesses rivals = new RivalProcesses(node, events::refused);
+    try {
+      if (!config.isAlone()) {
+        listenToNodes(rivals);
+      }
+    } catch (IOException e) {
+      life.fail(String.valueOf(e.getMessage()));
+      return;
+    }
+    node.membership().start(config.seeds());
+    parts.data().clock().start();
     RaftMetadataRing ring = node.ring();
     parts.metadataRing().votingRight().logLoaded();
     services(NodeFeature::metadataServices).forEach(NodeService::start);
-    Joining joining = new Joining(node, events);
+    Joining joining = new Joining(node, rivals, events);
     ring.whenPublished(() -> {
       int nodes = ring.metadata().members().size();
       if (config.isAlone() && nodes > 1) {
@@ -312,7 +323,7 @@ public final class RunningNode {
 
     @Override
     public void elected(PeerId leader, long term) {
-      recorder.elected(leader, term);
+      recorder.elected(node.raftNames().label(leader), term);
     }
 
     @Override

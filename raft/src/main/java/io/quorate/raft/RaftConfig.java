@@ -88,6 +88,27 @@ public record RaftConfig(
         100);
   }
 
+  /** Returns a copy with another name of this member. */
+  RaftConfig withSelf(PeerId name) {
+    return new RaftConfig(
+        name,
+        initialVoters,
+        tickNanos,
+        heartbeatTicks,
+        electionTicks,
+        maxInflightAppends,
+        maxAppendBytes,
+        maxUncommittedBytes,
+        snapshotChunkBytes,
+        maxSnapshotBytes,
+        snapshotEveryEntries,
+        trailingEntries,
+        segmentBytes,
+        maxPendingProposals,
+        maxAppliedProposals,
+        stateHashEveryEntries);
+  }
+
   /** Returns a copy with another snapshot interval. */
   public RaftConfig withSnapshots(int everyEntries, int trailing) {
     return new RaftConfig(

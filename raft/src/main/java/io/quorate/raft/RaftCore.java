@@ -87,8 +87,8 @@ public class RaftCore {
   /** The longest wait for the disks of the other voters, in election timeouts. */
   private static final int MAX_VOTE_TIMEOUTS = 10;
 
-  private final RaftConfig config;
-  private final PeerId self;
+  private RaftConfig config;
+  private PeerId self;
   private final Randomness random;
   private final RaftLog log;
 
@@ -709,6 +709,16 @@ public class RaftCore {
   /** The configuration whose majority decides: the latest in the log, committed or not. */
   Configuration electorate() {
     return log.configuration();
+  }
+
+  /** Continues under a name, and forgets the votes and acknowledgements that it has counted. */
+  void restartAs(PeerId name) {
+    config = config.withSelf(name);
+    self = name;
+    becomeFollower(term, isLeader() ? null : leader);
+    if (hasLedAlone()) {
+      log.commitTo(log.persisted());
+    }
   }
 
   private void becomeFollower(long newTerm, @Nullable PeerId newLeader) {

@@ -68,7 +68,7 @@ public final class RaftNode {
 
   private final Environment environment;
   private final Shard shard;
-  private final RaftConfig config;
+  private RaftConfig config;
   private final Transport transport;
   private final LogLimit warningLimit;
   private final RaftListener listener;
@@ -77,8 +77,8 @@ public final class RaftNode {
   private final ReplicatedState state;
   private final Proposals proposals;
   private final PendingReads reads;
-  private final StateReports reports;
-  private final OtherRings otherRings;
+  private StateReports reports;
+  private OtherRings otherRings;
   private final StallWatch applyWatch = new StallWatch();
   private final StallWatch successorWatch = new StallWatch();
 
@@ -88,6 +88,7 @@ public final class RaftNode {
   private Supplier<Collection<PeerId>> sickMembers = List::of;
   private Supplier<Collection<PeerId>> liveMembers = List::of;
   private Supplier<List<PeerId>> membersAhead = List::of;
+  private Supplier<PeerId> ownName;
 
   /** True if a majority of the voters was up at the last tick without a leader. */
   private boolean isMajorityUp;
@@ -145,6 +146,7 @@ public final class RaftNode {
     this.environment = environment;
     this.shard = shard;
     this.config = config;
+    this.ownName = config::self;
     this.transport = transport;
     this.warningLimit = new LogLimit(environment.clock());
     this.listener = listener;
@@ -199,6 +201,41 @@ public final class RaftNode {
    */
   public void membersAhead(Supplier<List<PeerId>> ahead) {
     membersAhead = ahead;
+  }
+
+  /**
+   * Lets the state machine decide on the name of this member. No two logs may ever vote under one
+   * name. Call this before {@link #start}.
+   *
+   * @param name called on the shard, after entries were applied
+   */
+  public void ownName(Supplier<PeerId> name) {
+    ownName = name;
+  }
+
+  /** Ends an election or a leadership that may have counted one member under two names. */
+  public void recount() {
+    onShard(() -> {
+      RaftCore running = running();
+      if (running != null) {
+        running.restartAs(config.self());
+        pumpSoon();
+      }
+    });
+  }
+
+  /** Returns whether the name of this member has changed. */
+  private boolean followName(RaftCore running) {
+    PeerId name = ownName.get();
+    if (name.equals(config.self())) {
+      return false;
+    }
+    config = config.withSelf(name);
+    reports = new StateReports(name, state, this::send, listener);
+    otherRings = new OtherRings(name, this::send);
+    running.restartAs(name);
+    status = describe();
+    return true;
   }
 
   /** Reads the log and then joins the ring. The listener is told when it has. */
@@ -577,6 +614,15 @@ public final class RaftNode {
 
   /** Handles a message from another member. Malformed messages are logged and dropped. */
   public void receive(PeerId from, byte[] message) {
+    receive(from, from, message);
+  }
+
+  /**
+   * As {@link #receive(PeerId, byte[])}.
+   *
+   * @param alias the name that the sender uses until the log tells it its {@link #ownName}
+   */
+  public void receive(PeerId from, PeerId alias, byte[] message) {
     onShard(() -> {
       RaftCore running = running();
       if (running == null) {
@@ -595,6 +641,8 @@ public final class RaftNode {
           case Message.Forward forward -> proposals.onForward(running, forward.proposal());
           case Message.StateReport report -> reports.onReport(running, from, report);
           case Message.Superseded alreadyMoved -> {}
+          case Message.Subscribe wish when wish.subscriber().equals(alias) ->
+              running.step(from, new Message.Subscribe(wish.term(), from, wish.lastIndex()));
           case Message.ToCore toCore when running.claimsOwnTerm(toCore) -> {
             if (warningLimit.permits()) {
               log.warn(
@@ -760,7 +808,7 @@ public final class RaftNode {
     proposals.answerApplied();
   }
 
-  /** Applies a batch of committed entries. Returns whether there were any. */
+  /** Applies a batch of committed entries. Returns whether there may be more. */
   private boolean apply(RaftCore running) {
     List<Entry> committed = running.takeCommitted();
     for (Entry entry : committed) {
@@ -772,7 +820,7 @@ public final class RaftNode {
         reports.report(running);
       }
     }
-    return !committed.isEmpty();
+    return followName(running) || !committed.isEmpty();
   }
 
   private void apply(Entry entry) {

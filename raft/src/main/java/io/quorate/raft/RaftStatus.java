@@ -2,6 +2,7 @@ package io.quorate.raft;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,28 @@ public record RaftStatus(
     long stateDiffersAt,
     @Nullable String failure) {
 
+  /** Returns this status with other names for the members. */
+  public RaftStatus renamed(UnaryOperator<PeerId> names) {
+    return new RaftStatus(
+        names.apply(self),
+        ring,
+        role,
+        term,
+        leader == null ? null : names.apply(leader),
+        commitIndex,
+        appliedIndex,
+        lastIndex,
+        snapshotIndex,
+        leaderChanges,
+        elections,
+        pendingProposals,
+        voters.stream().map(names).sorted().toList(),
+        outgoingVoters.stream().map(names).sorted().toList(),
+        peers.stream().map(peer -> peer.renamed(names)).toList(),
+        stateDiffersAt,
+        failure);
+  }
+
   /**
    * The state of another member, as the leader knows it.
    *
@@ -46,6 +69,10 @@ public record RaftStatus(
    */
   public record PeerStatus(
       PeerId peer, boolean isVoter, long matchIndex, long lag, boolean isActive) {
+
+    private PeerStatus renamed(UnaryOperator<PeerId> names) {
+      return new PeerStatus(names.apply(peer), isVoter, matchIndex, lag, isActive);
+    }
 
     /** The peers of a leader; empty for any other member. */
     static List<PeerStatus> of(RaftCore core) {

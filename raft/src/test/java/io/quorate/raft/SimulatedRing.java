@@ -5,7 +5,9 @@ import io.netty.buffer.Unpooled;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Shard;
+import io.quorate.environment.TlsMode;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -124,7 +127,9 @@ final class SimulatedRing {
               machine,
               (to, bytes) -> {
                 if (!isLost.test(bytes)) {
-                  messaging.send(new Endpoint(to.name(), PORT), Unpooled.wrappedBuffer(bytes));
+                  messaging.send(
+                      NodeAddress.anyAt(new Endpoint(to.name(), PORT)),
+                      Unpooled.wrappedBuffer(bytes));
                 }
               },
               this);
@@ -133,7 +138,10 @@ final class SimulatedRing {
       try {
         messaging.start(
             new Messaging.Identity(
-                "test", new Endpoint(id.name(), PORT), new Endpoint(id.name(), PORT)),
+                "test",
+                new UUID(1, id.name().hashCode()),
+                new Endpoint(id.name(), PORT),
+                TlsMode.OFF),
             (from, bytes) -> started.receive(new PeerId(from.host()), ByteBufUtil.getBytes(bytes)));
       } catch (IOException e) {
         throw new IllegalStateException(e);

@@ -392,7 +392,7 @@ final class FeedConsumer {
 
   private @Nullable SimulatedHost hostOf(NodeInfo node) {
     return run.cluster.hosts().stream()
-        .filter(host -> host.name().equals(node.internode().host()))
+        .filter(host -> host.name().equals(run.cluster.hostOf(node)))
         .findFirst()
         .orElse(null);
   }

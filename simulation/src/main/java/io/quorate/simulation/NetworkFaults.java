@@ -3,8 +3,8 @@ package io.quorate.simulation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedPipe;
@@ -32,7 +32,8 @@ final class NetworkFaults {
 
   private record Cut(List<String> from, List<String> to, boolean isBothWays) {}
 
-  private record Sent(SimulatedHost from, Messaging link, Endpoint to, ByteBuf bytes) {}
+  private record Sent(
+      SimulatedHost from, Messaging link, NodeAddress to, String toHost, ByteBuf bytes) {}
 
   private interface Rule {
     boolean loses(Sent sent);
@@ -44,7 +45,9 @@ final class NetworkFaults {
     this.fetches = new StalledFetches(run.world);
     cluster.filterMessaging((host, real) -> {
       Messaging link = fetches.filter(real);
-      return new MessageTap(link, (to, bytes) -> loses(new Sent(host, link, to, bytes)));
+      return new MessageTap(
+          link,
+          (to, bytes) -> loses(new Sent(host, link, to, run.world.links().hostOf(to), bytes)));
     });
   }
 
@@ -52,7 +55,7 @@ final class NetworkFaults {
   private boolean loses(Sent sent) {
     boolean isLost = isLostByRule(sent);
     if (isLost && !MessageTap.isOfRaft(sent.bytes) && !MessageTap.isHint(sent.bytes)) {
-      run.world.links().noteTrouble(sent.from.name(), sent.to.host(), 0);
+      run.world.links().noteTrouble(sent.from.name(), sent.toHost, 0);
     }
     return isLost;
   }
@@ -108,8 +111,7 @@ final class NetworkFaults {
     run.story.tell(
         "Raft does not reach " + (isOfAll ? "any node" : victim.name()) + " for " + millis + " ms");
     Rule rule =
-        sent ->
-            MessageTap.isOfRaft(sent.bytes) && (isOfAll || sent.to.host().equals(victim.name()));
+        sent -> MessageTap.isOfRaft(sent.bytes) && (isOfAll || sent.toHost.equals(victim.name()));
     raftSilences++;
     run.faults.endAfter(millis, () -> raftSilences--);
     rules.add(rule);
@@ -167,14 +169,13 @@ final class NetworkFaults {
     missedWrites =
         sent ->
             (MessageTap.isMutation(sent.bytes) || MessageTap.isHint(sent.bytes))
-                && sent.to.host().equals(victim.name())
+                && sent.toHost.equals(victim.name())
                 && random.nextInt(4) > 0;
   }
 
   /** Keeps the readings of other clocks from a node for some time. */
   void loseClockReadings(SimulatedHost victim, int millis) {
-    Rule rule =
-        sent -> MessageTap.isClockReading(sent.bytes) && sent.to.host().equals(victim.name());
+    Rule rule = sent -> MessageTap.isClockReading(sent.bytes) && sent.toHost.equals(victim.name());
     rules.add(rule);
     run.faults.endAfter(millis, () -> rules.remove(rule));
   }
@@ -184,7 +185,7 @@ final class NetworkFaults {
     rules.add(sent ->
         MessageTap.isWriteOrHint(sent.bytes)
             && cluster.hosts().stream()
-                .filter(host -> host.name().equals(sent.to.host()))
+                .filter(host -> host.name().equals(sent.toHost))
                 .anyMatch(to -> !cluster.datacenter(to).equals(cluster.datacenter(sent.from))));
   }
 
@@ -196,7 +197,7 @@ final class NetworkFaults {
             .formatted(victim.name(), late, silent));
     bareQuorums =
         sent -> {
-          String to = sent.to.host();
+          String to = sent.toHost;
           boolean isWrite = MessageTap.isMutation(sent.bytes) || MessageTap.isHint(sent.bytes);
           if (isWrite && to.equals(late) && random.nextInt(3) == 0) {
             sendCopy(sent, random.nextInt(1_500));
@@ -254,14 +255,14 @@ final class NetworkFaults {
                     ? MessageTap.isToProposer(sent.bytes)
                     : MessageTap.isToAcceptor(sent.bytes))
                 && (shape == 0 || sent.from == victim)
-                && (shape == 1 || sent.to.host().equals(to));
+                && (shape == 1 || sent.toHost.equals(to));
     rules.addFirst(gap);
     run.faults.endAfter(millis, () -> rules.remove(gap));
   }
 
-  private @Nullable RunningNode processAt(Endpoint address) {
+  private @Nullable RunningNode processAt(NodeAddress address) {
     return cluster.hosts().stream()
-        .filter(host -> host.name().equals(address.host()))
+        .filter(host -> host.name().equals(run.world.links().hostOf(address)))
         .findFirst()
         .map(cluster::process)
         .orElse(null);

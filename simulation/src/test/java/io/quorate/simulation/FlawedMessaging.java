@@ -2,8 +2,8 @@ package io.quorate.simulation;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -68,7 +68,7 @@ final class FlawedMessaging extends MessageTap {
     super.start(identity, (from, message) -> receive(nodes, from, message));
   }
 
-  private void receive(Receiver nodes, Endpoint from, ByteBuf message) {
+  private void receive(Receiver nodes, NodeAddress from, ByteBuf message) {
     if (flaw == Flaw.NO_FENCE && message.getByte(0) == REQUEST) {
       ClusterMetadata metadata = metadata();
       if (metadata != null) {
@@ -84,7 +84,7 @@ final class FlawedMessaging extends MessageTap {
   }
 
   @Override
-  public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+  public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
     if (flaw == Flaw.KEEPS_ITS_CLOCK
         && message.getByte(0) == ONE_WAY
         && message.getByte(1) == CLOCK) {
@@ -114,7 +114,7 @@ final class FlawedMessaging extends MessageTap {
   }
 
   /** Returns whether the simulated coordinator waits for this replica of a write. */
-  private boolean counts(Endpoint to, ByteBuf message) {
+  private boolean counts(NodeAddress to, ByteBuf message) {
     boolean countsBefore = flaw == Flaw.COUNTS_OWNERS_BEFORE;
     ClusterMetadata metadata = metadata();
     boolean isFlawed = countsBefore || flaw == Flaw.COUNTS_OWNERS_AFTER;
@@ -146,7 +146,7 @@ final class FlawedMessaging extends MessageTap {
   }
 
   /** Sends a fabricated response in the name of {@code from}. */
-  private void answer(Endpoint from, ByteBuf request, byte[] payload) {
+  private void answer(NodeAddress from, ByteBuf request, byte[] payload) {
     long id = request.getLong(ID_AT);
     ByteBuf response =
         Unpooled.buffer()

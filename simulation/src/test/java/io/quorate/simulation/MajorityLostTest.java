@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.config.VoterPolicy;
@@ -17,6 +18,8 @@ import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -122,7 +125,10 @@ class MajorityLostTest {
   }
 
   @Test
-  void aNewRingStartsFromSurvivorsWithNewAddresses() {
+  void duringAnUpgradeANewRingStartsFromSurvivorsWithNewAddresses() {
+    SortedSet<String> old = new TreeSet<>(Feature.KNOWN);
+    old.remove(Feature.HOST_IDS);
+    cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, old));
     cluster.startAll();
     registers.create(3);
     world.runFor(TimeUnit.SECONDS.toNanos(5));

@@ -81,6 +81,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             AvailabilityMistakes.ALL,
             RareCasesTest.mistakes(),
             LostFilesTest.mistakes(),
+            MovedNodesTest.mistakes(),
             WrongClockTest.mistakes(),
             EncryptedClusterTest.mistakes(),
             OldProposalsTest.mistakes(),

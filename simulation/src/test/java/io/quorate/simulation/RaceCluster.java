@@ -8,9 +8,9 @@ import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.lock.Step;
 import io.quorate.coordinator.lock.StepCodec;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
@@ -303,7 +303,7 @@ final class RaceCluster {
     }
 
     @Override
-    public void send(Endpoint to, Traffic traffic, ByteBuf bytes) {
+    public void send(NodeAddress to, Traffic traffic, ByteBuf bytes) {
       Message message = gates.isEmpty() ? null : read(to, ByteBufUtil.getBytes(bytes));
       for (Gate gate : gates) {
         if (gate.holds.test(message)) {
@@ -315,7 +315,7 @@ final class RaceCluster {
       real.send(to, traffic, bytes);
     }
 
-    private Message read(Endpoint to, byte[] bytes) {
+    private Message read(NodeAddress to, byte[] bytes) {
       ByteBuf in = Unpooled.wrappedBuffer(bytes);
       UUID table = null;
       Step step = null;

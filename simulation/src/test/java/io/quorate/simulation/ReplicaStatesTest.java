@@ -11,6 +11,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Messaging.Traffic;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -218,11 +219,11 @@ class ReplicaStatesTest {
   private List<SimulatedHost> replicas(int key) {
     long token = Murmur3.token(ByteBuffer.allocate(4).putInt(key).array());
     return story.cluster.metadata().replicas("k", token).stream()
-        .map(node -> host(node.internode()))
+        .map(node -> host(node.address()))
         .toList();
   }
 
-  private SimulatedHost host(Endpoint address) {
+  private SimulatedHost host(NodeAddress address) {
     return story.cluster.hosts().stream()
         .filter(host -> host.name().equals(address.host()))
         .findAny()
@@ -333,7 +334,7 @@ class ReplicaStatesTest {
     // Repair rounds must leave the stale rows to the reads.
     return new MessageTap(real, (_, message) -> LostMessages.asks(message, Verb.SUM_RANGE)) {
       @Override
-      public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+      public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
         Fate fate = Fate.DELIVERED;
         if (message.getByte(0) != RESPONSE) {
           Verb verb = Verb.of(message.getByte(1));
@@ -355,12 +356,12 @@ class ReplicaStatesTest {
   }
 
   /** Answers in the name of the receiver, as if it had no memory for the request. */
-  private void refuse(SimulatedHost from, Endpoint to, Traffic traffic, ByteBuf request) {
+  private void refuse(SimulatedHost from, NodeAddress to, Traffic traffic, ByteBuf request) {
     if (request.getByte(0) == MessageTap.REQUEST) {
       ByteBuf refusal =
           Unpooled.buffer().writeByte(MessageTap.RESPONSE).writeByte(STATUS_OVERLOADED);
       refusal.writeBytes(request, 2, 2 * Long.BYTES); // the id and the epoch
-      Endpoint back = new Endpoint(from.name(), to.port());
+      NodeAddress back = NodeAddress.anyAt(new Endpoint(from.name(), to.endpoint().port()));
       story.world.after(
           0,
           () ->

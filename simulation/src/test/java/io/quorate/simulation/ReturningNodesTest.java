@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Callback;
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange;
@@ -95,16 +96,16 @@ class ReturningNodesTest {
     SimulatedHost victim = hosts.get(2);
     hosts.subList(0, 2).forEach(SimulatedHost::crash);
 
-    reportRemoval(new UUID(1, 1), member.internode(), victim);
-    reportRemoval(member.hostId(), new Endpoint("10.9.9.9", 7000), victim);
+    reportRemoval(member.hostId(), new NodeAddress(new UUID(1, 1), member.internode()), victim);
+    reportRemoval(member.hostId(), NodeAddress.anyAt(new Endpoint("10.9.9.9", 7000)), victim);
     assertThat(run.cluster.serves(victim)).isTrue();
 
-    reportRemoval(member.hostId(), member.internode(), victim);
+    reportRemoval(member.hostId(), member.address(), victim);
     assertThat(run.cluster.serves(victim)).isFalse();
   }
 
   /** Forges a message; see GossipCodec. */
-  private void reportRemoval(UUID sender, Endpoint from, SimulatedHost victim) {
+  private void reportRemoval(UUID sender, NodeAddress from, SimulatedHost victim) {
     NodeCore node = run.cluster.node(victim).core();
     UUID target = node.hostId();
     ByteBuffer message = ByteBuffer.allocate(40).put(new byte[] {1, 8});
@@ -135,19 +136,6 @@ class ReturningNodesTest {
       }
     }
     hosts.getFirst().crash();
-    assertThat(run.canChangeMetadata()).isTrue();
-  }
-
-  @Test
-  void aVoterThatTheRingCannotSpareNamesItsOldPort() {
-    SimulatedHost only = start(1).getFirst();
-    restart(only, 7001);
-    assertThat(run.cluster.node(only).problems())
-        .singleElement()
-        .asString()
-        .contains("start it at " + only.name() + ":7000");
-
-    restart(only, 7000);
     assertThat(run.canChangeMetadata()).isTrue();
   }
 

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Shards;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.RecordingCallback;
@@ -340,7 +340,7 @@ class StreamedFilesTest {
       }
 
       @Override
-      public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+      public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
         if (message.getByte(0) == REQUEST && message.getByte(1) == READ_FILES) {
           chunkRequests.add(message.getLong(ID_AT));
         }

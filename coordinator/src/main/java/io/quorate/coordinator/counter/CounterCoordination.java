@@ -103,7 +103,7 @@ final class CounterCoordination extends TimeoutWheel.Entry
     replicas
         .internode()
         .ask(
-            leader.internode(),
+            leader.address(),
             Verb.INCREMENT,
             increment::write,
             quorum.epoch(),

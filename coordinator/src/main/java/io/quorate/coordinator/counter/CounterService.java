@@ -14,8 +14,8 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
@@ -45,7 +45,7 @@ public final class CounterService {
   private final long generation;
   private final CounterTerms terms;
   private final AtomicLong increments = new AtomicLong();
-  private final Map<Endpoint, SeenNumbers> senders = new ConcurrentHashMap<>();
+  private final Map<NodeAddress, SeenNumbers> senders = new ConcurrentHashMap<>();
   private volatile ClusterMetadata known = ClusterMetadata.EMPTY;
 
   /**
@@ -111,24 +111,28 @@ public final class CounterService {
     return random.nextLong() | Long.MIN_VALUE;
   }
 
-  /** The next node at the address of a removed one may have a lower generation. */
+  /**
+   * Release 0.3.0 names only its address, and the next node at that address may have a lower
+   * generation.
+   */
   private void forgetRemoved(ClusterMetadata metadata) {
     if (metadata.ownershipEpoch() == known.ownershipEpoch()) {
       known = metadata;
       return;
     }
     for (NodeInfo node : known.nodes()) {
-      SeenNumbers seen = senders.get(node.internode());
+      NodeAddress sender = NodeAddress.anyAt(node.internode());
+      SeenNumbers seen = senders.get(sender);
       if (seen != null
           && metadata.isRemoved(node.hostId())
           && replicas.clock().isFarAhead(seen.generation())) {
-        senders.remove(node.internode());
+        senders.remove(sender);
       }
     }
     known = metadata;
   }
 
-  private boolean isFirst(Endpoint from, ForwardedIncrement request) {
+  private boolean isFirst(NodeAddress from, ForwardedIncrement request) {
     return senders
         .computeIfAbsent(from, _ -> new SeenNumbers())
         .isFirst(request.generation(), request.number());

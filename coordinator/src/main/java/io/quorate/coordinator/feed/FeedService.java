@@ -117,7 +117,7 @@ public final class FeedService {
       replicas
           .internode()
           .ask(
-              node.internode(),
+              node.address(),
               Verb.READ_FEED,
               request::write,
               epoch,

@@ -1,10 +1,10 @@
 package io.quorate.coordinator.internode;
 
 import io.quorate.coordinator.internode.LinkProbe.Delay;
-import io.quorate.environment.Endpoint;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,7 +132,7 @@ final class ClockLead {
   }
 
   /** The last reading of each sender, oldest first. */
-  private final SequencedMap<Endpoint, Reading> others = new LinkedHashMap<>();
+  private final SequencedMap<UUID, Reading> others = new LinkedHashMap<>();
 
   /** The least median of the wall clocks at the last tick, or when the last new sample came. */
   private long median;
@@ -194,7 +194,7 @@ final class ClockLead {
    *
    * @param delay of their message; null if it has no bound
    */
-  void record(Endpoint from, Clocks clocks, @Nullable Delay delay, long monotonicMicros) {
+  void record(UUID from, Clocks clocks, @Nullable Delay delay, long monotonicMicros) {
     advance(monotonicMicros);
     Reading reading = new Reading(clocks, delay, monotonicMicros);
     Reading before = others.putLast(from, reading);

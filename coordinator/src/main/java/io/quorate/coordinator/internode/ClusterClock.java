@@ -6,7 +6,7 @@ import io.quorate.coordinator.internode.LinkProbe.Delay;
 import io.quorate.coordinator.internode.LinkWatch.Condition;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Clock;
-import io.quorate.environment.Endpoint;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
@@ -228,7 +228,7 @@ public final class ClusterClock {
     if (hasMore) {
       message.putInt(lead.surplusMicros()).putInt(0);
     }
-    internode.sendOneWay(node.internode(), Verb.CLOCK, message.array());
+    internode.sendOneWay(node.address(), Verb.CLOCK, message.array());
   }
 
   /**
@@ -248,20 +248,20 @@ public final class ClusterClock {
     links.forget(node);
   }
 
-  private void received(Endpoint from, Message message) {
-    if (internode.isNode(from)) {
+  private void received(NodeAddress from, Message message) {
+    if (ring.metadata().memberAt(from) != null) {
       long arrivedMicros = timestamps.monotonicMicros();
       shard.execute(() -> received(from, message, arrivedMicros));
     }
   }
 
-  private void received(Endpoint from, Message message, long arrivedMicros) {
+  private void received(NodeAddress from, Message message, long arrivedMicros) {
     LinkProbe.Stamp stamp = message.stamp();
-    NodeInfo sender = memberAt(from);
+    NodeInfo sender = ring.metadata().memberAt(from);
     if (sender != null) {
       Delay delay = links.received(sender, stamp, message.condition(), arrivedMicros);
       if (!message.isOnlyEcho()) {
-        record(from, message.clocks(), delay, arrivedMicros);
+        record(sender.hostId(), message.clocks(), delay, arrivedMicros);
       }
       if (stamp.isNew() || stamp.heldMicros() > LinkWatch.ECHO_MICROS) {
         // The sender needs a round trip. If it has only just started, it also waits for a sample.
@@ -271,18 +271,7 @@ public final class ClusterClock {
     }
   }
 
-  private @Nullable NodeInfo memberAt(Endpoint address) {
-    ClusterMetadata metadata = ring.metadata();
-    NodeInfo owner = metadata.ring().nodeAt(address);
-    return owner != null
-        ? owner
-        : metadata.members().stream()
-            .filter(node -> node.internode().equals(address))
-            .findFirst()
-            .orElse(null);
-  }
-
-  private void record(Endpoint from, Clocks clocks, @Nullable Delay delay, long arrivedMicros) {
+  private void record(UUID from, Clocks clocks, @Nullable Delay delay, long arrivedMicros) {
     long before = lead.lead();
     int samples = lead.samples();
     boolean hadSurplus = lead.surplusMicros() > 0;

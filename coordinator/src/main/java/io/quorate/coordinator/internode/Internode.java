@@ -13,6 +13,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Messaging.Traffic;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.ShardTurns;
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
  *   one way  := 3 u8 | verb u8   | payload
  *   to relay := 4 u8 | as a request up to its payload | count u8 | address* | payload
  *   relayed  := 5 u8 | as a request up to its payload | address of the first sender | payload
- *   address  := length u8 | host | port u16
+ *   address  := 0 u8 | host id uuid, or without {@link Feature#HOST_IDS}: length u8 | host | port u16
  * </pre>
  *
  * <p>A response with a status other than 0 is a {@link ReplicaRefusal}.
@@ -73,8 +74,8 @@ import org.slf4j.LoggerFactory;
  * are bugs of this node. Therefore a decoder has to create the final value, whose constructor
  * validates it.
  *
- * <p>From unknown addresses only gossip is accepted. Otherwise anybody could make this node send
- * rows to any address. Requests are relayed only between nodes in the metadata.
+ * <p>From unknown senders only gossip is accepted. Otherwise anybody could make this node send rows
+ * to any address. Requests are relayed only between nodes in the metadata.
  *
  * <p>Every request has a deadline, after which its {@link Pending} expires and a late response is
  * dropped. An answer counts only if it comes from the node that was asked: see {@link
@@ -123,13 +124,15 @@ public final class Internode {
   /** Upper limit of the deadline in a request, whatever its sender states. */
   private static final long MAX_MILLIS_LEFT = 600_000;
 
+  private static final Endpoint NOWHERE = new Endpoint("0.0.0.0", 0);
+
   /** The decoder of a message without a payload. */
   public static final Decoder<Done> EMPTY = payload -> Done.DONE;
 
   /** A request that waits for its response. */
   public abstract static class Pending extends TimeoutWheel.Entry {
     private @Nullable Lane lane;
-    private @Nullable Endpoint to;
+    private @Nullable NodeAddress to;
     private @Nullable RequestTimes times;
     private WorkloadId workload = WorkloadId.NODE;
     private long id;
@@ -193,17 +196,17 @@ public final class Internode {
 
   /** Handles the requests of one verb. Called on any shard. */
   public interface RequestHandler<T> {
-    void handle(Endpoint from, long epoch, long deadlineNanos, T request, Reply reply);
+    void handle(NodeAddress from, long epoch, long deadlineNanos, T request, Reply reply);
   }
 
   /** Handles messages without a response. */
   public interface OneWayHandler<T> {
-    void handle(Endpoint from, T message);
+    void handle(NodeAddress from, T message);
   }
 
   private record RequestRoute<T>(Decoder<T> decoder, RequestHandler<T> handler) {
     /** Decodes a request, and returns the task that serves it. */
-    Runnable receive(Endpoint from, long epoch, long deadlineNanos, ByteBuf payload, Reply reply)
+    Runnable receive(NodeAddress from, long epoch, long deadlineNanos, ByteBuf payload, Reply reply)
         throws MalformedPayload {
       T request = Internode.decode(payload, decoder);
       return () -> handler.handle(from, epoch, deadlineNanos, request, reply);
@@ -211,7 +214,7 @@ public final class Internode {
   }
 
   private record OneWayRoute<T>(Decoder<T> decoder, OneWayHandler<T> handler) {
-    void receive(Endpoint from, ByteBuf payload) throws MalformedPayload {
+    void receive(NodeAddress from, ByteBuf payload) throws MalformedPayload {
       T message = Internode.decode(payload, decoder);
       handler.handle(from, message);
     }
@@ -236,7 +239,7 @@ public final class Internode {
     private long roomBytes;
 
     /** For each node, by verb: first for the requests of clients, then for background work. */
-    private final Map<Endpoint, @Nullable RequestTimes[]> times = new HashMap<>();
+    private final Map<NodeAddress, @Nullable RequestTimes[]> times = new HashMap<>();
 
     /** Begins at random, so that no late response to an earlier life of this node fits. */
     long nextId;
@@ -270,7 +273,7 @@ public final class Internode {
     }
 
     @SuppressWarnings("EnumOrdinal")
-    RequestTimes times(Endpoint node, Verb verb, boolean isBackground) {
+    RequestTimes times(NodeAddress node, Verb verb, boolean isBackground) {
       @Nullable RequestTimes[] ofNode = times.get(node);
       if (ofNode == null) {
         if (times.size() >= MAX_TIMED_NODES) {
@@ -303,8 +306,8 @@ public final class Internode {
   private final LogLimit logLimit;
   private final Map<Verb, RequestRoute<?>> requestRoutes = new EnumMap<>(Verb.class);
   private final Map<Verb, OneWayRoute<?>> oneWayRoutes = new EnumMap<>(Verb.class);
-  private final Predicate<Endpoint> known;
-  private final Predicate<Endpoint> nodes;
+  private final Predicate<NodeAddress> known;
+  private final Predicate<NodeAddress> nodes;
 
   /**
    * @param hostId the ID of this node
@@ -316,8 +319,8 @@ public final class Internode {
       Environment environment,
       UUID hostId,
       Supplier<ClusterMetadata> metadata,
-      Predicate<Endpoint> known,
-      Predicate<Endpoint> nodes) {
+      Predicate<NodeAddress> known,
+      Predicate<NodeAddress> nodes) {
     this.known = known;
     this.nodes = nodes;
     this.clock = environment.clock();
@@ -386,14 +389,14 @@ public final class Internode {
 
   private long timeoutNanos(NodeInfo node, Verb verb, boolean isBackground, long leastNanos) {
     return lane()
-        .times(node.internode(), verb, isBackground)
+        .times(node.address(), verb, isBackground)
         .timeout()
         .nanos(Math.max(leastNanos, 2 * peers.writeNanos(node)));
   }
 
   /** Returns the usual response time of a node for the current shard; 0 while it is unknown. */
   public long usualNanos(NodeInfo node, Verb verb) {
-    return lane().times(node.internode(), verb, false).timeout().meanNanos();
+    return lane().times(node.address(), verb, false).timeout().meanNanos();
   }
 
   /**
@@ -403,7 +406,7 @@ public final class Internode {
    */
   public boolean isBacklogged(NodeInfo node, Verb verb, long limitNanos) {
     return lane()
-        .times(node.internode(), verb, false)
+        .times(node.address(), verb, false)
         .isBacklogged(clock.nanos(), limitNanos + peers.writeNanos(node));
   }
 
@@ -415,11 +418,6 @@ public final class Internode {
   /** Returns new pauses for a request that is repeated after refusals. */
   public Backoff backoff() {
     return Backoff.afterRefusal(random);
-  }
-
-  /** Returns whether an address belongs to a node in the metadata. */
-  boolean isNode(Endpoint address) {
-    return nodes.test(address);
   }
 
   /** Returns this node's metadata epoch. */
@@ -465,7 +463,7 @@ public final class Internode {
    * @param plannedEpoch epoch of the metadata with which the request was planned
    */
   public ByteBuf request(
-      Endpoint to,
+      NodeAddress to,
       Verb verb,
       int payloadBytes,
       Pending pending,
@@ -487,7 +485,7 @@ public final class Internode {
 
   /** Makes a request wait for its answer, and returns its ID. */
   private long register(
-      Endpoint to, Verb verb, Pending pending, long deadlineNanos, boolean isBackground) {
+      NodeAddress to, Verb verb, Pending pending, long deadlineNanos, boolean isBackground) {
     Lane lane = lane();
     long id = (lane.nextId++ << SHARD_BITS | lane.shard) & ~BACKGROUND_BIT;
     id |= isBackground ? BACKGROUND_BIT : 0;
@@ -546,7 +544,7 @@ public final class Internode {
   }
 
   /** Sends a request that was begun with {@link #request}. */
-  public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+  public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
     boolean packs =
         message.readableBytes() >= PackedMessages.LEAST_BYTES
             && traffic != Traffic.CONTROL
@@ -581,7 +579,8 @@ public final class Internode {
    *     for them
    * @param answers one for each node
    */
-  public void relay(List<Endpoint> nodes, SharedRequest request, List<? extends Pending> answers) {
+  public void relay(
+      List<NodeAddress> nodes, SharedRequest request, List<? extends Pending> answers) {
     for (int i = 0; i < nodes.size(); i++) {
       register(
           nodes.get(i),
@@ -629,17 +628,31 @@ public final class Internode {
     return (id & BACKGROUND_BIT) | ((id + ((long) places << SHARD_BITS)) & ~BACKGROUND_BIT);
   }
 
-  private static void writeAddress(ByteBuf out, Endpoint address) {
-    byte[] host = address.host().getBytes(StandardCharsets.UTF_8);
-    out.writeByte(host.length).writeBytes(host).writeShort(address.port());
+  private void writeAddress(ByteBuf out, NodeAddress address) {
+    UUID id = address.hostId();
+    if (id != null && metadata.get().features().contains(Feature.HOST_IDS)) {
+      out.writeByte(0)
+          .writeLong(id.getMostSignificantBits())
+          .writeLong(id.getLeastSignificantBits());
+    } else {
+      byte[] host = address.host().getBytes(StandardCharsets.UTF_8);
+      out.writeByte(host.length).writeBytes(host).writeShort(address.endpoint().port());
+    }
   }
 
-  private static Endpoint readAddress(ByteBuf in) {
-    String host = in.readSlice(in.readUnsignedByte()).toString(StandardCharsets.UTF_8);
-    return new Endpoint(host, in.readUnsignedShort());
+  private NodeAddress readAddress(ByteBuf in) {
+    int length = in.readUnsignedByte();
+    if (length == 0) {
+      // The messaging finds a node that these metadata lack if that node has connected.
+      UUID id = new UUID(in.readLong(), in.readLong());
+      NodeInfo node = metadata.get().member(id);
+      return node == null ? new NodeAddress(id, NOWHERE) : node.address();
+    }
+    String host = in.readSlice(length).toString(StandardCharsets.UTF_8);
+    return NodeAddress.anyAt(new Endpoint(host, in.readUnsignedShort()));
   }
 
-  private static List<Endpoint> readAddresses(ByteBuf in) {
+  private List<NodeAddress> readAddresses(ByteBuf in) {
     int count = in.readUnsignedByte();
     if (count >= MAX_RELAYED) {
       throw new IllegalArgumentException("a request is to be relayed to " + count + " nodes");
@@ -656,7 +669,7 @@ public final class Internode {
    * @param answer gets the response, or the reason why there is none
    */
   public <T> void ask(
-      Endpoint to,
+      NodeAddress to,
       Verb verb,
       Consumer<ByteBuf> payload,
       long plannedEpoch,
@@ -668,7 +681,7 @@ public final class Internode {
 
   /** Like the method above, with a {@link #pending} request. */
   public void ask(
-      Endpoint to,
+      NodeAddress to,
       Verb verb,
       Consumer<ByteBuf> payload,
       long plannedEpoch,
@@ -693,11 +706,11 @@ public final class Internode {
       Decoder<T> decoder,
       Callback<T, ReplicaRefusal> answer) {
     long deadlineNanos = clock.nanos() + backgroundTimeoutNanos(to, verb, leastNanos);
-    ask(to.internode(), verb, payload, plannedEpoch, deadlineNanos, true, pending(decoder, answer));
+    ask(to.address(), verb, payload, plannedEpoch, deadlineNanos, true, pending(decoder, answer));
   }
 
   private void ask(
-      Endpoint to,
+      NodeAddress to,
       Verb verb,
       Consumer<ByteBuf> payload,
       long plannedEpoch,
@@ -727,7 +740,7 @@ public final class Internode {
 
   /** Sends a request without a payload, with the present epoch. */
   public <T> void ask(
-      Endpoint to,
+      NodeAddress to,
       Verb verb,
       long deadlineNanos,
       Decoder<T> decoder,
@@ -736,7 +749,7 @@ public final class Internode {
   }
 
   /** Sends a message without waiting for a response. */
-  public void sendOneWay(Endpoint to, Verb verb, byte[] payload) {
+  public void sendOneWay(NodeAddress to, Verb verb, byte[] payload) {
     messaging.send(
         to,
         verb.traffic(),
@@ -752,10 +765,10 @@ public final class Internode {
     return this::received;
   }
 
-  private void received(Endpoint from, ByteBuf message) {
+  private void received(NodeAddress from, ByteBuf message) {
     if (!known.test(from) && !(kind(message) == ONE_WAY && isGossip(message))) {
       if (logLimit.permits()) {
-        log.warn("dropping a message from {}: no node of this cluster has this address", from);
+        log.warn("dropping a message from {}: it is no node of this cluster", from);
       }
       return;
     }
@@ -768,7 +781,7 @@ public final class Internode {
     }
   }
 
-  private ByteBuf unpack(Endpoint from, ByteBuf message) throws MalformedPayload {
+  private ByteBuf unpack(NodeAddress from, ByteBuf message) throws MalformedPayload {
     int maxBytes = nodes.test(from) ? Messaging.MAX_MESSAGE_BYTES : MAX_UNPACKED_STRANGER_BYTES;
     return decode(message, packed -> PackedMessages.unpack(packed, maxBytes));
   }
@@ -779,7 +792,7 @@ public final class Internode {
         : message.getByte(message.readerIndex());
   }
 
-  private void dispatch(Endpoint from, ByteBuf message) throws MalformedPayload {
+  private void dispatch(NodeAddress from, ByteBuf message) throws MalformedPayload {
     int size = message.readableBytes();
     int kind = kind(message);
     if ((kind == REQUEST || kind == TO_RELAY || kind == RELAYED) && size >= REQUEST_HEADER_BYTES) {
@@ -797,7 +810,7 @@ public final class Internode {
     return message.getByte(message.readerIndex() + 1) == Verb.GOSSIP.code();
   }
 
-  private void receivedOneWay(Endpoint from, ByteBuf message) throws MalformedPayload {
+  private void receivedOneWay(NodeAddress from, ByteBuf message) throws MalformedPayload {
     int code = message.readByte();
     Verb verb = Verb.of(code);
     OneWayRoute<?> route = verb == null ? null : oneWayRoutes.get(verb);
@@ -808,7 +821,8 @@ public final class Internode {
     }
   }
 
-  private void receivedRequest(Endpoint sender, int kind, ByteBuf message) throws MalformedPayload {
+  private void receivedRequest(NodeAddress sender, int kind, ByteBuf message)
+      throws MalformedPayload {
     int code = message.readByte();
     long id = message.readLong();
     long senderEpoch = message.readLong();
@@ -822,13 +836,13 @@ public final class Internode {
     long nowNanos = clock.nanos();
     long deadlineNanos = nowNanos + millisLeft * 1_000_000;
     Verb verb = Verb.of(code);
-    Endpoint from = kind == RELAYED ? decode(message, Internode::readAddress) : sender;
+    NodeAddress from = kind == RELAYED ? decode(message, this::readAddress) : sender;
     boolean mayRelay = kind != REQUEST && verb != null && verb.isRelayed() && nodes.test(sender);
     Traffic traffic = traffic(verb, isBackground(id));
     if (kind == RELAYED && !(mayRelay && known.test(from))) {
       return;
     } else if (kind == TO_RELAY) {
-      List<Endpoint> others = decode(message, Internode::readAddresses);
+      List<NodeAddress> others = decode(message, this::readAddresses);
       if (mayRelay) {
         passOn(
             others,
@@ -882,14 +896,14 @@ public final class Internode {
    * @param headers returns the header for a node by its place in the list, counted from 1
    */
   private void passOn(
-      List<Endpoint> others, Traffic traffic, ByteBuf payload, IntFunction<ByteBuf> headers) {
+      List<NodeAddress> others, Traffic traffic, ByteBuf payload, IntFunction<ByteBuf> headers) {
     int bytes = payload.readableBytes();
     ByteBuf shared =
         PooledByteBufAllocator.DEFAULT
             .ioBuffer(bytes)
             .writeBytes(payload, payload.readerIndex(), bytes);
     for (int i = 0; i < others.size(); i++) {
-      Endpoint to = others.get(i);
+      NodeAddress to = others.get(i);
       if (nodes.test(to) && others.indexOf(to) == i) {
         messaging.send(
             to, traffic, Unpooled.wrappedBuffer(headers.apply(i + 1), shared.retainedDuplicate()));
@@ -898,7 +912,7 @@ public final class Internode {
     shared.release();
   }
 
-  private void receivedResponse(Endpoint from, ByteBuf message) {
+  private void receivedResponse(NodeAddress from, ByteBuf message) {
     int code = message.readByte();
     long id = message.readLong();
     long responderEpoch = message.readLong();
@@ -926,13 +940,13 @@ public final class Internode {
   }
 
   private void respond(
-      Lane lane, Endpoint from, long id, @Nullable ReplicaRefusal refusal, ByteBuf payload) {
+      Lane lane, NodeAddress from, long id, @Nullable ReplicaRefusal refusal, ByteBuf payload) {
     Pending pending = lane.waiting.remove(id);
     if (pending != null && isFromAnother(from, pending)) {
       // It may have done what was asked. So this is not a refusal: the request has no answer yet.
       lane.waiting.put(id, pending);
       if (logLimit.permits()) {
-        log.warn("dropping an answer of {}, which has the old address of {}", from, pending.to);
+        log.warn("dropping an answer of {}: the request was for another node", from);
       }
     } else if (pending != null) {
       pending.leaveWheel();
@@ -953,23 +967,25 @@ public final class Internode {
   }
 
   /**
-   * Returns whether an answer comes from another node than the one that was asked. After a restart,
-   * the host name of a node can lead to its old address for a while. Another node may have this
-   * address now.
+   * Returns whether an answer comes from another node than the one that was asked. That happens
+   * when an address has changed hands, and the request has passed a node of release 0.3.0.
    *
    * <p>Example: a write at QUORUM asks A and B, and B has the old address of A. Then B stores the
    * row twice and answers twice, which must not count as two replicas.
    *
-   * <p>An answer from an address that is not in the metadata counts, because the node may have
-   * changed its own address.
+   * <p>Release 0.3.0 names only its address. If no member has that address, the answer counts,
+   * because the node may have moved.
    */
-  private boolean isFromAnother(Endpoint from, Pending pending) {
-    return !from.equals(pending.to) && nodes.test(from);
+  private boolean isFromAnother(NodeAddress from, Pending pending) {
+    NodeAddress asked = Objects.requireNonNull(pending.to);
+    return from.hostId() != null
+        ? !from.hostId().equals(asked.hostId())
+        : !from.endpoint().equals(asked.endpoint()) && nodes.test(from);
   }
 
   /** Sends the response to a request. Can be used once, from any shard. */
   public final class Reply {
-    private final Endpoint to;
+    private final NodeAddress to;
     private final long id;
     private final Traffic traffic;
     private final boolean isUrgent;
@@ -977,7 +993,12 @@ public final class Internode {
     private final int requestBytes;
 
     Reply(
-        Endpoint to, long id, Traffic traffic, boolean isUrgent, int allowedLag, int requestBytes) {
+        NodeAddress to,
+        long id,
+        Traffic traffic,
+        boolean isUrgent,
+        int allowedLag,
+        int requestBytes) {
       this.allowedLag = allowedLag;
       this.isUrgent = isUrgent;
       this.traffic = traffic;

@@ -1,6 +1,6 @@
 package io.quorate.coordinator.internode;
 
-import io.quorate.environment.Endpoint;
+import io.quorate.environment.NodeAddress;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import java.util.Collection;
@@ -86,8 +86,8 @@ public final class Peers {
   }
 
   /** Returns false if the messages to a node are lost, because it is down or its link is. */
-  boolean isReachable(Endpoint address) {
-    NodeInfo node = metadata.get().ring().nodeAt(address);
+  boolean isReachable(NodeAddress address) {
+    NodeInfo node = metadata.get().memberAt(address);
     return node == null || (alive.test(node.hostId()) && !isCutOff(node));
   }
 
@@ -234,9 +234,9 @@ public final class Peers {
   }
 
   /** Returns whether a node is in another data centre. */
-  public boolean isInOtherRegion(Endpoint address) {
+  public boolean isInOtherRegion(NodeAddress address) {
     ClusterMetadata now = metadata.get();
-    NodeInfo other = now.ring().nodeAt(address);
+    NodeInfo other = now.memberAt(address);
     NodeInfo self = other == null ? null : now.member(hostId);
     return other != null && self != null && !self.datacenter().equals(other.datacenter());
   }

@@ -1,6 +1,6 @@
 package io.quorate.coordinator.internode;
 
-import io.quorate.environment.Endpoint;
+import io.quorate.environment.NodeAddress;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,17 +15,17 @@ public final class RequestSenders {
   /** More than a cluster has nodes. So a full set has a foreign address, which suffices. */
   private static final int MAX_ADDRESSES = 20_000;
 
-  private final Set<Endpoint> addresses = ConcurrentHashMap.newKeySet();
+  private final Set<NodeAddress> addresses = ConcurrentHashMap.newKeySet();
 
-  void add(Endpoint sender) {
+  void add(NodeAddress sender) {
     if (!addresses.contains(sender) && addresses.size() < MAX_ADDRESSES) {
       addresses.add(sender);
     }
   }
 
   /** Returns the senders since the last call. */
-  public Set<Endpoint> take() {
-    Set<Endpoint> taken = new HashSet<>(addresses);
+  public Set<NodeAddress> take() {
+    Set<NodeAddress> taken = new HashSet<>(addresses);
     addresses.removeAll(taken);
     return taken;
   }

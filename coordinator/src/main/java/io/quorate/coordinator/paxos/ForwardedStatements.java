@@ -13,7 +13,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Callback;
-import io.quorate.environment.Endpoint;
+import io.quorate.environment.NodeAddress;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
@@ -60,7 +60,7 @@ public final class ForwardedStatements {
   }
 
   private void decide(
-      Endpoint from, long epoch, long deadlineNanos, SerialCodec.Request request, Reply reply) {
+      NodeAddress from, long epoch, long deadlineNanos, SerialCodec.Request request, Reply reply) {
     int bytes = ReplicaService.memoryBytes(reply, request.slices());
     Decided answer = new Decided(reply, bytes);
     replicas.internode().timeouts().enter(answer, deadlineNanos);
@@ -94,7 +94,7 @@ public final class ForwardedStatements {
   }
 
   private void submit(
-      Endpoint from,
+      NodeAddress from,
       SerialCodec.Request request,
       SerialStatement statement,
       long deadlineNanos,
@@ -128,8 +128,8 @@ public final class ForwardedStatements {
     return replicas.waits().hold(List.of(partition), context.level(), context, answer);
   }
 
-  private String datacenterOf(Endpoint coordinator) {
-    NodeInfo node = ring.metadata().ring().nodeAt(coordinator);
+  private String datacenterOf(NodeAddress coordinator) {
+    NodeInfo node = ring.metadata().memberAt(coordinator);
     // This node may not know a new coordinator yet.
     return node == null ? replicas.localDatacenter() : node.datacenter();
   }

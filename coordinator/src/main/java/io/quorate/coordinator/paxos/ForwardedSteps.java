@@ -13,7 +13,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.environment.Callback;
-import io.quorate.environment.Endpoint;
+import io.quorate.environment.NodeAddress;
 import io.quorate.metadata.NodeInfo;
 import java.util.Map;
 import java.util.UUID;
@@ -99,7 +99,7 @@ public final class ForwardedSteps {
     replicas
         .internode()
         .ask(
-            to.internode(),
+            to.address(),
             Verb.TRANSACTION_STEP,
             new Request(partition, sender, step)::write,
             epoch,
@@ -115,7 +115,7 @@ public final class ForwardedSteps {
   }
 
   private void receive(
-      Endpoint from, long epoch, long deadlineNanos, Request request, Internode.Reply reply) {
+      NodeAddress from, long epoch, long deadlineNanos, Request request, Internode.Reply reply) {
     // The other steps are small, and end waits.
     boolean isCounted = request.step() instanceof Step.Lock || request.step() instanceof Step.Stage;
     int bytes = isCounted ? ReplicaService.memoryBytes(reply, request.target().slices()) : 0;

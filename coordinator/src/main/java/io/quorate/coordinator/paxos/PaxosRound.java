@@ -226,7 +226,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
     replicas
         .internode()
         .ask(
-            replica.internode(),
+            replica.address(),
             Verb.PAXOS,
             request::write,
             epoch,

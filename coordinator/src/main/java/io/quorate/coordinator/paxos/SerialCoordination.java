@@ -163,7 +163,7 @@ final class SerialCoordination extends TimeoutWheel.Entry {
     replicas
         .internode()
         .ask(
-            next.internode(),
+            next.address(),
             Verb.SERIAL_STATEMENT,
             out -> SerialCodec.writeRequest(out, id, isRepetition, hop, statement, serial, commit),
             quorum.epoch(),

@@ -40,7 +40,7 @@ public final class Fanout extends TimeoutWheel.Entry {
   /** Returns whether a replica is reached through a relay. */
   public static boolean reaches(Replicas replicas, NodeInfo replica) {
     return !replica.datacenter().equals(replicas.localDatacenter())
-        && replicas.internode().peers().isInOtherRegion(replica.internode());
+        && replicas.internode().peers().isInOtherRegion(replica.address());
   }
 
   /** Adds a replica for which {@link #reaches} holds. */
@@ -61,7 +61,7 @@ public final class Fanout extends TimeoutWheel.Entry {
           || !datacenter(end).equals(datacenter(first))) {
         List<Target> group = targets.subList(first, end);
         internode.relay(
-            group.stream().map(each -> each.replica.internode()).toList(),
+            group.stream().map(each -> each.replica.address()).toList(),
             request,
             group.stream().map(Target::answer).toList());
         // The fastest replica sets the wait: a slow relay must not prolong it.

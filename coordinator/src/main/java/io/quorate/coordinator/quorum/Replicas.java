@@ -15,9 +15,9 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging.Traffic;
+import io.quorate.environment.NodeAddress;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
@@ -306,7 +306,7 @@ public final class Replicas {
       long deadlineNanos,
       Callback<A, ReplicaRefusal> answer) {
     if (!isLocal(replica)) {
-      send(replica.internode(), request, epoch, deadlineNanos, pending(request, answer));
+      send(replica.address(), request, epoch, deadlineNanos, pending(request, answer));
     } else if (isStale(epoch) && !(request instanceof WriteRequest)) {
       answer.failed(STALE); // not a write: that of a committed transaction cannot be planned again
     } else {
@@ -321,7 +321,7 @@ public final class Replicas {
   }
 
   private void send(
-      Endpoint to,
+      NodeAddress to,
       ReplicaRequest<?> request,
       long epoch,
       long deadlineNanos,

@@ -119,12 +119,12 @@ public final class RepairService {
     Internode internode = replicas.internode();
     if (replicas.isLocal(replica)) {
       sum(request, deadlineNanos, answer);
-    } else if (internode.peers().isInOtherRegion(replica.internode())) {
+    } else if (internode.peers().isInOtherRegion(replica.address())) {
       internode.askInBackground(
           replica, Verb.SUM_RANGE, request::write, epoch, leastNanos, Result::read, answer);
     } else {
       internode.ask(
-          replica.internode(),
+          replica.address(),
           Verb.SUM_RANGE,
           request::write,
           epoch,

@@ -321,7 +321,7 @@ public final class FileFetch {
   private void release() {
     if (offer != null && offer.hasFiles()) {
       byte[] id = ByteBuffer.allocate(Long.BYTES).putLong(offer.id()).array();
-      node.internode().sendOneWay(source.internode(), Verb.RELEASE_FILES, id);
+      node.internode().sendOneWay(source.address(), Verb.RELEASE_FILES, id);
     }
   }
 }

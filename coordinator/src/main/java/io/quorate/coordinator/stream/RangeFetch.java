@@ -116,7 +116,7 @@ public final class RangeFetch {
 
     /** Returns whether a source is so far away that several requests have to be in flight. */
     public boolean isDistant(NodeInfo source) {
-      return internode.peers().isInOtherRegion(source.internode())
+      return internode.peers().isInOtherRegion(source.address())
           && internode.peers().roundTripNanos(source) >= DISTANT_NANOS;
     }
 

@@ -347,7 +347,7 @@ public final class BatchLog {
     removeHere(removal);
     if (!others.isEmpty()) {
       byte[] message = removal.encode();
-      others.forEach(node -> internode.sendOneWay(node.internode(), Verb.BATCH_REMOVE, message));
+      others.forEach(node -> internode.sendOneWay(node.address(), Verb.BATCH_REMOVE, message));
     }
   }
 

@@ -211,7 +211,7 @@ public final class HintDelivery {
   /** A sick node would hold the others up, or get more hints than it can take. */
   private boolean mayShare(ClusterMetadata metadata, NodeInfo node) {
     Peers peers = internode.peers();
-    return !metadata.isChanging() && peers.isInOtherRegion(node.internode()) && !peers.isSick(node);
+    return !metadata.isChanging() && peers.isInOtherRegion(node.address()) && !peers.isSick(node);
   }
 
   /** Sends a hint to its target, which passes it on to its neighbours that get hints too. */
@@ -242,7 +242,7 @@ public final class HintDelivery {
       timeoutNanos = internode.backgroundTimeoutNanos(node, Verb.MUTATION, timeoutNanos);
     }
     internode.relay(
-        nodes.stream().map(NodeInfo::internode).toList(),
+        nodes.stream().map(NodeInfo::address).toList(),
         new Internode.SharedRequest(
             Verb.MUTATION, mutation.bytes(), epoch, clock.nanos() + timeoutNanos, true),
         answers);

@@ -106,7 +106,7 @@ final class LoggedBatch extends TimeoutWheel.Entry {
     if (node != null) {
       asked.add(node);
       internode.ask(
-          node.internode(),
+          node.address(),
           Verb.BATCH_STORE,
           out -> entry.writeCopy(out, log.hostId()),
           internode.epoch(),

@@ -3,9 +3,9 @@ package io.quorate.coordinator.internode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.internode.ClockLead.Clocks;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.simulated.Seeds;
 import java.util.Random;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,8 +21,8 @@ class ClockLeadTest {
   private static final long EPOCH = 1_800_000_000 * SECOND;
   private static final int NODES = 3;
 
-  private static Endpoint node(int index) {
-    return new Endpoint("n" + index, 7000);
+  private static UUID node(int index) {
+    return new UUID(0, index);
   }
 
   /** Otherwise each later write would get a timestamp in the future. */

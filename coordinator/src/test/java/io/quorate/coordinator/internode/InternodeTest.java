@@ -6,10 +6,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorate.environment.Callback;
+import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Messaging.Traffic;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.ShardTurns;
 import io.quorate.environment.WorkloadId;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -32,25 +34,26 @@ class InternodeTest {
   private static final int REQUEST = 1;
   private static final int TO_RELAY = 4;
   private static final int RELAYED = 5;
-  private static final Endpoint MEMBER = new Endpoint("a", 7000);
-  private static final Endpoint SECOND = new Endpoint("b", 7000);
-  private static final Endpoint THIRD = new Endpoint("c", 7000);
-  private static final Endpoint STRANGER = new Endpoint("stranger", 7000);
+  private static final NodeAddress MEMBER = NodeAddress.anyAt(new Endpoint("a", 7000));
+  private static final NodeAddress SECOND = NodeAddress.anyAt(new Endpoint("b", 7000));
+  private static final NodeAddress THIRD = NodeAddress.anyAt(new Endpoint("c", 7000));
+  private static final NodeAddress STRANGER = NodeAddress.anyAt(new Endpoint("stranger", 7000));
 
   private final List<Sent> sent = new ArrayList<>();
   private final List<Internode.Reply> handled = new ArrayList<>();
-  private final Environment host = new SimulatedWorld(1).addHost("n", 1).boot();
+  private final SimulatedWorld world = new SimulatedWorld(1);
+  private final Environment host = world.addHost("n", 1).boot();
   private final Internode internode;
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
 
-  private record Sent(Endpoint to, Traffic traffic, ByteBuf message) {}
+  private record Sent(NodeAddress to, Traffic traffic, ByteBuf message) {}
 
   private final class RecordedMessaging implements Messaging {
     @Override
     public void start(Identity identity, Receiver receiver) {}
 
     @Override
-    public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+    public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
       sent.add(new Sent(to, traffic, message));
     }
 
@@ -98,18 +101,18 @@ class InternodeTest {
         .writeInt(1_000);
   }
 
-  private static ByteBuf withAddress(ByteBuf message, Endpoint address) {
+  private static ByteBuf withAddress(ByteBuf message, NodeAddress address) {
     byte[] host = address.host().getBytes(StandardCharsets.UTF_8);
-    return message.writeByte(host.length).writeBytes(host).writeShort(address.port());
+    return message.writeByte(host.length).writeBytes(host).writeShort(address.endpoint().port());
   }
 
-  private static ByteBuf toRelay(Verb verb, Endpoint... others) {
+  private static ByteBuf toRelay(Verb verb, NodeAddress... others) {
     ByteBuf message = request(TO_RELAY, verb, 0).writeByte(others.length);
     List.of(others).forEach(other -> withAddress(message, other));
     return message.writeZero(10_000);
   }
 
-  private void receive(Endpoint from, ByteBuf message) {
+  private void receive(NodeAddress from, ByteBuf message) {
     internode.receiver().receive(from, message);
   }
 
@@ -121,6 +124,25 @@ class InternodeTest {
 
     assertThat(sent).extracting(Sent::to).containsExactly(THIRD);
     assertThat(handled).hasSize(3);
+  }
+
+  @Test
+  void anAnswerCountsOnlyForTheHostIdThatWasAsked() {
+    NodeAddress asked = new NodeAddress(new UUID(2, 2), MEMBER.endpoint());
+    List<Done> answers = new ArrayList<>();
+    long deadline = host.clock().nanos() + 1_000_000_000;
+    internode.ask(asked, Verb.READ, deadline, Internode.EMPTY, Callback.of(answers::add, _ -> {}));
+    long id = sent.getFirst().message().getLong(2);
+    ByteBuf answer = Unpooled.buffer().writeByte(2).writeByte(0).writeLong(id).writeLong(0);
+
+    receive(new NodeAddress(new UUID(3, 3), MEMBER.endpoint()), answer.copy());
+    receive(SECOND, answer.copy());
+    world.runFor(10_000_000);
+    assertThat(answers).isEmpty();
+
+    receive(new NodeAddress(asked.hostId(), SECOND.endpoint()), answer);
+    world.runFor(10_000_000);
+    assertThat(answers).hasSize(1);
   }
 
   @Test

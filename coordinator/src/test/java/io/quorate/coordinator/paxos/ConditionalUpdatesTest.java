@@ -190,7 +190,7 @@ public class ConditionalUpdatesTest {
           };
       ByteBuf request =
           from.internode.request(
-              proposer.info.internode(),
+              proposer.info.address(),
               Verb.SERIAL_STATEMENT,
               64,
               response,
@@ -205,7 +205,7 @@ public class ConditionalUpdatesTest {
           swap,
           ConsistencyLevel.SERIAL,
           ConsistencyLevel.QUORUM);
-      from.internode.send(proposer.info.internode(), Traffic.REQUESTS, request);
+      from.internode.send(proposer.info.address(), Traffic.REQUESTS, request);
     });
     return answers;
   }

@@ -65,9 +65,9 @@ public class WaitingRequestsTest {
     sender.onShard(() -> {
       ByteBuf request =
           sender.internode.request(
-              replica.info.internode(), verb, 64, response, sender.deadline(), epoch, false);
+              replica.info.address(), verb, 64, response, sender.deadline(), epoch, false);
       payload.accept(request);
-      sender.internode.send(replica.info.internode(), Traffic.REQUESTS, request);
+      sender.internode.send(replica.info.address(), Traffic.REQUESTS, request);
     });
     nodes.run(MOMENT_NANOS);
   }

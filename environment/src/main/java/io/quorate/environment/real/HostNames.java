@@ -3,13 +3,17 @@ package io.quorate.environment.real;
 import io.netty.resolver.AddressResolver;
 import io.netty.resolver.AddressResolverGroup;
 import io.netty.resolver.InetNameResolver;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Promise;
+import io.quorate.environment.Endpoint;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the addresses of host names. A slow DNS server must not stop a shard, so names are looked
@@ -31,6 +35,18 @@ final class HostNames extends AddressResolverGroup<InetSocketAddress> {
   HostNames(List<Executor> threads, Lookup lookup) {
     this.threads = threads;
     this.lookup = lookup;
+  }
+
+  static boolean isName(Endpoint address) {
+    return !NetUtil.isValidIpV4Address(address.host())
+        && !NetUtil.isValidIpV6Address(address.host());
+  }
+
+  /** Returns the IP address of a socket; empty if it is closed. */
+  static String ipOf(@Nullable SocketAddress socket) {
+    return socket instanceof InetSocketAddress inet
+        ? NetUtil.toAddressString(inet.getAddress())
+        : "";
   }
 
   @Override

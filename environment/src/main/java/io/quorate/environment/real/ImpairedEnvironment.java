@@ -1,9 +1,9 @@
 package io.quorate.environment.real;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Shards;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -101,18 +101,18 @@ public final class ImpairedEnvironment implements AutoCloseable {
     }
 
     @Override
-    public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+    public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
       delay(to, () -> real.send(to, traffic, message));
     }
 
     @Override
-    public void sendLater(Endpoint to, ByteBuf message) {
+    public void sendLater(NodeAddress to, ByteBuf message) {
       delay(to, () -> real.sendLater(to, message));
     }
 
-    private void delay(Endpoint to, Runnable send) {
+    private void delay(NodeAddress to, Runnable send) {
       Impairment now = impairment;
-      if (now.farNodes().contains(to.brief())) {
+      if (now.farNodes().contains(to.endpoint().brief())) {
         long nanos = TimeUnit.MILLISECONDS.toNanos(now.roundTripMillis()) / 2;
         shards.currentOrFirst().schedule(nanos, send);
       } else {

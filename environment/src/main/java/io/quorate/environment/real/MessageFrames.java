@@ -10,10 +10,12 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Messaging.Identity;
+import io.quorate.environment.NodeAddress;
+import io.quorate.environment.connections.Hello;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +24,21 @@ import org.jspecify.annotations.Nullable;
  * the node that opened it.
  *
  * <pre>
- *   hello   := 'Q' 'R' 'T' 'N' | version u8 = 2 | text cluster | text host | port u16 | crc32c u32
- *   text    := length u8 | UTF-8 bytes                   (crc32c over all that precedes it)
- *   frame   := length u32 | crc32c u32 | message         (length and checksum of the message)
- *   stream  := hello frame*
+ *   stream    := preamble | hello | (frame | heartbeat)*
+ *   preamble  := 'Q' 'R' 'T' 'N' | version u8 = 2 | text cluster | text host | port u16 | crc32c u32
+ *   text      := length u8 | UTF-8 bytes                 (crc32c over all that precedes it)
+ *   frame     := length u32 | crc32c u32 | message       (length and checksum of the message)
+ *   hello     := a frame with: 3 u8 | 127 u8 | 'I' 'D' | ids | text IP address, which may be empty
+ *   ids       := cluster uuid | sender uuid | process i64 | addressee uuid     (zeros for none)
+ *   heartbeat := -1 i64
+ *
+ *   the other direction := outcome u8 | ids | crc32c u32 | (acknowledgement u8)*
  * </pre>
  *
- * All integers are big-endian. A connection is closed at the first malformed byte.
+ * <p>Release 0.3.0 sends no hello and no answer. It ignores the hello, as a message with an unknown
+ * verb. Heartbeats begin after the answer. So neither side has to know the release of the other.
+ *
+ * <p>All integers are big-endian. A connection is closed at the first malformed byte.
  */
 final class MessageFrames {
   static final int HEADER_BYTES = 8;
@@ -36,9 +46,80 @@ final class MessageFrames {
   private static final int VERSION = 2;
   private static final int MAX_TEXT_BYTES = 255;
 
+  private static final int HELLO_MAGIC = 0x037F_4944;
+  private static final int IDS_BYTES = 7 * Long.BYTES;
+  private static final long HEARTBEAT = -1;
+  private static final UUID NO_ID = new UUID(0, 0);
+
+  static final int ANSWER_BYTES = 1 + IDS_BYTES + Integer.BYTES;
+
+  /** The answer to a hello. */
+  record Answer(Hello.Outcome outcome, Hello hello) {
+    @SuppressWarnings("EnumOrdinal")
+    ByteBuf encode() {
+      ByteBuf out = Unpooled.buffer(ANSWER_BYTES).writeByte(outcome.ordinal());
+      writeIds(out, hello);
+      return out.writeInt(checksum(out, 0, out.writerIndex()));
+    }
+
+    /** Reads {@link #ANSWER_BYTES}. */
+    @SuppressWarnings("EnumOrdinal")
+    static Answer read(ByteBuf in) {
+      int expected = checksum(in, in.readerIndex(), ANSWER_BYTES - Integer.BYTES);
+      int outcome = in.readUnsignedByte();
+      Hello hello = readIds(in);
+      if (in.readInt() != expected || outcome >= Hello.Outcome.values().length) {
+        throw new CorruptedFrameException("it does not answer as a Quorate node");
+      }
+      return new Answer(Hello.Outcome.values()[outcome], hello);
+    }
+  }
+
   private MessageFrames() {}
 
-  static ByteBuf hello(Identity self) {
+  /**
+   * Encodes the beginning of a stream.
+   *
+   * @param ip an IP address at which the sender listens; empty if only its advertised one is known
+   */
+  static ByteBuf hello(Identity self, @Nullable UUID addressee, String ip) {
+    ByteBuf hello = Unpooled.buffer(128).writeInt(HELLO_MAGIC);
+    writeIds(hello, Hello.of(self, addressee));
+    writeText(hello, ip);
+    ByteBuf out = preamble(self);
+    writeFrame(out, hello);
+    return out;
+  }
+
+  static ByteBuf heartbeat() {
+    return Unpooled.copyLong(HEARTBEAT);
+  }
+
+  static ByteBuf acknowledgement() {
+    return Unpooled.wrappedBuffer(new byte[1]);
+  }
+
+  private static void writeIds(ByteBuf out, Hello hello) {
+    writeId(out, hello.clusterId());
+    writeId(out, hello.sender());
+    writeId(out.writeLong(hello.process()), hello.addressee());
+  }
+
+  private static void writeId(ByteBuf out, @Nullable UUID id) {
+    UUID bits = id == null ? NO_ID : id;
+    out.writeLong(bits.getMostSignificantBits()).writeLong(bits.getLeastSignificantBits());
+  }
+
+  private static Hello readIds(ByteBuf in) {
+    return new Hello(readId(in), new UUID(in.readLong(), in.readLong()), in.readLong(), readId(in));
+  }
+
+  private static @Nullable UUID readId(ByteBuf in) {
+    UUID id = new UUID(in.readLong(), in.readLong());
+    return id.equals(NO_ID) ? null : id;
+  }
+
+  static ByteBuf preamble(Identity self) {
     ByteBuf out = Unpooled.buffer(64);
     out.writeInt(MAGIC).writeByte(VERSION);
     writeText(out, self.cluster());
@@ -87,17 +168,29 @@ final class MessageFrames {
     return (int) crc.getValue();
   }
 
+  /** Decides on a connection before its first message. */
+  interface Admission {
+    /**
+     * @param hello null for release 0.3.0
+     * @param ip see {@link #hello}
+     */
+    boolean accepts(Endpoint advertised, @Nullable Hello hello, String ip);
+  }
+
   /** Splits a received stream into messages. Each connection has its own decoder. */
   static final class Decoder extends ByteToMessageDecoder {
-    private static final int HELLO_FIXED_BYTES = 5;
+    private static final int PREAMBLE_FIXED_BYTES = 5;
 
     /** Incomplete messages below this size are not counted. Most reads end with such a message. */
     private static final int SMALL_BYTES = 64 << 10;
 
     private final String cluster;
     private final MemoryBudget.Account unfinished;
-    private final BiConsumer<Endpoint, ByteBuf> receiver;
-    private @Nullable Endpoint from;
+    private final Admission admission;
+    private final Messaging.Receiver receiver;
+    private @Nullable Endpoint advertised;
+    private @Nullable NodeAddress from;
+    private boolean isRefused;
     private int countedBytes;
     private long messages;
 
@@ -108,13 +201,17 @@ final class MessageFrames {
      * @param receiver gets each message, which is valid during the call only, and its sender
      */
     Decoder(
-        String cluster, MemoryBudget.Account unfinished, BiConsumer<Endpoint, ByteBuf> receiver) {
+        String cluster,
+        MemoryBudget.Account unfinished,
+        Admission admission,
+        Messaging.Receiver receiver) {
+      this.admission = admission;
       this.cluster = cluster;
       this.unfinished = unfinished;
       this.receiver = receiver;
     }
 
-    /** The number of received messages. */
+    /** The number of received frames and heartbeats. */
     long messages() {
       return messages;
     }
@@ -143,22 +240,26 @@ final class MessageFrames {
       count(0);
     }
 
-    /** The address of the peer, or null until its hello has arrived. */
-    @Nullable Endpoint from() {
+    /** The address of the peer, or null until it was accepted. */
+    @Nullable NodeAddress from() {
       return from;
     }
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-      Endpoint sender = from;
-      if (sender == null) {
-        sender = readHello(in);
-        from = sender;
+      if (isRefused) {
+        in.skipBytes(in.readableBytes());
+      } else if (advertised == null) {
+        advertised = readPreamble(in);
+      } else if (in.readableBytes() >= HEADER_BYTES) {
+        readFrame(advertised, in);
       }
-      if (sender == null) {
-        return;
-      }
-      if (in.readableBytes() < HEADER_BYTES) {
+    }
+
+    private void readFrame(Endpoint sender, ByteBuf in) {
+      if (in.getLong(in.readerIndex()) == HEARTBEAT) {
+        in.skipBytes(HEADER_BYTES);
+        messages++;
         return;
       }
       int length = in.getInt(in.readerIndex());
@@ -177,12 +278,36 @@ final class MessageFrames {
         throw new CorruptedFrameException(
             "the checksum of a message of " + length + " bytes does not match");
       }
-      // Called directly, since the pipeline would add work to each message.
-      receiver.accept(sender, in.readSlice(length));
+      if (from == null) {
+        readFirst(sender, in.readSlice(length));
+      } else {
+        // Called directly, since the pipeline would add work to each message.
+        receiver.receive(from, in.readSlice(length));
+      }
     }
 
-    /** Returns the sender, or null if its hello is incomplete. */
-    private @Nullable Endpoint readHello(ByteBuf in) {
+    private void readFirst(Endpoint sender, ByteBuf frame) {
+      Hello hello = null;
+      String ip = "";
+      if (frame.readableBytes() > Integer.BYTES + IDS_BYTES && frame.getInt(0) == HELLO_MAGIC) {
+        hello = readIds(frame.skipBytes(Integer.BYTES));
+        int length = frame.readUnsignedByte();
+        if (length > frame.readableBytes()) {
+          throw new CorruptedFrameException("the hello is truncated");
+        }
+        ip = frame.readSlice(length).toString(StandardCharsets.UTF_8);
+      }
+      isRefused = !admission.accepts(sender, hello, ip);
+      if (!isRefused) {
+        from = new NodeAddress(hello == null ? null : hello.sender(), sender);
+        if (hello == null) {
+          receiver.receive(from, frame);
+        }
+      }
+    }
+
+    /** Returns the sender, or null if its preamble is incomplete. */
+    private @Nullable Endpoint readPreamble(ByteBuf in) {
       int start = in.readerIndex();
       int available = in.readableBytes();
       if (available >= 1 && in.getByte(start) == TlsHandshake.FIRST_BYTE) {
@@ -191,7 +316,7 @@ final class MessageFrames {
       if (available >= 4 && in.getInt(start) != MAGIC) {
         throw new CorruptedFrameException("not a Quorate node: wrong magic");
       }
-      if (available < HELLO_FIXED_BYTES + 1) {
+      if (available < PREAMBLE_FIXED_BYTES + 1) {
         return null;
       }
       int version = in.getUnsignedByte(start + 4);
@@ -199,8 +324,8 @@ final class MessageFrames {
         throw new CorruptedFrameException(
             "internode version " + version + " is not supported; this node speaks " + VERSION);
       }
-      int clusterLength = in.getUnsignedByte(start + HELLO_FIXED_BYTES);
-      int hostAt = start + HELLO_FIXED_BYTES + 1 + clusterLength;
+      int clusterLength = in.getUnsignedByte(start + PREAMBLE_FIXED_BYTES);
+      int hostAt = start + PREAMBLE_FIXED_BYTES + 1 + clusterLength;
       if (available < hostAt - start + 1) {
         return null;
       }
@@ -213,7 +338,7 @@ final class MessageFrames {
         throw new CorruptedFrameException("the checksum of the hello does not match");
       }
       String peerCluster =
-          in.toString(start + HELLO_FIXED_BYTES + 1, clusterLength, StandardCharsets.UTF_8);
+          in.toString(start + PREAMBLE_FIXED_BYTES + 1, clusterLength, StandardCharsets.UTF_8);
       String host = in.toString(hostAt + 1, hostLength, StandardCharsets.UTF_8);
       if (!peerCluster.equals(cluster)) {
         throw new CorruptedFrameException(

@@ -92,7 +92,7 @@ public final class RealEnvironment implements AutoCloseable {
                 names,
                 tls,
                 clock,
-                TcpMessaging.MAX_INBOUND,
+                TcpMessaging.MAX_CONNECTIONS,
                 limits,
                 onFailure),
             new TcpNetwork(acceptor, loops, shards, channels, tls, clock, onFailure),

@@ -4,13 +4,11 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ChannelPromise;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
@@ -19,20 +17,20 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.SslHandler;
-import io.quorate.environment.Backoff;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.ProcessLimits;
-import io.quorate.environment.Timer;
 import io.quorate.environment.TlsMode;
+import io.quorate.environment.connections.AddressBook;
+import io.quorate.environment.connections.Heartbeats;
+import io.quorate.environment.connections.Hello;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.util.ArrayDeque;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -42,20 +40,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages over TCP. Each shard opens one connection for each peer and each class of traffic that
- * it sends. {@link MessageFrames} describes the format. Safe for use from every shard.
+ * Messages over TCP. Each shard opens an {@link OutboundConnection} for each peer and each class of
+ * traffic that it sends. {@link MessageFrames} describes the format, and {@link AddressBook}
+ * decides who may connect. Safe for use from every shard.
  *
  * <p>If two nodes have the same number of shards, a partition belongs to the same shard at both. So
  * the messages of shard 1 should arrive at shard 1, which then need not wake another shard. The
@@ -73,43 +72,24 @@ import org.slf4j.LoggerFactory;
 final class TcpMessaging implements Messaging {
   private static final Logger log = LoggerFactory.getLogger(TcpMessaging.class);
 
-  /** The time limit of the first attempt to connect. It doubles after a failure. */
-  private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
+  static final int HELLO_TIMEOUT_SECONDS = 10;
 
-  /** Then it is short again, because TCP resends the SYN of a long attempt ever more rarely. */
-  private static final int MAX_CONNECT_DOUBLINGS = 2;
-
-  private static final int HELLO_TIMEOUT_SECONDS = 10;
-
-  /** The longest time for which a message waits for the next one. */
-  private static final long MAX_WAIT_NANOS = 20_000_000;
-
-  /** A connection on which nothing was sent for this long is closed. */
+  /** A connection on which no message was sent for this long is closed. */
   static final int IDLE_SECONDS = 300;
 
   /** The largest number of peers per shard, far more than a cluster has nodes. */
   private static final int MAX_PEERS = 4_096;
 
-  /** The largest number of received connections per shard: one for each peer and class. */
-  static final int MAX_INBOUND = MAX_PEERS * Traffic.values().length;
+  /** The largest number of connections per shard and direction: one for each peer and class. */
+  static final int MAX_CONNECTIONS = MAX_PEERS * Traffic.values().length;
 
   /**
-   * A connection may queue this much outside its {@link SendBudget}. So most messages to a healthy
-   * peer touch no counter that the shards share.
-   */
-  private static final int UNCOUNTED_BYTES = 8 << 10;
-
-  /**
-   * The time without an acknowledgement after which a connection is replaced. TCP retransmits at
-   * growing intervals: after a network failure of 10 s, a connection can be dead for 10 s more. A
-   * new connection is ready within 2 s.
+   * The time after which the kernel gives up a control connection whose bytes are not acknowledged.
+   * It is sooner than {@link Heartbeats}, and also works with peers of release 0.3.0.
    */
   private static final int UNACKNOWLEDGED_LIMIT_MILLIS = 3_000;
 
-  /**
-   * The same for connections with rows. A congested link may stall them for seconds, and a new
-   * connection would only lose the messages that wait.
-   */
+  /** The same for connections with rows, which a congested link may stall for seconds. */
   private static final int STALLED_LIMIT_MILLIS = 30_000;
 
   /** The value of {@link #shardPorts} in version 0.2.0. */
@@ -120,26 +100,18 @@ final class TcpMessaging implements Messaging {
 
   private static final int END_PORT = 60_928;
 
-  /**
-   * Messages up to this size are copied into a batch: that costs less than a write of their own.
-   */
-  private static final int SMALL_BYTES = 4 << 10;
-
-  private static final int FIRST_BATCH_BYTES = 1 << 10;
-  private static final int MAX_BATCH_BYTES = 64 << 10;
-
   private final MultiThreadIoEventLoopGroup acceptor;
   private final MultiThreadIoEventLoopGroup loops;
   private final List<NettyShard> shards;
-  private final ChannelGroup channels;
+  final ChannelGroup channels;
   private final HostNames names;
-  private final NettyTls tls;
+  final NettyTls tls;
   private final int maxInbound;
   private final Consumer<Throwable> onFailure;
-  private final LogLimit logLimit;
+  final LogLimit logLimit;
 
-  /** The connections that each shard has opened, by class of traffic. Used by their shard only. */
-  private final List<List<Map<Endpoint, Peer>>> peersByShard = new ArrayList<>();
+  /** The connections that each shard has opened, by endpoint. Used by their shard only. */
+  private final List<Map<Endpoint, List<OutboundConnection>>> outboundByShard = new ArrayList<>();
 
   /** The connections that each shard has received, oldest first. Used by their shard only. */
   private final List<Set<Inbound>> inboundByShard = new ArrayList<>();
@@ -154,8 +126,11 @@ final class TcpMessaging implements Messaging {
   /** The distance between two local ports of one shard. */
   private final int shardPorts;
 
-  private volatile @Nullable Identity self;
+  private volatile @Nullable Started started;
   private volatile @Nullable Channel server;
+
+  /** The parts that exist between the start and the stop. */
+  record Started(Identity identity, AddressBook book) {}
 
   /**
    * @param channels gets all ports and connections
@@ -187,22 +162,21 @@ final class TcpMessaging implements Messaging {
       unsent.put(traffic, new SendBudget(limits.sendBytes()));
     }
     for (int i = 0; i < shards.size(); i++) {
-      peersByShard.add(
-          Stream.<Map<Endpoint, Peer>>generate(HashMap::new)
-              .limit(Traffic.values().length)
-              .toList());
+      outboundByShard.add(new HashMap<>());
       inboundByShard.add(new LinkedHashSet<>());
     }
   }
 
   @Override
   public void start(Identity identity, Receiver receiver) throws IOException {
+    Started starting = new Started(identity, new AddressBook(identity, new BookEvents()));
+    started = starting;
     ChannelInitializer<Channel> protocol =
         new ChannelInitializer<>() {
           @Override
           protected void initChannel(Channel channel) {
             channels.add(channel);
-            Inbound inbound = new Inbound(channel, identity, receiver);
+            Inbound inbound = new Inbound(channel, starting, receiver);
             if (identity.tls() != TlsMode.OFF) {
               channel.pipeline().addLast(inbound.offerTls());
             }
@@ -219,54 +193,66 @@ final class TcpMessaging implements Messaging {
     Channel listening = TcpNetwork.bind(bootstrap, identity.listen());
     channels.add(listening);
     server = listening;
-    self = identity;
-    shards.forEach(this::dropIdlePeers);
+    shards.forEach(shard -> shard.schedule(Heartbeats.TICK_NANOS, () -> tick(shard)));
   }
 
-  private void dropIdlePeers(NettyShard shard) {
-    shard.schedule(
-        TimeUnit.SECONDS.toNanos(IDLE_SECONDS),
-        () -> {
-          if (self != null) {
-            peersOf(shard).forEach(peers -> peers.values().removeIf(Peer::closeIfIdle));
-            dropIdlePeers(shard);
-          }
-        });
+  private void tick(NettyShard shard) {
+    if (started != null) {
+      outboundOf(shard).values().forEach(toPeer -> toPeer.removeIf(OutboundConnection::tick));
+      outboundOf(shard).values().removeIf(List::isEmpty);
+      List.copyOf(inboundByShard.get(shard.index())).forEach(Inbound::tick);
+      shard.schedule(Heartbeats.TICK_NANOS, () -> tick(shard));
+    }
   }
 
-  private List<Map<Endpoint, Peer>> peersOf(NettyShard shard) {
-    return peersByShard.get(shard.index());
+  private Map<Endpoint, List<OutboundConnection>> outboundOf(NettyShard shard) {
+    return outboundByShard.get(shard.index());
+  }
+
+  private List<OutboundConnection> outboundTo(Endpoint peer, NettyShard shard) {
+    return outboundOf(shard).getOrDefault(peer, List.of());
+  }
+
+  private Stream<OutboundConnection> allOutbound(NettyShard shard) {
+    return outboundOf(shard).values().stream().flatMap(List::stream);
   }
 
   @Override
-  public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+  public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
     send(to, traffic, message, false);
   }
 
   @Override
-  public void sendLater(Endpoint to, ByteBuf message) {
+  public void sendLater(NodeAddress to, ByteBuf message) {
     send(to, Traffic.REQUESTS, message, true);
   }
 
-  @SuppressWarnings("EnumOrdinal")
-  private void send(Endpoint to, Traffic traffic, ByteBuf message, boolean mayWait) {
+  private void send(NodeAddress to, Traffic traffic, ByteBuf message, boolean mayWait) {
     NettyShard shard = NettyShard.running();
     if (shard == null || shard.index() >= shards.size() || shards.get(shard.index()) != shard) {
       message.release();
       throw new IllegalStateException("messages must be sent from a shard");
     }
-    Map<Endpoint, Peer> peers = peersOf(shard).get(traffic.ordinal());
-    Peer peer = peers.get(to);
-    if (peer == null) {
-      if (peers.size() >= MAX_PEERS) {
-        message.release();
-        dropped.increment();
+    List<OutboundConnection> toPeer = outboundTo(to.endpoint(), shard);
+    for (int i = 0; i < toPeer.size(); i++) {
+      if (toPeer.get(i).carries(to, traffic)) {
+        toPeer.get(i).send(message, mayWait);
         return;
       }
-      peer = new Peer(shard, to, traffic);
-      peers.put(to, peer);
     }
-    peer.send(message, mayWait);
+    Started now = started;
+    if (now == null || allOutbound(shard).count() >= MAX_CONNECTIONS) {
+      message.release();
+      countDropped();
+    } else {
+      add(now, shard, to, traffic).send(message, mayWait);
+    }
+  }
+
+  private OutboundConnection add(Started now, NettyShard shard, NodeAddress to, Traffic traffic) {
+    OutboundConnection added = new OutboundConnection(this, now, shard, to, traffic);
+    outboundOf(shard).computeIfAbsent(to.endpoint(), _ -> new ArrayList<>()).add(added);
+    return added;
   }
 
   @Override
@@ -276,55 +262,112 @@ final class TcpMessaging implements Messaging {
 
   @Override
   public void stop() {
-    self = null;
+    started = null;
     Channel listening = server;
     if (listening != null) {
       listening.close();
     }
-    for (NettyShard shard : shards) {
-      shard.execute(() -> peersOf(shard).forEach(peers -> peers.values().forEach(Peer::close)));
-    }
+    onEachShard(shard -> allOutbound(shard).forEach(OutboundConnection::close));
+  }
+
+  private void onEachShard(Consumer<NettyShard> task) {
+    shards.forEach(shard -> shard.execute(() -> task.accept(shard)));
   }
 
   /**
    * Ends the backoff for a node that has opened a connection, because it is reachable again. Each
    * shard is told before it sees the first message of the node.
    */
-  private void retry(Endpoint endpoint, boolean usesTls) {
+  private void retry(Endpoint peer, boolean usesTls) {
     for (NettyShard shard : shards) {
+      Runnable retry = () -> outboundTo(peer, shard).forEach(each -> each.retry(usesTls));
       if (shard.isCurrent()) {
-        retry(shard, endpoint, usesTls);
+        retry.run();
       } else {
-        shard.execute(() -> retry(shard, endpoint, usesTls));
+        shard.execute(retry);
       }
     }
   }
 
-  private void retry(NettyShard shard, Endpoint endpoint, boolean usesTls) {
-    for (Map<Endpoint, Peer> peers : peersOf(shard)) {
-      Peer peer = peers.get(endpoint);
-      if (peer != null) {
-        peer.retry(usesTls);
-      }
+  private final class BookEvents implements AddressBook.Listener {
+    @Override
+    public void found(UUID hostId) {
+      onEachShard(shard ->
+          allOutbound(shard)
+              .filter(each -> hostId.equals(each.to.hostId()))
+              .forEach(OutboundConnection::followPeer));
     }
-  }
 
-  /**
-   * Closes all connections to a peer whose control connection has failed. So the other ones do not
-   * stay dead for {@link #STALLED_LIMIT_MILLIS} after a failure of the network.
-   */
-  private void disconnect(Endpoint endpoint) {
-    for (NettyShard shard : shards) {
-      shard.execute(() -> {
-        for (Map<Endpoint, Peer> peers : peersOf(shard)) {
-          Peer peer = peers.get(endpoint);
-          if (peer != null && peer.traffic != Traffic.CONTROL && peer.channel != null) {
-            peer.channel.close();
-          }
+    @Override
+    public void probe(NodeAddress node, Runnable ended) {
+      NettyShard first = shards.getFirst();
+      first.execute(() -> {
+        Started now = started;
+        if (now != null) {
+          add(now, first, node, Traffic.CONTROL).probe(ended);
         }
       });
     }
   }
+
+  // ---- for OutboundConnection ----
+
+  SendBudget budgetOf(Traffic traffic) {
+    return Objects.requireNonNull(unsent.get(traffic));
+  }
+
+  void countDropped() {
+    dropped.increment();
+  }
+
+  Bootstrap bootstrap(NettyShard shard, Traffic traffic) {
+    Bootstrap bootstrap =
+        new Bootstrap()
+            .group(shard.loop())
+            .resolver(names)
+            .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+            .option(ChannelOption.TCP_NODELAY, true)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .option(
+                ChannelOption.WRITE_BUFFER_WATER_MARK,
+                new WriteBufferWaterMark(MAX_QUEUED_BYTES / 2, MAX_QUEUED_BYTES));
+    if (Epoll.isAvailable()) {
+      // Detects a peer that has vanished, because it does not acknowledge data any more.
+      bootstrap.option(
+          EpollChannelOption.TCP_USER_TIMEOUT,
+          traffic == Traffic.CONTROL ? UNACKNOWLEDGED_LIMIT_MILLIS : STALLED_LIMIT_MILLIS);
+    }
+    return bootstrap;
+  }
+
+  /** Returns a random port that tells the number of a shard. */
+  int localPort(NettyShard shard) {
+    int first = Math.ceilDiv(FIRST_PORT, shardPorts);
+    return ThreadLocalRandom.current().nextInt(first, END_PORT / shardPorts) * shardPorts
+        + shard.index();
+  }
+
+  /** Returns whether this node accepts connections at the IP address of a local socket. */
+  boolean listensAt(@Nullable SocketAddress local) {
+    Channel listening = server;
+    return listening != null
+        && listening.localAddress() instanceof InetSocketAddress bound
+        && (bound.getAddress().isAnyLocalAddress()
+            || HostNames.ipOf(bound).equals(HostNames.ipOf(local)));
+  }
+
+  /**
+   * Closes the other connections to a peer whose control connection has failed. They would take
+   * longer to notice a failure of the network.
+   */
+  void disconnect(NodeAddress peer) {
+    onEachShard(shard ->
+        outboundTo(peer.endpoint(), shard).stream()
+            .filter(each -> each.traffic != Traffic.CONTROL && each.to.equals(peer))
+            .forEach(OutboundConnection::disconnect));
+  }
+
+  // ---- received connections ----
 
   /** Gives each connection to the shard with the same number as the shard that has opened it. */
   private final class Acceptor extends ChannelInboundHandlerAdapter {
@@ -358,29 +401,38 @@ final class TcpMessaging implements Messaging {
     private final Channel channel;
     private final Set<Inbound> siblings;
     private final MessageFrames.Decoder decoder;
-    private final TlsMode mode;
+    private final Identity identity;
+    private final AddressBook book;
     private final Receiver receiver;
     private final StallCheck stalls = new StallCheck();
     private @Nullable TlsHandshake handshake;
-    private boolean heard;
+
+    /** The IDs of the peer once it is accepted; null for release 0.3.0. */
+    private @Nullable Hello peer;
+
+    /** True if any bytes have arrived since the last acknowledgement. */
+    private boolean hasRead;
+
     private boolean refused;
 
     /** The next check of this connection; null before the first is scheduled. */
     private @Nullable Future<?> timer;
 
-    Inbound(Channel channel, Identity identity, Receiver receiver) {
+    Inbound(Channel channel, Started started, Receiver receiver) {
       this.channel = channel;
+      this.identity = started.identity();
+      this.book = started.book();
       this.siblings = inboundByShard.get(NettyShard.of(channel, shards).index());
       this.decoder =
-          new MessageFrames.Decoder(identity.cluster(), unfinished.open(), this::received);
-      this.mode = identity.tls();
+          new MessageFrames.Decoder(
+              identity.cluster(), unfinished.open(), this::accepts, this::received);
       this.receiver = receiver;
     }
 
     /** Returns the handlers that come before the decoder. */
     ChannelHandler[] offerTls() {
       handshake = new TlsHandshake(tls::fromNodes, this::refuse);
-      return mode == TlsMode.REQUIRED
+      return identity.tls() == TlsMode.REQUIRED
           ? new ChannelHandler[] {handshake, new PlaintextRefusal()}
           : new ChannelHandler[] {handshake};
     }
@@ -469,18 +521,52 @@ final class TcpMessaging implements Messaging {
       }
     }
 
-    private void received(Endpoint from, ByteBuf message) {
-      if (self == null) {
+    /** A refused peer closes the connection itself. A reset could destroy the answer. */
+    private boolean accepts(Endpoint advertised, @Nullable Hello hello, String ip) {
+      if (hello != null) {
+        // Behind NAT, the peer's own IP address leads elsewhere.
+        boolean isDirect = !ip.isEmpty() && ip.equals(HostNames.ipOf(channel.remoteAddress()));
+        Hello.Outcome outcome =
+            book.answer(hello, isDirect ? new Endpoint(ip, advertised.port()) : advertised);
+        write(new MessageFrames.Answer(outcome, Hello.of(identity, hello.sender())).encode());
+        if (outcome != Hello.Outcome.ACCEPTED) {
+          return false;
+        }
+      } else if (identity.clusterId().get() != null) {
+        refuse(advertised + " runs version 0.3.0 or older, which is too old for this cluster");
+        return false;
+      }
+      peer = hello;
+      retry(advertised, usesTls());
+      if (!usesTls()) {
+        tls.countPlaintext(channel);
+      }
+      return true;
+    }
+
+    private void write(ByteBuf bytes) {
+      channel.writeAndFlush(bytes, channel.voidPromise());
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+      hasRead = true;
+    }
+
+    void tick() {
+      if (peer != null && !book.isCurrent(peer)) {
+        channel.close();
+      } else if (peer != null && hasRead && channel.isWritable()) {
+        hasRead = false;
+        write(MessageFrames.acknowledgement());
+      }
+    }
+
+    private void received(NodeAddress from, ByteBuf message) {
+      if (started == null) {
         return;
       }
       try {
-        if (!heard) {
-          heard = true;
-          retry(from, usesTls());
-          if (!usesTls()) {
-            tls.countPlaintext(channel);
-          }
-        }
         receiver.receive(from, message);
       } catch (RuntimeException e) {
         onFailure.accept(e);
@@ -502,370 +588,6 @@ final class TcpMessaging implements Messaging {
         onFailure.accept(cause);
       }
       context.close();
-    }
-  }
-
-  /** The connection from one shard to one peer, for one class of traffic. Owned by that shard. */
-  private final class Peer {
-    private final NettyShard shard;
-    private final Endpoint endpoint;
-    private final Traffic traffic;
-    private final SendBudget budget;
-    private final MemoryBudget.Account memory;
-    private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
-    private final Runnable flush = this::flush;
-    private int waitingBytes;
-
-    /** Small messages that the next flush will send; null if there are none. */
-    private @Nullable ByteBuf batch;
-
-    private @Nullable Channel channel;
-    private boolean connecting;
-    private int attempts;
-    private int failures;
-
-    /**
-     * True if the peer became reachable during a connection attempt, which may have been too early.
-     */
-    private boolean connectAgain;
-
-    private boolean flushScheduled;
-
-    /** Sends the messages that wait for the next one; null if there are none. */
-    private @Nullable Timer lateFlush;
-
-    private boolean closed;
-
-    /** True if the last connection to or from the peer had TLS. */
-    private boolean hasShownTls;
-
-    /** True if a message was sent since the last call of {@link #closeIfIdle}. */
-    private boolean isUsed;
-
-    private final Backoff backoff =
-        new Backoff(() -> ThreadLocalRandom.current().nextLong(), 50, 1_000);
-    private long notBeforeNanos;
-
-    Peer(NettyShard shard, Endpoint endpoint, Traffic traffic) {
-      this.traffic = traffic;
-      this.shard = shard;
-      this.endpoint = endpoint;
-      this.budget = Objects.requireNonNull(unsent.get(traffic));
-      this.memory = budget.join(endpoint);
-      this.notBeforeNanos = System.nanoTime();
-    }
-
-    /**
-     * @param mayWait whether the message can wait for the next one
-     */
-    void send(ByteBuf message, boolean mayWait) {
-      isUsed = true;
-      Channel open = channel;
-      if (open != null && open.isActive()) {
-        if (!open.isWritable() || !hasMemory(queuedBytes(open), message)) {
-          drop(message);
-          return;
-        }
-        write(open, message);
-        planFlush(mayWait);
-        return;
-      }
-      connect();
-      if (!connecting
-          || waitingBytes + message.readableBytes() > MAX_QUEUED_BYTES
-          || !hasMemory(waitingBytes, message)) {
-        drop(message);
-        return;
-      }
-      waitingBytes += message.capacity();
-      memory.change(message.capacity());
-      waiting.add(message);
-    }
-
-    private static long queuedBytes(Channel open) {
-      return MAX_QUEUED_BYTES - open.bytesBeforeUnwritable();
-    }
-
-    /** The last message may exceed the limit, so that a small limit blocks no large message. */
-    private boolean hasMemory(long queuedBytes, ByteBuf message) {
-      return queuedBytes + message.readableBytes() <= UNCOUNTED_BYTES
-          || !(memory.isFull() || memory.isBudgetOverdrawn());
-    }
-
-    /** Counts a buffer until the socket has taken it, or the connection is closed. */
-    private void enqueue(Channel open, ByteBuf buffer) {
-      ChannelPromise written = open.voidPromise();
-      if (queuedBytes(open) + buffer.readableBytes() > UNCOUNTED_BYTES) {
-        int bytes = buffer.capacity();
-        memory.change(bytes);
-        written = written.unvoid().addListener(ended -> memory.change(-bytes));
-      }
-      open.write(buffer, written);
-    }
-
-    private void planFlush(boolean mayWait) {
-      if (flushScheduled) {
-        return;
-      }
-      if (!mayWait) {
-        flushScheduled = true;
-        shard.afterCurrentBatch(flush);
-      } else if (lateFlush == null) {
-        lateFlush = shard.schedule(MAX_WAIT_NANOS, flush);
-      }
-    }
-
-    private void drop(ByteBuf message) {
-      message.release();
-      dropped.increment();
-    }
-
-    private void write(Channel open, ByteBuf message) {
-      if (message.readableBytes() > SMALL_BYTES) {
-        writeBatch(open);
-        open.write(MessageFrames.header(open.alloc(), message), open.voidPromise());
-        enqueue(open, message);
-        return;
-      }
-      ByteBuf pending = batch;
-      if (pending == null) {
-        pending = open.alloc().ioBuffer(FIRST_BATCH_BYTES);
-        batch = pending;
-      }
-      MessageFrames.writeFrame(pending, message);
-      message.release();
-      if (pending.readableBytes() >= MAX_BATCH_BYTES) {
-        writeBatch(open);
-      }
-    }
-
-    private void writeBatch(Channel open) {
-      ByteBuf pending = batch;
-      if (pending != null) {
-        batch = null;
-        enqueue(open, pending);
-      }
-    }
-
-    private void flush() {
-      flushScheduled = false;
-      Timer planned = lateFlush;
-      if (planned != null) {
-        planned.cancel();
-        lateFlush = null;
-      }
-      Channel open = channel;
-      if (open != null) {
-        writeBatch(open);
-        open.flush();
-      }
-    }
-
-    private void connect() {
-      Identity identity = self;
-      if (connecting || closed || identity == null || System.nanoTime() - notBeforeNanos < 0) {
-        return;
-      }
-      connect(identity, identity.tls() != TlsMode.OFF);
-    }
-
-    private void connect(Identity identity, boolean withTls) {
-      connecting = true;
-      Bootstrap bootstrap =
-          new Bootstrap()
-              .group(shard.loop())
-              .resolver(names)
-              .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
-              .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMillis())
-              .option(ChannelOption.TCP_NODELAY, true)
-              .option(ChannelOption.SO_REUSEADDR, true)
-              .option(
-                  ChannelOption.WRITE_BUFFER_WATER_MARK,
-                  new WriteBufferWaterMark(MAX_QUEUED_BYTES / 2, MAX_QUEUED_BYTES))
-              .handler(new Outbound());
-      if (Epoll.isAvailable()) {
-        // Detects a peer that has vanished, because it does not acknowledge data any more.
-        bootstrap.option(
-            EpollChannelOption.TCP_USER_TIMEOUT,
-            traffic == Traffic.CONTROL ? UNACKNOWLEDGED_LIMIT_MILLIS : STALLED_LIMIT_MILLIS);
-      }
-      // Some attempts use any port, in case these are not available.
-      boolean choosesPort = ++attempts % 4 != 0;
-      if (choosesPort) {
-        bootstrap.localAddress(localPort());
-      }
-      bootstrap
-          .connect(endpoint.host(), endpoint.port())
-          .addListener((ChannelFuture future) -> {
-            if (choosesPort && !closed && isLocalPortInUse(future.cause())) {
-              future.channel().close();
-              connect(identity, withTls); // the peer is not at fault, so its messages are kept
-            } else if (!future.isSuccess() || closed) {
-              failed(future.channel());
-            } else if (withTls) {
-              shakeHands(future.channel(), identity);
-            } else {
-              tls.countPlaintext(future.channel());
-              connected(future.channel(), identity);
-            }
-          });
-    }
-
-    /** A longer limit hardly delays reconnecting, because TCP resends its SYN meanwhile. */
-    private int connectTimeoutMillis() {
-      return CONNECT_TIMEOUT_MILLIS << failures;
-    }
-
-    private void shakeHands(Channel open, Identity identity) {
-      channels.add(open);
-      SslHandler encryption = tls.toNodes().newHandler(open.alloc());
-      encryption.setHandshakeTimeoutMillis(TimeUnit.SECONDS.toMillis(HELLO_TIMEOUT_SECONDS));
-      open.pipeline().addFirst(encryption);
-      encryption
-          .handshakeFuture()
-          .addListener(handshake -> {
-            if (closed) {
-              failed(open);
-            } else if (handshake.isSuccess()) {
-              hasShownTls = true;
-              connected(open, identity);
-            } else {
-              handshakeFailed(open, identity, handshake.cause());
-            }
-          });
-    }
-
-    private void handshakeFailed(Channel open, Identity identity, Throwable cause) {
-      boolean hasHungUp = cause instanceof IOException && !(cause instanceof SSLException);
-      if (hasHungUp && identity.tls() == TlsMode.OPTIONAL && !hasShownTls) {
-        open.close();
-        connect(identity, false);
-        return;
-      }
-      if (logLimit.permits()) {
-        log.warn(
-            "cannot connect to {} with TLS: {}",
-            endpoint,
-            hasHungUp
-                ? "it has closed the connection; internode_tls may be off there"
-                : TlsHandshake.reason(cause));
-      }
-      failed(open);
-    }
-
-    /** The native transport throws no {@link BindException}. */
-    private static boolean isLocalPortInUse(@Nullable Throwable failure) {
-      return failure instanceof BindException
-          || (failure != null
-              && (SystemError.EADDRINUSE.hasCaused(failure)
-                  || SystemError.EADDRNOTAVAIL.hasCaused(failure)));
-    }
-
-    /** Returns a random port that tells the number of this shard. */
-    private int localPort() {
-      int first = Math.ceilDiv(FIRST_PORT, shardPorts);
-      return ThreadLocalRandom.current().nextInt(first, END_PORT / shardPorts) * shardPorts
-          + shard.index();
-    }
-
-    private void failed(Channel attempt) {
-      connecting = false;
-      failures = (failures + 1) % (MAX_CONNECT_DOUBLINGS + 1);
-      attempt.close();
-      if (connectAgain && !closed) {
-        connectAgain = false;
-        connect();
-      } else {
-        lost();
-      }
-    }
-
-    private void connected(Channel open, Identity identity) {
-      connecting = false;
-      connectAgain = false;
-      failures = 0;
-      backoff.reset();
-      channels.add(open);
-      channel = open;
-      open.write(MessageFrames.hello(identity));
-      ByteBuf message;
-      while ((message = waiting.poll()) != null) {
-        write(open, message);
-      }
-      memory.change(-waitingBytes);
-      waitingBytes = 0;
-      writeBatch(open);
-      open.flush();
-    }
-
-    /** Ends the backoff, so that the next message, often an answer, is not dropped. */
-    void retry(boolean usesTls) {
-      hasShownTls = usesTls;
-      backoff.reset();
-      notBeforeNanos = System.nanoTime();
-      connectAgain = connecting;
-    }
-
-    private void lost() {
-      channel = null;
-      if (batch != null) {
-        batch.release();
-        batch = null;
-      }
-      waiting.forEach(this::drop);
-      waiting.clear();
-      memory.change(-waitingBytes);
-      waitingBytes = 0;
-      notBeforeNanos = System.nanoTime() + backoff.nextNanos();
-    }
-
-    /**
-     * Closes the connection if no message was sent since the last call.
-     *
-     * @return whether it was closed
-     */
-    boolean closeIfIdle() {
-      boolean isIdle = !isUsed && !connecting;
-      isUsed = false;
-      if (isIdle) {
-        close();
-        budget.leave(endpoint);
-      }
-      return isIdle;
-    }
-
-    void close() {
-      closed = true;
-      if (channel != null) {
-        channel.close();
-      }
-      lost();
-    }
-
-    private final class Outbound extends ChannelInboundHandlerAdapter {
-      @Override
-      public void channelRead(ChannelHandlerContext context, Object message) {
-        // Peers do not send data on this connection.
-        ((ByteBuf) message).release();
-      }
-
-      @Override
-      public void channelInactive(ChannelHandlerContext context) {
-        if (context.channel().equals(channel)) {
-          lost();
-        }
-      }
-
-      @Override
-      public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (traffic == Traffic.CONTROL && context.channel().equals(channel)) {
-          if (logLimit.permits()) {
-            log.info("connecting to {} again: {}", endpoint, cause.getMessage());
-          }
-          disconnect(endpoint);
-        }
-        context.close();
-      }
     }
   }
 }

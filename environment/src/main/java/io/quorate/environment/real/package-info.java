@@ -5,8 +5,9 @@
  *   <li>{@link io.quorate.environment.real.RealEnvironment}: starts and stops all parts.
  *   <li>{@code NettyShard}: an event loop as a shard.
  *   <li>{@code ThreadedBackground}: threads for blocking work. {@code SerialThread} is one of them.
- *   <li>{@code TcpMessaging}: messages between nodes. {@code MessageFrames} has their format, and
- *       {@code SendBudget} the memory of the unsent ones.
+ *   <li>{@code TcpMessaging}: messages between nodes, which leave by an {@code OutboundConnection}.
+ *       {@code MessageFrames} has their format, and {@code SendBudget} the memory of the unsent
+ *       ones.
  *   <li>{@code TcpNetwork}: byte streams to clients.
  *   <li>{@code NettyTls}: the TLS settings of both. {@code TlsHandshake} begins an accepted
  *       connection, and {@code NodeTrust} decides which peers are nodes of the cluster.

@@ -1,5 +1,8 @@
 package io.quorate.environment.simulated;
 
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -8,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +23,17 @@ public final class SimulatedLinks {
   private final SimulatedWorld world;
   private final Set<Cut> cuts = new LinkedHashSet<>();
 
-  /** The hosts that get the messages for others, by the name of the intended host. */
-  private final Map<String, String> misdirected = new TreeMap<>();
+  /** The addresses of the hosts that have moved. The first address of a host is its name. */
+  private final Map<String, String> addresses = new TreeMap<>();
+
+  /** The host that has moved to each address last. */
+  private final Map<String, String> holders = new TreeMap<>();
+
+  /** The addresses that DNS gives for names. */
+  private final Map<String, String> records = new TreeMap<>();
+
+  private final Map<String, UUID> lastHostIds = new TreeMap<>();
+  private final Map<UUID, String> hostsById = new HashMap<>(); // never iterated
 
   private final Map<String, String> sites = new TreeMap<>();
 
@@ -132,22 +145,62 @@ public final class SimulatedLinks {
     }
   }
 
-  /**
-   * Delivers all messages for a host to another one from now on. This happens when a host name
-   * leads to an old address, which now belongs to the other host.
-   */
-  public void misdirect(String to, String other) {
-    misdirected.put(to, other);
+  /** Gives another address to a host that is down. */
+  public void move(String host, String address) {
+    addresses.put(host, address);
+    holders.put(address, host);
   }
 
-  /** Returns the name of the host that gets the messages for {@code to}. */
-  String destination(String to) {
-    return misdirected.getOrDefault(to, to);
+  public String addressOf(String host) {
+    return addresses.getOrDefault(host, host);
+  }
+
+  /** Returns the name of the host that has an address; null if that host has left it. */
+  @Nullable String hostAt(String address) {
+    String host = holders.getOrDefault(address, address);
+    return addressOf(host).equals(address) ? host : null;
+  }
+
+  /** Sets the address that DNS gives for a name, which may be a wrong one. */
+  public void setRecord(String name, String address) {
+    records.put(name, address);
+  }
+
+  Endpoint resolve(Endpoint endpoint) {
+    String address = records.get(endpoint.host());
+    return address == null ? endpoint : new Endpoint(address, endpoint.port());
+  }
+
+  void started(UUID hostId, String host) {
+    hostsById.put(hostId, host);
+    lastHostIds.put(host, hostId);
+  }
+
+  /** Returns the ID of the node that has last run on a host; null if there was none. */
+  public @Nullable UUID lastHostId(String host) {
+    return lastHostIds.get(host);
+  }
+
+  /** Returns the name of the host on which a node has last run, wherever its address leads. */
+  public String hostOf(NodeAddress node) {
+    String host = hostsById.get(node.hostId());
+    String address = host == null ? resolve(node.endpoint()).host() : "";
+    return host == null ? holders.getOrDefault(address, address) : host;
+  }
+
+  /**
+   * Lets the open connections from one host to another lose all bytes, as after a firewall has
+   * forgotten them. New connections work.
+   */
+  public void forgetConnections(SimulatedHost from, SimulatedHost to, Messaging.Traffic traffic) {
+    SimulatedMessaging sender = from.messaging();
+    if (sender != null) {
+      sender.forgetConnections(to.name(), traffic);
+    }
   }
 
   public void heal() {
     cuts.clear();
-    misdirected.clear();
   }
 
   public boolean isCut(String from, String to) {

@@ -4,115 +4,230 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Shards;
+import io.quorate.environment.connections.AddressBook;
+import io.quorate.environment.connections.Heartbeats;
+import io.quorate.environment.connections.Hello;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Messages over {@link SimulatedLinks}. The name of a host is its address. */
+/**
+ * Messages over {@link SimulatedLinks}. Each message carries a hello, whose answer takes no time.
+ * Once a process has accepted one, later messages follow without a lookup, as on a real connection.
+ */
 final class SimulatedMessaging implements Messaging {
   /** The header that each message has on a real connection. */
   private static final int FRAME_BYTES = 8;
 
+  /** The time after which a real attempt to connect fails if nobody has the address. */
+  private static final long CONNECT_NANOS = 2_000_000_000;
+
+  private record Started(Identity identity, Receiver receiver, AddressBook book) {}
+
+  /** The process that has accepted a hello. */
+  private record Accepted(Endpoint address, SimulatedMessaging peer) {}
+
+  private record Connection(String from, int shard, String to, Traffic traffic) {}
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Message(
+      Started from, NodeAddress to, Endpoint address, String toHost, int lane, byte[] bytes) {}
+
   private final SimulatedHost host;
+  private final SimulatedLinks links;
   private final Shards shards;
-  private @Nullable Identity identity;
-  private @Nullable Receiver receiver;
+  private final String ownAddress;
+  private final Map<NodeAddress, Accepted> accepted = new HashMap<>(); // never iterated
+  private final Map<Connection, Heartbeats> halfDead = new HashMap<>(); // never iterated
+  private @Nullable Started started;
 
   SimulatedMessaging(SimulatedHost host, Shards shards) {
     this.host = host;
+    this.links = host.world().links();
     this.shards = shards;
+    this.ownAddress = links.addressOf(host.name());
   }
 
   @Override
-  public void start(Identity ownIdentity, Receiver ownReceiver) throws IOException {
-    identity = ownIdentity;
+  public void start(Identity identity, Receiver ownReceiver) throws IOException {
     // A real port is bound by a handed task, which orders the start before each message.
     Runnable bound = host.preemption().handed(() -> {});
-    receiver =
+    Receiver receiver =
         (from, message) -> {
           bound.run();
           ownReceiver.receive(from, message);
         };
+    started = new Started(identity, receiver, new AddressBook(identity, new BookEvents()));
+    links.started(identity.hostId(), host.name());
+  }
+
+  /** Returns null if this process does not listen, or has ended. */
+  private @Nullable Started running() {
+    return host.messaging() == this ? started : null;
   }
 
   @Override
-  public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+  public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
     byte[] bytes = new byte[message.readableBytes()];
     message.readBytes(bytes);
     message.release();
-    Identity own = identity;
+    Started own = started;
     if (own == null) {
       return;
     }
-    int lane = shards.currentOrFirst().index();
-    SimulatedLinks links = host.world().links();
     links.countSent(bytes.length);
     host.countSent();
-    if (links.loses(host.name(), to.host())) {
-      links.noteTrouble(host.name(), to.host(), 0);
-      return;
+    Accepted open = accepted.get(to);
+    Endpoint address =
+        open != null && open.peer.running() != null
+            ? open.address
+            : links.resolve(own.book.addressOf(to));
+    String toHost = links.hostAt(address.host());
+    if (toHost == null) {
+      host.world().after(CONNECT_NANOS, () -> own.book.failed(to, address));
+    } else {
+      transmit(
+          new Message(own, to, address, toHost, shards.currentOrFirst().index(), bytes), traffic);
     }
-    SimulatedPipe pipe = links.pipeBetween(host.name(), to.host());
-    if (pipe == null) {
-      deliver(own, to, lane, bytes, 0);
+  }
+
+  private void transmit(Message message, Traffic traffic) {
+    Connection connection = new Connection(host.name(), message.lane, message.toHost, traffic);
+    Heartbeats dead = halfDead.isEmpty() ? null : halfDead.get(connection);
+    SimulatedPipe pipe = links.pipeBetween(host.name(), message.toHost);
+    if (dead != null) {
+      dead.sent();
+    } else if (links.loses(host.name(), message.toHost)) {
+      links.noteTrouble(host.name(), message.toHost, 0);
+    } else if (pipe == null) {
+      deliver(message, 0);
     } else {
       pipe.send(
-          new Connection(host.name(), lane, to.host(), traffic),
-          FRAME_BYTES + bytes.length,
+          connection,
+          FRAME_BYTES + message.bytes.length,
           () -> {
             if (host.messaging() == this) { // the queue is in the memory of the sender
-              deliver(own, to, lane, bytes, pipe.delayNanos());
+              deliver(message, pipe.delayNanos());
             }
           });
     }
   }
 
-  private record Connection(String from, int shard, String to, Traffic traffic) {}
-
-  private void deliver(Identity own, Endpoint to, int lane, byte[] bytes, long distanceNanos) {
-    SimulatedLinks links = host.world().links();
-    long delayNanos = distanceNanos + links.delayNanos(host.name(), to.host());
-    deliverOnce(own, to, lane, bytes, delayNanos);
+  private void deliver(Message message, long distanceNanos) {
+    long delayNanos = distanceNanos + links.delayNanos(host.name(), message.toHost);
+    deliverOnce(message, delayNanos);
     if (links.duplicates()) {
-      deliverOnce(own, to, lane, bytes, delayNanos);
+      deliverOnce(message, delayNanos);
     }
   }
 
-  private void deliverOnce(Identity own, Endpoint to, int lane, byte[] bytes, long delayNanos) {
-    SimulatedWorld world = host.world();
-    long latencyNanos = world.links().latencyNanos();
-    if (world.links().isLate(latencyNanos)) {
-      world.links().noteTrouble(host.name(), to.host(), delayNanos + latencyNanos);
+  private void deliverOnce(Message message, long delayNanos) {
+    long latencyNanos = links.latencyNanos();
+    if (links.isLate(latencyNanos)) {
+      links.noteTrouble(host.name(), message.toHost, delayNanos + latencyNanos);
     }
-    world.after(
-        delayNanos + latencyNanos,
-        bytes.length,
-        () -> {
-          SimulatedHost target = world.host(world.links().destination(to.host()));
-          // A link that breaks while the message is in transit loses the message.
-          if (world.links().isCut(host.name(), to.host())) {
-            world.links().noteTrouble(host.name(), to.host(), 0);
-          } else if (target != null) {
-            SimulatedMessaging messaging = target.messaging();
-            if (messaging != null) {
-              messaging.arrived(own, to.port(), lane, bytes);
-            }
-          }
-        });
+    host.world().after(delayNanos + latencyNanos, message.bytes.length, () -> arrived(message));
   }
 
-  private void arrived(Identity from, int port, int lane, byte[] bytes) {
-    Receiver to = receiver;
-    Identity own = identity;
-    if (to == null
-        || own == null
-        || own.advertised().port() != port
-        || !own.cluster().equals(from.cluster())) {
+  private void arrived(Message message) {
+    // A link that breaks while the message is in transit loses the message.
+    if (links.isCut(host.name(), message.toHost)) {
+      links.noteTrouble(host.name(), message.toHost, 0);
       return;
     }
-    shards
-        .get(lane % shards.count())
-        .execute(() -> to.receive(from.advertised(), Unpooled.wrappedBuffer(bytes)));
+    SimulatedMessaging peer = connect(message.from, message.to, message.address);
+    Started target = peer == null ? null : peer.started;
+    if (peer != null && target != null) {
+      Identity own = message.from.identity;
+      NodeAddress from = new NodeAddress(own.hostId(), own.advertised());
+      peer.shards
+          .get(message.lane % peer.shards.count())
+          .execute(() -> target.receiver.receive(from, Unpooled.wrappedBuffer(message.bytes)));
+    }
+  }
+
+  /** Returns the process at an address if it takes the messages for a node; otherwise null. */
+  private @Nullable SimulatedMessaging connect(Started own, NodeAddress to, Endpoint address) {
+    String name = links.hostAt(address.host());
+    SimulatedHost machine = name == null ? null : host.world().host(name);
+    SimulatedMessaging peer = machine == null ? null : machine.messaging();
+    Started target = peer == null ? null : peer.started;
+    if (peer == null || target == null || !exchangeHellos(own, target, to, address)) {
+      accepted.remove(to);
+      own.book.failed(to, address);
+      return null;
+    } else if (to.hostId() != null) {
+      accepted.put(to, new Accepted(address, peer));
+    }
+    return peer;
+  }
+
+  private boolean exchangeHellos(Started own, Started target, NodeAddress to, Endpoint address) {
+    if (target.identity.advertised().port() != address.port()
+        || !target.identity.cluster().equals(own.identity.cluster())) {
+      return false;
+    }
+    Endpoint source = new Endpoint(ownAddress, own.identity.advertised().port());
+    Hello.Outcome outcome = target.book.answer(Hello.of(own.identity, to.hostId()), source);
+    return own.book.answered(to, Hello.of(target.identity, null), outcome, address);
+  }
+
+  void forgetConnections(String toHost, Traffic traffic) {
+    for (int shard = 0; shard < shards.count(); shard++) {
+      Connection connection = new Connection(host.name(), shard, toHost, traffic);
+      Heartbeats heartbeats = new Heartbeats(traffic);
+      if (halfDead.putIfAbsent(connection, heartbeats) == null) {
+        tickLater(connection, heartbeats);
+      }
+    }
+  }
+
+  private void tickLater(Connection connection, Heartbeats heartbeats) {
+    Runnable tick =
+        () -> {
+          if (heartbeats.tick() == Heartbeats.Action.CLOSE) {
+            halfDead.remove(connection);
+          } else {
+            tickLater(connection, heartbeats);
+          }
+        };
+    host.world().after(Heartbeats.TICK_NANOS, tick);
+  }
+
+  private final class BookEvents implements AddressBook.Listener {
+    @Override
+    public void found(UUID hostId) {}
+
+    @Override
+    public void probe(NodeAddress node, Runnable ended) {
+      Started own = Objects.requireNonNull(started);
+      String name = links.hostAt(node.host());
+      if (name == null || links.isCut(host.name(), name) || links.isCut(name, host.name())) {
+        after(CONNECT_NANOS, () -> own.book.failed(node, node.endpoint()), ended);
+      } else {
+        after(
+            links.longestRoundTripNanos(host.name(), name),
+            () -> connect(own, node, node.endpoint()),
+            ended);
+      }
+    }
+
+    private void after(long nanos, Runnable outcome, Runnable ended) {
+      host.world()
+          .after(
+              nanos,
+              () -> {
+                if (running() != null) {
+                  outcome.run();
+                  ended.run();
+                }
+              });
+    }
   }
 
   /** Always 0: simulated messages are lost in the network, not at the sender. */
@@ -123,7 +238,6 @@ final class SimulatedMessaging implements Messaging {
 
   @Override
   public void stop() {
-    receiver = null;
-    identity = null;
+    started = null;
   }
 }

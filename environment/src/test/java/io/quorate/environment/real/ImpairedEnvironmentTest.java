@@ -8,6 +8,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Messaging.Traffic;
+import io.quorate.environment.NodeAddress;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -55,9 +56,11 @@ class ImpairedEnvironmentTest {
           .execute(() -> {
             for (int i = 0; i < 99; i++) {
               Traffic traffic = Traffic.values()[i % 3];
-              node.messaging().send(new Endpoint("far", i), traffic, Unpooled.EMPTY_BUFFER);
+              node.messaging()
+                  .send(NodeAddress.anyAt(new Endpoint("far", i)), traffic, Unpooled.EMPTY_BUFFER);
             }
-            node.messaging().send(new Endpoint("near", 1), Unpooled.EMPTY_BUFFER);
+            node.messaging()
+                .send(NodeAddress.anyAt(new Endpoint("near", 1)), Unpooled.EMPTY_BUFFER);
           });
       assertThat(sent.poll(1, TimeUnit.MINUTES)).isEqualTo("near:1 REQUESTS");
       for (int i = 0; i < 99; i++) {

@@ -10,9 +10,11 @@ import io.netty.handler.codec.DecoderException;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging.Identity;
+import io.quorate.environment.TlsMode;
 import io.quorate.environment.real.MessageFrames.Decoder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a peer that sends incomplete large messages exhausts the memory of a node. */
@@ -33,8 +35,10 @@ class MessageFramesTest {
             new Decoder(
                 "c",
                 unfinished.open(),
+                (_, _, _) -> true,
                 (from, message) -> receivedBytes.add(message.readableBytes())));
-    channel.writeInbound(MessageFrames.hello(new Identity("c", peer, peer)));
+    channel.writeInbound(
+        MessageFrames.preamble(new Identity("c", UUID.randomUUID(), peer, TlsMode.OFF)));
     ByteBuf message = Unpooled.wrappedBuffer(new byte[2 * PART_BYTES]);
     channel.writeInbound(MessageFrames.header(channel.alloc(), message));
     channel.writeInbound(message.readRetainedSlice(PART_BYTES));

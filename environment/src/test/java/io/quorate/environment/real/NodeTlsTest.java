@@ -16,6 +16,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging.Identity;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Tls;
 import io.quorate.environment.TlsMode;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -215,7 +217,8 @@ class NodeTlsTest {
   /** Returns a hello and a message. */
   private static byte[] stream(String message) {
     Endpoint from = new Endpoint("127.0.0.1", 1);
-    ByteBuf stream = MessageFrames.hello(new Identity("c", from, from));
+    ByteBuf stream =
+        MessageFrames.preamble(new Identity("c", UUID.randomUUID(), from, TlsMode.OFF));
     MessageFrames.writeFrame(stream, Unpooled.copiedBuffer(message, ISO_8859_1));
     return ByteBufUtil.getBytes(stream);
   }
@@ -237,7 +240,7 @@ class NodeTlsTest {
     node.world
         .messaging()
         .start(
-            new Identity("c", at, at, mode),
+            new Identity("c", UUID.randomUUID(), at, mode),
             (from, message) -> node.arrived.add(message.toString(ISO_8859_1)));
     return node;
   }
@@ -247,7 +250,10 @@ class NodeTlsTest {
       world
           .shards()
           .get(0)
-          .execute(() -> world.messaging().send(to, Unpooled.copiedBuffer(message, ISO_8859_1)));
+          .execute(() ->
+              world
+                  .messaging()
+                  .send(NodeAddress.anyAt(to), Unpooled.copiedBuffer(message, ISO_8859_1)));
     }
 
     @Nullable String next() throws InterruptedException {

@@ -16,8 +16,10 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging.Identity;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.ProcessLimits;
 import io.quorate.environment.Shards;
+import io.quorate.environment.TlsMode;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.BindException;
@@ -26,6 +28,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -72,7 +75,7 @@ class TcpMessagingTest {
         .get(0)
         .execute(() -> {
           for (int size : sizes) {
-            sender.messaging().send(b, Unpooled.wrappedBuffer(pattern(size)));
+            sender.messaging().send(NodeAddress.anyAt(b), Unpooled.wrappedBuffer(pattern(size)));
           }
         });
     for (int size : sizes) {
@@ -99,7 +102,8 @@ class TcpMessagingTest {
       sender
           .shards()
           .get(0)
-          .execute(() -> sender.messaging().send(to, Unpooled.wrappedBuffer(pattern(1))));
+          .execute(() ->
+              sender.messaging().send(NodeAddress.anyAt(to), Unpooled.wrappedBuffer(pattern(1))));
       assertThat(arrived.poll(30, TimeUnit.SECONDS)).isEqualTo(pattern(1));
     } finally {
       for (ServerSocket socket : taken) {
@@ -120,9 +124,11 @@ class TcpMessagingTest {
           .shards()
           .get(0)
           .execute(() -> {
-            sender.messaging().sendLater(to, Unpooled.wrappedBuffer(pattern(10 * size)));
+            sender
+                .messaging()
+                .sendLater(NodeAddress.anyAt(to), Unpooled.wrappedBuffer(pattern(10 * size)));
             if (size < 3) {
-              sender.messaging().send(to, Unpooled.wrappedBuffer(pattern(size)));
+              sender.messaging().send(NodeAddress.anyAt(to), Unpooled.wrappedBuffer(pattern(size)));
             }
           });
       assertThat(arrived.poll(30, TimeUnit.SECONDS)).isEqualTo(pattern(10 * size));
@@ -142,13 +148,13 @@ class TcpMessagingTest {
     NettyShard shard = new NettyShard(0, recording(loops.next(), timers), 1, failures::add);
     TcpMessaging messaging = messaging(loops, shard, 2);
     Endpoint from = freeEndpoint();
-    messaging.start(new Identity("c", from, from), (peer, message) -> {});
-    shard.execute(() -> messaging.send(to, Unpooled.wrappedBuffer(pattern(1))));
+    messaging.start(new Identity("c", UUID.randomUUID(), from, TlsMode.OFF), (peer, message) -> {});
+    shard.execute(() -> messaging.send(NodeAddress.anyAt(to), Unpooled.wrappedBuffer(pattern(1))));
     assertThat(arrived.poll(30, TimeUnit.SECONDS)).isEqualTo(pattern(1));
     timers.clear();
     shard.execute(() -> {
-      messaging.sendLater(to, Unpooled.wrappedBuffer(pattern(2)));
-      messaging.send(to, Unpooled.wrappedBuffer(pattern(3)));
+      messaging.sendLater(NodeAddress.anyAt(to), Unpooled.wrappedBuffer(pattern(2)));
+      messaging.send(NodeAddress.anyAt(to), Unpooled.wrappedBuffer(pattern(3)));
     });
     assertThat(arrived.poll(30, TimeUnit.SECONDS)).isEqualTo(pattern(2));
     assertThat(arrived.poll(30, TimeUnit.SECONDS)).isEqualTo(pattern(3));
@@ -180,8 +186,8 @@ class TcpMessagingTest {
     environment
         .messaging()
         .start(
-            new Identity("c", answers, answers),
-            (from, message) -> sendFromEachShard(environment, from, ANSWER));
+            new Identity("c", UUID.randomUUID(), answers, TlsMode.OFF),
+            (from, message) -> sendFromEachShard(environment, from.endpoint(), ANSWER));
     Endpoint asking = freeEndpoint();
     // After so many failed attempts, a shard waits for a second.
     for (int i = 0; i < 150 || (i < 3_000 && environment.messaging().dropped() <= 200); i++) {
@@ -195,7 +201,10 @@ class TcpMessagingTest {
     returned
         .shards()
         .get(0)
-        .execute(() -> returned.messaging().send(answers, Unpooled.wrappedBuffer(pattern(5))));
+        .execute(() ->
+            returned
+                .messaging()
+                .send(NodeAddress.anyAt(answers), Unpooled.wrappedBuffer(pattern(5))));
     int answered = 0;
     while (answered < 2) {
       byte[] message = arrived.poll(30, TimeUnit.SECONDS);
@@ -209,8 +218,10 @@ class TcpMessagingTest {
       environment
           .shards()
           .get(i)
-          .execute(
-              () -> environment.messaging().send(to, Unpooled.wrappedBuffer(new byte[] {what})));
+          .execute(() ->
+              environment
+                  .messaging()
+                  .send(NodeAddress.anyAt(to), Unpooled.wrappedBuffer(new byte[] {what})));
     }
   }
 
@@ -227,20 +238,23 @@ class TcpMessagingTest {
         .environment()
         .messaging()
         .start(
-            new Identity("c", to, to),
+            new Identity("c", UUID.randomUUID(), to, TlsMode.OFF),
             (from, message) ->
                 arrived.add(List.of((int) message.getByte(0), shards.currentOrFirst().index())));
     RealEnvironment sending = new RealEnvironment(count, failures::add);
     started.add(sending);
     Environment sender = sending.environment();
     Endpoint from = freeEndpoint();
-    sender.messaging().start(new Identity("c", from, from), (peer, message) -> {});
+    sender
+        .messaging()
+        .start(new Identity("c", UUID.randomUUID(), from, TlsMode.OFF), (peer, message) -> {});
     for (int i = 0; i < count; i++) {
       byte[] number = {(byte) i};
       sender
           .shards()
           .get(i)
-          .execute(() -> sender.messaging().send(to, Unpooled.wrappedBuffer(number)));
+          .execute(
+              () -> sender.messaging().send(NodeAddress.anyAt(to), Unpooled.wrappedBuffer(number)));
       assertThat(arrived.poll(30, TimeUnit.SECONDS)).containsExactly(i, i);
     }
   }
@@ -254,7 +268,9 @@ class TcpMessagingTest {
     started.add(new RealEnvironment(limits, failures::add));
     Environment sender = started.getLast().environment();
     Endpoint from = freeEndpoint();
-    sender.messaging().start(new Identity("c", from, from), (peer, message) -> {});
+    sender
+        .messaging()
+        .start(new Identity("c", UUID.randomUUID(), from, TlsMode.OFF), (peer, message) -> {});
     ByteBuf mebibyte = Unpooled.directBuffer(1 << 20).writeZero(1 << 20);
     Endpoint hanging = freeEndpoint();
     try (ServerSocket _ = new ServerSocket(hanging.port(), 50, InetAddress.getLoopbackAddress())) {
@@ -278,7 +294,7 @@ class TcpMessagingTest {
 
   private static void send(Environment sender, int shard, Endpoint to, ByteBuf message) {
     CompletableFuture.runAsync(
-            () -> sender.messaging().send(to, message.retainedDuplicate()),
+            () -> sender.messaging().send(NodeAddress.anyAt(to), message.retainedDuplicate()),
             sender.shards().get(shard)::execute)
         .join();
   }
@@ -304,7 +320,8 @@ class TcpMessagingTest {
     sender
         .shards()
         .get(0)
-        .execute(() -> sender.messaging().send(b, Unpooled.wrappedBuffer(pattern(5))));
+        .execute(() ->
+            sender.messaging().send(NodeAddress.anyAt(b), Unpooled.wrappedBuffer(pattern(5))));
     assertThat(arrived.poll(30, TimeUnit.SECONDS)).isEqualTo(pattern(5));
   }
 
@@ -343,7 +360,7 @@ class TcpMessagingTest {
     TcpMessaging messaging = messaging(loops, shard, maxInbound);
     Endpoint endpoint = freeEndpoint();
     messaging.start(
-        new Identity("c", endpoint, endpoint),
+        new Identity("c", UUID.randomUUID(), endpoint, TlsMode.OFF),
         (from, message) -> arrived.add(ByteBufUtil.getBytes(message)));
     return endpoint;
   }
@@ -379,7 +396,8 @@ class TcpMessagingTest {
   }
 
   private static void sendEmptyMessage(Socket peer) throws IOException {
-    ByteBuf out = MessageFrames.hello(new Identity("c", here(1), here(1)));
+    ByteBuf out =
+        MessageFrames.preamble(new Identity("c", UUID.randomUUID(), here(1), TlsMode.OFF));
     out.writeZero(MessageFrames.HEADER_BYTES);
     peer.getOutputStream().write(ByteBufUtil.getBytes(out));
   }
@@ -393,7 +411,8 @@ class TcpMessagingTest {
     sender
         .shards()
         .get(0)
-        .execute(() -> sender.messaging().send(b, Unpooled.wrappedBuffer(pattern(5))));
+        .execute(() ->
+            sender.messaging().send(NodeAddress.anyAt(b), Unpooled.wrappedBuffer(pattern(5))));
     assertThat(arrived.poll(500, TimeUnit.MILLISECONDS)).isNull();
   }
 
@@ -406,13 +425,16 @@ class TcpMessagingTest {
             second
                 .environment()
                 .messaging()
-                .start(new Identity("c", taken, taken), (from, message) -> {}))
+                .start(
+                    new Identity("c", UUID.randomUUID(), taken, TlsMode.OFF),
+                    (from, message) -> {}))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("cannot listen on " + taken);
   }
 
   private static byte[] hugeFrameAfterHello() {
-    ByteBuf out = MessageFrames.hello(new Identity("c", here(1), here(1)));
+    ByteBuf out =
+        MessageFrames.preamble(new Identity("c", UUID.randomUUID(), here(1), TlsMode.OFF));
     out.writeInt(Integer.MAX_VALUE).writeInt(0).writeLong(0);
     return ByteBufUtil.getBytes(out);
   }
@@ -431,7 +453,7 @@ class TcpMessagingTest {
         .environment()
         .messaging()
         .start(
-            new Identity(cluster, endpoint, endpoint),
+            new Identity(cluster, UUID.randomUUID(), endpoint, TlsMode.OFF),
             (from, message) -> arrived.add(ByteBufUtil.getBytes(message)));
     return environment.environment();
   }

@@ -7,9 +7,12 @@ import io.netty.buffer.Unpooled;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging.Identity;
+import io.quorate.environment.NodeAddress;
+import io.quorate.environment.TlsMode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a seed does not reproduce the failure that it has found. */
@@ -28,12 +31,19 @@ class SimulatedWorldTest {
     Environment a = world.addHost("a", 2).boot();
     Environment b = world.addHost("b", 2).boot();
     world.links().unreliable(0.05, 0.05, 0.05);
-    a.messaging().start(new Identity("c", A, A), (from, m) -> a.messaging().send(from, m.retain()));
-    b.messaging().start(new Identity("c", B, B), (from, m) -> b.messaging().send(from, m.retain()));
+    a.messaging()
+        .start(
+            new Identity("c", UUID.randomUUID(), A, TlsMode.OFF),
+            (from, m) -> a.messaging().send(from, m.retain()));
+    b.messaging()
+        .start(
+            new Identity("c", UUID.randomUUID(), B, TlsMode.OFF),
+            (from, m) -> b.messaging().send(from, m.retain()));
     for (int i = 0; i < 10; i++) {
       a.shards()
           .get(i % 2)
-          .execute(() -> a.messaging().send(B, Unpooled.wrappedBuffer(new byte[] {1})));
+          .execute(() ->
+              a.messaging().send(NodeAddress.anyAt(B), Unpooled.wrappedBuffer(new byte[] {1})));
     }
     world.runFor(50_000_000);
     return world;
@@ -45,11 +55,19 @@ class SimulatedWorldTest {
     Environment a = world.addHost("a", 1).boot();
     Environment b = world.addHost("b", 1).boot();
     List<String> arrived = new ArrayList<>();
-    a.messaging().start(new Identity("c", A, A), (from, m) -> arrived.add("at a"));
-    b.messaging().start(new Identity("c", B, B), (from, m) -> arrived.add("at b"));
+    a.messaging()
+        .start(
+            new Identity("c", UUID.randomUUID(), A, TlsMode.OFF), (from, m) -> arrived.add("at a"));
+    b.messaging()
+        .start(
+            new Identity("c", UUID.randomUUID(), B, TlsMode.OFF), (from, m) -> arrived.add("at b"));
     world.links().cutOneWay("a", "b");
-    a.shards().get(0).execute(() -> a.messaging().send(B, Unpooled.buffer(1).writeByte(1)));
-    b.shards().get(0).execute(() -> b.messaging().send(A, Unpooled.buffer(1).writeByte(1)));
+    a.shards()
+        .get(0)
+        .execute(() -> a.messaging().send(NodeAddress.anyAt(B), Unpooled.buffer(1).writeByte(1)));
+    b.shards()
+        .get(0)
+        .execute(() -> b.messaging().send(NodeAddress.anyAt(A), Unpooled.buffer(1).writeByte(1)));
     world.runFor(10_000_000);
     assertThat(arrived).containsExactly("at a");
   }

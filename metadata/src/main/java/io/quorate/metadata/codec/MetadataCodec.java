@@ -52,9 +52,10 @@ import java.util.function.Function;
  *               | [13] {@link BackupCodec backups} | [14] {@link TransactionStateCodec transactions}
  *               | [15] {@link RestoreCodec restore}
  *               | [16] fence i64 | map of table id to feed | map of data centre to removed i32
- *               | 0 u8
+ *               | [17] past rings | [18] cluster id | 0 u8
  *   feed       := since i64 | map of data centre to epoch i64 | 0 u8
- *   node       := components of {@link NodeInfo} in their order, without the name | [1] name | 0 u8
+ *   node       := components of {@link NodeInfo} in their order, without the names | [1] name
+ *               | [2] name in the metadata ring, unless it is the address | 0 u8
  *   transition := number i64 | kind | step | awaited | receivers | absent | dead | list of node
  *               | [1] keyspace | its previous replication | 0 u8
  *   newcomer   := node | accepts loss u8 | [1] replaced host id | 0 u8
@@ -89,8 +90,10 @@ public final class MetadataCodec {
   private static final int RESTORE = 15;
   private static final int FEEDS = 16;
   private static final int PAST_RINGS = 17;
+  private static final int CLUSTER_ID = 18;
 
   private static final int NAME = 1;
+  private static final int RAFT_NAME = 2;
   private static final int REPLACED = 1;
   private static final int ALTERATION = 1;
   private static final int OPTIONS_BEFORE = 1;
@@ -433,6 +436,11 @@ public final class MetadataCodec {
       out.writeLong(rings.since());
       out.writeList(rings.changes(), MetadataCodec::writeRingChange);
     }
+    UUID clusterId = metadata.clusterId();
+    if (clusterId != null) {
+      out.beginSection(CLUSTER_ID);
+      out.writeUuid(clusterId);
+    }
     out.endRecord();
   }
 
@@ -553,7 +561,8 @@ public final class MetadataCodec {
             backups,
             transactions,
             in.beginSection(FEEDS) ? readFeeds(in) : ChangeFeeds.NONE,
-            restore));
+            restore,
+            in.beginSection(CLUSTER_ID) ? in.readUuid() : null));
   }
 
   private static SortedMap<UUID, Long> ofTables(KeyspaceMetadata keyspace, Map<UUID, Long> all) {
@@ -676,11 +685,15 @@ public final class MetadataCodec {
       out.beginSection(NAME);
       out.writeUTF(node.name());
     }
+    if (!node.raftName().equals(node.internode().toString())) {
+      out.beginSection(RAFT_NAME);
+      out.writeUTF(node.raftName());
+    }
     out.endRecord();
   }
 
   private static NodeInfo readNode(MetadataInput in) throws IOException {
-    return in.endRecord(
+    NodeInfo node =
         new NodeInfo(
             in.readUuid(),
             new Endpoint(in.readText(), in.readInt()),
@@ -690,7 +703,8 @@ public final class MetadataCodec {
             in.readText(),
             in.readList(MetadataInput::readLong),
             in.readTexts(),
-            in.beginSection(NAME) ? in.readText() : ""));
+            in.beginSection(NAME) ? in.readText() : "");
+    return in.endRecord(in.beginSection(RAFT_NAME) ? node.withRaftName(in.readText()) : node);
   }
 
   private static <T> byte[] write(T value, MetadataOutput.Writer<T> writer) {

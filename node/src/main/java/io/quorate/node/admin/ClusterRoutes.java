@@ -300,7 +300,7 @@ final class ClusterRoutes {
     }
     node.internode()
         .ask(
-            to.internode(),
+            to.address(),
             Verb.ADMIN_QUESTION,
             out -> out.writeCharSequence(Json.write(question), StandardCharsets.UTF_8),
             node.internode().epoch(),

@@ -12,10 +12,10 @@ import io.quorate.node.api.RingAnswers.Recovered;
 import io.quorate.node.api.RingAnswers.Survey;
 import io.quorate.node.api.RingAnswers.Transfer;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.raft.LogTail;
 import io.quorate.raft.PeerId;
+import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftStatus;
 import io.quorate.raft.RecoveryPlan;
 import io.quorate.raft.RingEvidence;
@@ -66,7 +66,7 @@ final class MetadataRingApi {
   }
 
   private RaftState raft() {
-    RaftStatus status = node.ring().raft().status();
+    RaftStatus status = node.raftNames().labelledStatus();
     Map<PeerId, NodeInfo> nodes = nodes();
     return new RaftState(
         status.self(),
@@ -92,13 +92,13 @@ final class MetadataRingApi {
         ? Reply.error(503, "this node's member of the metadata ring is not running")
         : Reply.json(
             new RecentLog(
-                node.ring().raft().status().self(),
+                node.raftNames().labelledStatus().self(),
                 tail.role().name(),
                 tail.term(),
-                tail.leader(),
+                label(tail.leader()),
                 tail.commitIndex(),
                 tail.entries().stream().map(EntryText::describe).toList(),
-                tail.vote(),
+                label(tail.vote()),
                 timer(tail.countdown())));
   }
 
@@ -111,7 +111,7 @@ final class MetadataRingApi {
 
   private Map<PeerId, NodeInfo> nodes() {
     Map<PeerId, NodeInfo> nodes = new TreeMap<>();
-    node.ring().metadata().members().forEach(info -> nodes.put(RaftMetadataRing.peer(info), info));
+    node.ring().metadata().members().forEach(info -> nodes.put(node.raftNames().label(info), info));
     return nodes;
   }
 
@@ -188,28 +188,30 @@ final class MetadataRingApi {
     return warnings;
   }
 
-  private static Survey describe(MetadataRecovery.Findings findings) {
+  private Survey describe(MetadataRecovery.Findings findings) {
     RecoveryPlan plan = findings.plan();
+    Map<PeerId, Long> dropped = new TreeMap<>();
+    plan.dropped().forEach((name, entries) -> dropped.put(node.raftNames().label(name), entries));
     return new Survey(
         plan.ring().toString(),
         plan.refusal() == null,
         plan.refusal(),
-        plan.founder(),
+        label(plan.founder()),
         plan.certainIndex(),
         plan.uncertain(),
-        plan.dropped(),
+        dropped,
         sorted(plan.answering()),
         sorted(plan.lost()),
-        findings.answers().values().stream().map(MetadataRingApi::describe).toList(),
+        findings.answers().values().stream().map(this::describe).toList(),
         sorted(findings.silent()));
   }
 
-  private static MemberState describe(RingEvidence evidence) {
+  private MemberState describe(RingEvidence evidence) {
     return new MemberState(
-        evidence.self(),
+        node.raftNames().label(evidence.self()),
         evidence.ring().toString(),
         evidence.term(),
-        evidence.leader(),
+        label(evidence.leader()),
         evidence.leaderlessMillis(),
         evidence.commitIndex(),
         evidence.lastIndex(),
@@ -219,8 +221,12 @@ final class MetadataRingApi {
         evidence.withholdsVote());
   }
 
-  private static List<PeerId> sorted(Collection<PeerId> peers) {
-    return peers.stream().sorted().toList();
+  private @Nullable PeerId label(@Nullable PeerId name) {
+    return name == null ? null : node.raftNames().label(name);
+  }
+
+  private List<PeerId> sorted(Collection<PeerId> peers) {
+    return peers.stream().map(node.raftNames()::label).sorted().toList();
   }
 
   private void recover(Request request, Consumer<Reply> reply) {
@@ -233,7 +239,7 @@ final class MetadataRingApi {
                   Reply.error(
                       503,
                       "the outcome is unknown: "
-                          + unknown.founder()
+                          + label(unknown.founder())
                           + " has not confirmed the new ring; run 'nodetool metadata status'");
               case MetadataRecovery.Started started ->
                   Reply.json(
@@ -243,7 +249,7 @@ final class MetadataRingApi {
 
   private void transfer(Request request, Consumer<Reply> reply) {
     String to = request.parameter("to");
-    RaftStatus status = node.ring().raft().status();
+    RaftStatus status = node.raftNames().labelledStatus();
     PeerId peer = to == null ? null : new PeerId(to);
     if (peer == null || !status.voters().contains(peer)) {
       throw new IllegalArgumentException("'to' must be one of " + status.voters());
@@ -252,7 +258,11 @@ final class MetadataRingApi {
       reply.accept(Reply.error(409, "this node does not lead; ask " + status.leader()));
       return;
     }
-    node.ring().raft().transferLeadership(peer);
+    RaftNode raft = node.ring().raft();
+    raft.status().voters().stream()
+        .filter(voter -> peer.equals(label(voter)))
+        .findFirst()
+        .ifPresent(raft::transferLeadership);
     reply.accept(Reply.json(new Transfer(peer)));
   }
 }

@@ -188,7 +188,7 @@ final class StatusApi {
         node.hostId(),
         node.life().state().name(),
         metadata.epoch(),
-        node.ring().raft().status().leader(),
+        node.raftNames().labelledStatus().leader(),
         nodes,
         RepairStatus.of(node, parts.repair().rounds()),
         problems.ofThisNode().stream().map(Problem::what).toList());

@@ -176,7 +176,7 @@ public final class Canaries implements NodeFeature {
       } else {
         node.internode()
             .ask(
-                reader.internode(),
+                reader.address(),
                 Verb.CANARY,
                 out -> out.writeBytes(row.key()),
                 node.internode().epoch(),

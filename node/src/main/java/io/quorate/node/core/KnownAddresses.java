@@ -1,6 +1,7 @@
 package io.quorate.node.core;
 
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.NodeAddress;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.config.NodeConfig;
@@ -8,27 +9,31 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The addresses whose requests this node answers: nodes in the metadata, configured seeds and
- * voters, and addresses that have gossiped with this node. Joining nodes, and nodes with a new
- * address, gossip before they send anything else.
+ * voters, and addresses that have gossiped with this node. Joining nodes gossip before they send
+ * anything else.
  *
  * <p>Safe for concurrent use. Checked for each message; nodes in the metadata are found without a
  * lock.
  */
-final class KnownAddresses implements Predicate<Endpoint> {
+final class KnownAddresses implements Predicate<NodeAddress> {
   /** Limit of addresses that are known only by gossip. */
   private static final int MAX_INTRODUCED = 1_000;
 
   private final Set<Endpoint> configured;
+  private volatile Set<UUID> hostIds = Set.of();
+
+  /** For senders of release 0.3.0, which name no host ID. */
   private volatile Set<Endpoint> nodes = Set.of();
 
   /** Addresses known by gossip, oldest first. Guarded by itself. */
-  private final Set<Endpoint> introduced = new LinkedHashSet<>();
+  private final Set<NodeAddress> introduced = new LinkedHashSet<>();
 
   KnownAddresses(NodeConfig config) {
     Set<Endpoint> all = new TreeSet<>(config.seeds());
@@ -38,25 +43,28 @@ final class KnownAddresses implements Predicate<Endpoint> {
   }
 
   void metadataChanged(ClusterMetadata metadata) {
+    hostIds = metadata.members().stream().map(NodeInfo::hostId).collect(Collectors.toSet());
     nodes = metadata.members().stream().map(NodeInfo::internode).collect(Collectors.toSet());
   }
 
-  /** Returns whether a node in the metadata has this address. */
-  boolean isNode(Endpoint address) {
-    return nodes.contains(address);
+  /** Returns whether a sender is a node in the metadata. */
+  boolean isNode(NodeAddress sender) {
+    return sender.hostId() == null
+        ? nodes.contains(sender.endpoint())
+        : hostIds.contains(sender.hostId());
   }
 
   /**
    * Records an address that has gossiped with this node, even if it is in the metadata: if the node
    * is removed while it is down, it will ask for the reason when it is back, and needs an answer.
    */
-  void addIntroduced(Endpoint from) {
-    if (configured.contains(from)) {
+  void addIntroduced(NodeAddress from) {
+    if (configured.contains(from.endpoint())) {
       return;
     }
     synchronized (introduced) {
       if (introduced.add(from) && introduced.size() > MAX_INTRODUCED) {
-        Iterator<Endpoint> oldest = introduced.iterator();
+        Iterator<NodeAddress> oldest = introduced.iterator();
         oldest.next();
         oldest.remove();
       }
@@ -64,11 +72,11 @@ final class KnownAddresses implements Predicate<Endpoint> {
   }
 
   @Override
-  public boolean test(@Nullable Endpoint address) {
+  public boolean test(@Nullable NodeAddress address) {
     if (address == null) {
       return false;
     }
-    if (nodes.contains(address) || configured.contains(address)) {
+    if (isNode(address) || configured.contains(address.endpoint())) {
       return true;
     }
     synchronized (introduced) {

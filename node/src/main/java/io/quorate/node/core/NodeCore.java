@@ -54,7 +54,8 @@ public record NodeCore(
     Tasks tasks,
     RaftMetadataRing ring,
     Internode internode,
-    Membership membership) {
+    Membership membership,
+    RaftNames raftNames) {
 
   /** The limit with fast disks and links; see {@link RaftMetadataRing#timeoutNanos}. */
   private static final long RING_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -116,7 +117,8 @@ public record NodeCore(
         tasks,
         ring,
         internode,
-        gossip);
+        gossip,
+        new RaftNames(ring, gossip, self.address()));
   }
 
   private static Member member(NodeInfo self) {

@@ -148,9 +148,9 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     this.preparation = preparation;
   }
 
-  /** Returns the name of a node in the ring. */
+  /** Returns the name of a member of the cluster in the ring; see {@link RaftNames}. */
   public static PeerId peer(NodeInfo node) {
-    return new PeerId(node.internode().toString());
+    return new PeerId(node.raftName());
   }
 
   /**
@@ -434,10 +434,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
         _ -> shard.schedule(RECOVERY_PAUSE_NANOS, this::awaitRecovery));
   }
 
-  /**
-   * Returns the metadata after all applied log entries, whether published or not. Owned by the
-   * shard.
-   */
+  /** Returns the metadata after all applied log entries, whether published or not. */
   public ClusterMetadata ordered() {
     return ordered;
   }

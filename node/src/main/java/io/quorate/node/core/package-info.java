@@ -13,6 +13,7 @@
  *       with its {@code DroppedViews}.
  *   <li>{@link SnapshotContents}: the tables of a snapshot. {@link SavedSchema} has their metadata.
  *   <li>{@code KnownAddresses}: the addresses whose requests this node answers.
+ *   <li>{@link io.quorate.node.core.RaftNames}: the names of the nodes in the metadata ring.
  * </ul>
  *
  * <p>Invariants:

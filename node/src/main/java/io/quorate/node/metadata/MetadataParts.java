@@ -3,14 +3,15 @@ package io.quorate.node.metadata;
 import io.netty.buffer.ByteBufUtil;
 import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
+import io.quorate.environment.NodeAddress;
 import io.quorate.gossip.Member;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
+import io.quorate.node.core.RaftNames;
 import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
 import io.quorate.raft.PeerId;
@@ -65,11 +66,13 @@ public record MetadataParts(
             events);
     Peers peers = node.internode().peers();
     node.ring().setRaft(raft, node::isAlive, peers::longestWriteNanos);
+    RaftNames names = node.raftNames();
+    raft.ownName(names::own);
     raft.contacts(() -> contacts(node));
     raft.membersAhead(() -> membersAhead(node));
     raft.liveMembers(() -> {
       Set<PeerId> live = liveMembers(node);
-      live.add(raftConfig.self());
+      live.add(names.own());
       return node.life().isNormal() ? live : Set.of(); // a start must not wait for the ring
     });
     raft.sickMembers(() ->
@@ -81,7 +84,17 @@ public record MetadataParts(
         .onOneWay(
             Verb.RAFT,
             ByteBufUtil::getBytes,
-            (from, message) -> raft.receive(new PeerId(from.toString()), message));
+            (from, message) -> {
+              Runnable receive =
+                  () ->
+                      raft.receive(
+                          names.ofSender(from), RaftNames.ofAddress(from.endpoint()), message);
+              if (node.shard().isCurrent()) {
+                receive.run();
+              } else {
+                node.shard().execute(receive);
+              }
+            });
   }
 
   /**
@@ -90,34 +103,25 @@ public record MetadataParts(
    */
   private static List<PeerId> firstVoters(NodeCore node) {
     List<PeerId> voters =
-        node.config().metadataVoters().stream().map(voter -> new PeerId(voter.toString())).toList();
+        node.config().metadataVoters().stream().map(RaftNames::ofAddress).toList();
     List<PeerId> others =
         voters.stream().filter(voter -> !voter.equals(RaftMetadataRing.peer(node.self()))).toList();
     return node.config().replaceNode() == null || others.isEmpty() ? voters : others;
   }
 
-  /**
-   * Sends a Raft message. The names of members are their addresses, but names from other nodes may
-   * be invalid.
-   */
   private static void send(NodeCore node, PeerId to, byte[] message) {
-    Endpoint address;
-    try {
-      address = Endpoint.parse(to.toString(), node.config().internodePort());
-    } catch (IllegalArgumentException e) {
-      log.warn(
-          "dropping a message to member {} of the metadata ring, whose name is no address: {}",
-          to,
-          e.getMessage());
-      return;
+    NodeAddress address = node.raftNames().addressOf(to);
+    if (address == null) {
+      log.debug("dropping a message to {}, which is no known member of the metadata ring", to);
+    } else {
+      node.internode().sendOneWay(address, Verb.RAFT, message);
     }
-    node.internode().sendOneWay(address, Verb.RAFT, message);
   }
 
   /** Returns the seeds and the live nodes known by gossip, for a Raft node that has no leader. */
   private static Set<PeerId> contacts(NodeCore node) {
     Set<PeerId> contacts = liveMembers(node);
-    node.config().seeds().forEach(seed -> contacts.add(new PeerId(seed.toString())));
+    node.config().seeds().forEach(seed -> contacts.add(RaftNames.ofAddress(seed)));
     return contacts;
   }
 
@@ -131,7 +135,7 @@ public record MetadataParts(
         .filter(member -> member.metadataEpoch() > own.epoch() && node.isAlive(member.hostId()))
         .sorted(
             Comparator.comparing(member -> !member.datacenter().equals(node.self().datacenter())))
-        .map(member -> new PeerId(member.endpoint().toString()))
+        .map(member -> node.raftNames().of(member.address()))
         .toList();
   }
 
@@ -139,9 +143,8 @@ public record MetadataParts(
   private static Set<PeerId> liveMembers(NodeCore node) {
     Set<PeerId> live = new TreeSet<>();
     for (Member member : node.membership().members()) {
-      if (node.membership().isAlive(member.hostId())
-          && !member.endpoint().equals(node.self().internode())) {
-        live.add(new PeerId(member.endpoint().toString()));
+      if (node.membership().isAlive(member.hostId()) && !member.hostId().equals(node.hostId())) {
+        live.add(node.raftNames().of(member.address()));
       }
     }
     return live;

@@ -5,12 +5,14 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.gossip.Member;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
+import io.quorate.node.core.RaftNames;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftStatus;
@@ -30,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +61,7 @@ public final class MetadataRecovery {
   private final List<Endpoint> seeds;
   private final Predicate<UUID> alive;
   private final Supplier<Collection<Member>> gossiped;
-  private final PeerId self;
+  private final RaftNames names;
 
   /** Open polls by question ID. */
   private final Map<Long, Poll> polls = new TreeMap<>();
@@ -82,10 +85,10 @@ public final class MetadataRecovery {
       byte[] message = new RecoveryMessage(question, body).encode();
       List.copyOf(open)
           .forEach(peer -> {
-            if (peer.equals(self)) {
-              handle(self, new RecoveryMessage(question, body));
+            if (peer.equals(names.own())) {
+              handle(names.own(), new RecoveryMessage(question, body));
             } else {
-              internode.sendOneWay(endpoint(peer), Verb.RECOVERY, message);
+              send(peer, message);
             }
           });
     }
@@ -143,18 +146,21 @@ public final class MetadataRecovery {
     this.ring = node.ring();
     this.raft = ring.raft();
     this.internode = node.internode();
-    this.self = RaftMetadataRing.peer(node.self());
+    this.names = node.raftNames();
     this.seeds = node.config().seeds();
     this.alive = node::isAlive;
     this.gossiped = () -> node.membership().members();
     internode.onOneWay(
         Verb.RECOVERY,
         payload -> RecoveryMessage.decode(ByteBufUtil.getBytes(payload)),
-        (from, message) -> shard.execute(() -> handle(new PeerId(from.toString()), message)));
+        (from, message) -> shard.execute(() -> handle(names.ofSender(from), message)));
   }
 
-  private static Endpoint endpoint(PeerId peer) {
-    return Endpoint.parse(peer.name(), 0);
+  private void send(PeerId to, byte[] message) {
+    NodeAddress address = names.addressOf(to);
+    if (address != null) { // otherwise it counts as silent
+      internode.sendOneWay(address, Verb.RECOVERY, message);
+    }
   }
 
   private void handle(PeerId from, RecoveryMessage message) {
@@ -180,10 +186,10 @@ public final class MetadataRecovery {
 
   private void answer(PeerId to, long question, RecoveryMessage.Body body) {
     RecoveryMessage message = new RecoveryMessage(question, body);
-    if (to.equals(self)) {
-      answered(self, message);
+    if (to.equals(names.own())) {
+      answered(names.own(), message);
     } else {
-      internode.sendOneWay(endpoint(to), Verb.RECOVERY, message.encode());
+      send(to, message.encode());
     }
   }
 
@@ -233,25 +239,38 @@ public final class MetadataRecovery {
 
   private void ask(Consumer<Findings> then) {
     Set<PeerId> all = new TreeSet<>();
-    all.add(self);
+    all.add(names.own());
     ring.metadata().members().forEach(node -> all.add(RaftMetadataRing.peer(node)));
     RaftStatus status = raft.status();
     all.addAll(status.voters());
     all.addAll(status.outgoingVoters());
-    seeds.forEach(seed -> all.add(new PeerId(seed.toString())));
+    seeds.forEach(seed -> all.add(nameAt(seed)));
     Map<PeerId, PeerId> moved = movedMembers();
     all.addAll(moved.values());
     new Poll(all, poll -> then.accept(findings(poll, moved)))
         .start(new RecoveryMessage.Ask(), ASK_NANOS);
   }
 
-  /** Returns the new addresses that members could not register, by their old ones. */
+  private PeerId nameAt(Endpoint seed) {
+    return Stream.concat(
+            gossiped.get().stream()
+                .filter(member -> alive.test(member.hostId()))
+                .map(Member::address),
+            ring.metadata().members().stream().map(NodeInfo::address))
+        .filter(node -> node.endpoint().equals(seed))
+        .findFirst()
+        .map(names::of)
+        .orElse(RaftNames.ofAddress(seed));
+  }
+
+  /** Returns the new names that members could not register during an upgrade, by their old ones. */
   private Map<PeerId, PeerId> movedMembers() {
     Map<PeerId, PeerId> moved = new TreeMap<>();
     for (Member member : gossiped.get()) {
       NodeInfo registered = ring.metadata().member(member.hostId());
-      if (registered != null && !registered.internode().equals(member.endpoint())) {
-        moved.put(RaftMetadataRing.peer(registered), new PeerId(member.endpoint().toString()));
+      if (registered != null
+          && !RaftMetadataRing.peer(registered).equals(names.of(member.address()))) {
+        moved.put(RaftMetadataRing.peer(registered), names.of(member.address()));
       }
     }
     return moved;

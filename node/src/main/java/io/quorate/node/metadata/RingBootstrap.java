@@ -127,9 +127,7 @@ final class RingBootstrap {
       return;
     }
     if (answers.values().stream().anyMatch(evidence -> !hasNothing(evidence))) {
-      log.info("the metadata ring exists already: this node votes once it has joined");
-      isDecided = true;
-      missing = Set.of();
+      ringExists();
       return;
     }
     Set<PeerId> silent = new TreeSet<>(asked);
@@ -142,6 +140,15 @@ final class RingBootstrap {
     if (silent.isEmpty()) {
       isDecided = true;
       founded.run();
+    }
+  }
+
+  /** Ends the questions, because the ring has been formed. */
+  void ringExists() {
+    if (!isDecided) {
+      log.info("the metadata ring exists already: this node votes once it has joined");
+      isDecided = true;
+      missing = Set.of();
     }
   }
 

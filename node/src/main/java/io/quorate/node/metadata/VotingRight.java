@@ -130,10 +130,10 @@ public final class VotingRight {
   }
 
   /**
-   * Enables or disables voting. A node at the address of a former voter is identified with it by
-   * the other members, and must not vote before it has all entries that the former voter may have
-   * acknowledged. This is certain once it has the entry that adds this node to the metadata at this
-   * address, which was committed without the dead voter.
+   * Enables or disables voting. During an upgrade from 0.3.0, a node at the address of a former
+   * voter is identified with it by the other members, and must not vote before it has all entries
+   * that the former voter may have acknowledged. This is certain once it has the entry that adds
+   * this node to the metadata at this address, which was committed without the dead voter.
    *
    * <p>Example: A, B and C vote, and D does not. A is dead, and D is restarted with the address of
    * A. To the others D is A, but it may lack entries that only A and B have stored.
@@ -141,12 +141,16 @@ public final class VotingRight {
   private void updateVote() {
     ClusterMetadata metadata = ring.ordered();
     NodeInfo member = metadata.member(self.hostId());
-    boolean isIn = member != null && member.internode().equals(self.internode());
+    boolean isIn = member != null && RaftMetadataRing.peer(member).equals(core.raftNames().own());
     boolean isAnothersPlace =
         isReplacement
             || metadata.members().stream()
                 .anyMatch(node -> node.internode().equals(self.internode()));
     raft.withholdVote(!isEligible || (!isIn && (member != null || isAnothersPlace)));
+    RingBootstrap begun = bootstrap;
+    if (begun != null && !metadata.members().isEmpty()) {
+      begun.ringExists();
+    }
     if (isIn && !isEligible) {
       settle();
     }
@@ -157,6 +161,7 @@ public final class VotingRight {
     if (settling.isIdle() && !isEligible) {
       settling.start(
           steps()
+              .await(ring::whenDurable) // a start must find the name of this node in its log
               .io(record::becomeMember)
               .retry(backoff::nextNanos, why -> log.error("this node cannot vote yet: {}", why))
               .run(() -> {

@@ -5,7 +5,6 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.node.api.OverviewAnswers.KeyspaceAvailability;
 import io.quorate.node.api.OverviewAnswers.WhatWorks;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftStatus;
 import io.quorate.raft.Refusal;
@@ -37,7 +36,7 @@ public final class AvailabilityWatch {
     Set<PeerId> up = new TreeSet<>();
     for (NodeInfo member : metadata.members()) {
       if (node.isAlive(member.hostId())) {
-        up.add(RaftMetadataRing.peer(member));
+        up.add(node.raftNames().label(member));
       } else {
         down.add(member.hostId());
       }
@@ -48,7 +47,7 @@ public final class AvailabilityWatch {
       keyspaces = current.keyspaces();
     }
     last = current;
-    String obstacle = schemaObstacle(node.ring().raft().status(), up);
+    String obstacle = schemaObstacle(node.raftNames().labelledStatus(), up);
     return new WhatWorks(
         datacenter,
         keyspaces,

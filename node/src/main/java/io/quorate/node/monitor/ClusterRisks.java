@@ -5,7 +5,6 @@ import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.ownership.NextChange;
 import io.quorate.node.ownership.Streaming;
 import io.quorate.node.ownership.Transitions;
@@ -49,7 +48,7 @@ final class ClusterRisks {
     Set<PeerId> up = new TreeSet<>();
     for (NodeInfo member : metadata.members()) {
       if (node.isAlive(member.hostId())) {
-        up.add(RaftMetadataRing.peer(member));
+        up.add(node.raftNames().label(member));
       } else {
         down.add(member.hostId());
       }
@@ -58,7 +57,7 @@ final class ClusterRisks {
     if (!node.life().isNormal()) {
       return problems; // a node that starts has not heard of the others yet
     }
-    problems.addAll(raft.find(node.ring().raft().status(), up, node.clock().nanos()));
+    problems.addAll(raft.find(node.raftNames().labelledStatus(), up, node.clock().nanos()));
     Availability now = new Availability(metadata, node.self().datacenter(), down, Set.of());
     if (lastAvailability == null || !now.isSameAs(lastAvailability)) {
       keyspacesAtRisk = now.keyspacesAtRisk();

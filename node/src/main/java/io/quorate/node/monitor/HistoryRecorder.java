@@ -112,7 +112,7 @@ public final class HistoryRecorder {
   /** Records that this node has learned the leader of a term. */
   public void elected(PeerId leader, long term) {
     // A node that starts learns of an election that may be old.
-    if (node.life().isNormal() || leader.equals(node.ring().raft().status().self())) {
+    if (node.life().isNormal() || leader.equals(node.raftNames().labelledStatus().self())) {
       String host = Endpoint.parse(leader.toString(), Endpoint.INTERNODE_PORT).brief();
       String text = host + " leads the metadata ring in term " + term;
       history.addRingEvent(nowMillis(), EventKind.ELECTION, text, new Span(term, term));

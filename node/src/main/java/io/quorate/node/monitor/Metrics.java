@@ -450,7 +450,7 @@ public final class Metrics {
   }
 
   private static RaftStatus raft(NodeCore node) {
-    return node.ring().raft().status();
+    return node.raftNames().labelledStatus();
   }
 
   private HintStats hints() {

@@ -254,7 +254,7 @@ public record Overview(NodeCore node, CollectedAnswers<ReportedMetrics> heard) {
 
   /** Describes the metadata ring, as the node with the latest term sees it. */
   private RingOverview ring(ClusterMetadata metadata) {
-    RaftStatus raft = node.ring().raft().status();
+    RaftStatus raft = node.raftNames().labelledStatus();
     long term = raft.term();
     PeerId leader = raft.leader();
     for (ReportedMetrics metrics : allMetrics()) {

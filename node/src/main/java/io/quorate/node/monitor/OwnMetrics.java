@@ -79,7 +79,7 @@ public final class OwnMetrics {
   private ReportedMetrics collect(Map<UUID, Long> memtables) {
     Load load = problems.recentLoad().now();
     List<Load.OfTable> tables = known(load);
-    RaftStatus raft = node.ring().raft().status();
+    RaftStatus raft = node.raftNames().labelledStatus();
     StorageWatch.Space space = parts.watch().space();
     return new ReportedMetrics(
         node.life().state().name(),

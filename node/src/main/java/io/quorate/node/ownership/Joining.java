@@ -4,7 +4,7 @@ import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
-import io.quorate.environment.Endpoint;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.RetryTimeout;
 import io.quorate.gossip.Member;
 import io.quorate.metadata.ChangeOutcome;
@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +48,7 @@ public final class Joining {
   private final RaftMetadataRing ring;
   private final NodeInfo self;
   private final @Nullable String replacedNode;
+  private final RivalProcesses rivals;
   private final Listener listener;
   private final long begunNanos;
   private final Backoff backoff;
@@ -57,8 +57,8 @@ public final class Joining {
   /** True once the metadata have contained this node at its own address. */
   private boolean isRegistered;
 
-  /** True once another process has registered the identity of this node. */
-  private boolean isSuperseded;
+  /** True while this node registers its address again. */
+  private boolean isCorrecting;
 
   /** True while this node checks the report that it was removed. */
   private boolean isDisowned;
@@ -88,7 +88,8 @@ public final class Joining {
     void refused(String why);
   }
 
-  public Joining(NodeCore core, Listener listener) {
+  public Joining(NodeCore core, RivalProcesses rivals, Listener listener) {
+    this.rivals = rivals;
     this.core = core;
     this.ring = core.ring();
     this.self = core.self();
@@ -158,6 +159,7 @@ public final class Joining {
     }
 
     // 5. The node serves clients, as soon as it knows which of the other nodes are alive.
+    isCorrecting = false;
     watchAddress();
     serve();
   }
@@ -257,15 +259,24 @@ public final class Joining {
               + "; if it was removed, start this node without replace_node");
       return;
     }
-    if (predecessor != null) {
+    if (isAddressVacated(metadata) && predecessor == null) {
+      retry();
+    } else if (predecessor != null) {
       replace(metadata, predecessor);
     } else if (isWitness()) {
-      change(new MetadataChange.RegisterNode(self));
+      change(new MetadataChange.RegisterNode(withTokens(List.of())));
     } else if (metadata.hasTables() || metadata.isChanging() || !metadata.newcomers().isEmpty()) {
       add(metadata, new Newcomer(withTokens(chooseTokens(metadata)), null, false));
     } else {
       change(new MetadataChange.RegisterNode(withTokens(chooseTokens(metadata))));
     }
+  }
+
+  /** Returns whether a live node has left the address of this one, and has not registered that. */
+  private boolean isAddressVacated(ClusterMetadata metadata) {
+    return metadata.members().stream()
+        .anyMatch(
+            other -> other.internode().equals(self.internode()) && core.isAlive(other.hostId()));
   }
 
   /**
@@ -281,7 +292,7 @@ public final class Joining {
             ? NodeLookup.find(metadata, replacedNode)
             : metadata.members().stream().filter(this::hasOwnName).findFirst().orElse(null);
     for (Newcomer earlier : metadata.newcomers().values()) {
-      if (earlier.node().internode().equals(self.internode())
+      if ((earlier.node().internode().equals(self.internode()) && !core.isAlive(earlier.hostId()))
           || hasOwnName(earlier.node())
           || (named != null && named.hostId().equals(earlier.replaced()))) {
         return earlier.node();
@@ -299,7 +310,12 @@ public final class Joining {
   }
 
   private NodeInfo withTokens(List<Long> tokens) {
-    return self.movedTo(self.rack(), tokens);
+    NodeInfo placed = self.movedTo(self.rack(), tokens);
+    return hasHostIds() ? placed.withRaftName(core.raftNames().own().name()) : placed;
+  }
+
+  private boolean hasHostIds() {
+    return ring.metadata().features().contains(Feature.HOST_IDS);
   }
 
   private List<Long> chooseTokens(ClusterMetadata metadata) {
@@ -381,7 +397,8 @@ public final class Joining {
             && newcomer.acceptsLoss() != acceptsLoss()
             && !isBegun
             && metadata.transitionOf(self.hostId()) == null;
-    if (hasOtherConsent || !newcomer.node().internode().equals(self.internode())) {
+    boolean hasOtherName = !hasHostIds() && !newcomer.node().internode().equals(self.internode());
+    if (hasOtherConsent || hasOtherName) {
       change(new MetadataChange.DropNewcomer(self.hostId())); // and ask again as configured now
       return;
     }
@@ -432,7 +449,7 @@ public final class Joining {
               + " commit move --rack'",
           registered.rack(),
           self.rack());
-      return self.movedTo(registered.rack(), registered.tokens());
+      return withTokens(registered.tokens()).movedTo(registered.rack(), registered.tokens());
     }
     return withTokens(registered.tokens());
   }
@@ -441,22 +458,25 @@ public final class Joining {
   private void watchAddress() {
     if (!isRegistered) {
       isRegistered = true;
-      ring.onMetadata(newer -> core.shard().execute(() -> checkAddress(newer)));
+      ring.onNodes(_ -> core.shard().execute(this::checkAddress));
     }
   }
 
   /**
-   * Stops this node if its identity was registered at another address. Then another process uses a
-   * copy of its data directory. The two would count as one replica, and each would miss writes.
+   * Handles another address of this node in the metadata. A late change may have brought an old one
+   * back. But release 0.3.0 accepts a process with a copy of this node's disk, so during an upgrade
+   * this node stops: the two would count as one replica, and each would miss writes.
    */
-  private void checkAddress(ClusterMetadata metadata) {
-    NodeInfo registered = metadata.node(self.hostId());
-    if (!isSuperseded && registered != null && !registered.internode().equals(self.internode())) {
-      isSuperseded = true;
-      listener.refused(
-          "another process runs with this node's identity at "
-              + registered.internode()
-              + "; each node needs a data directory of its own");
+  private void checkAddress() {
+    NodeInfo registered = ring.metadata().node(self.hostId());
+    if (isCorrecting || registered == null || registered.internode().equals(self.internode())) {
+      return;
+    }
+    isCorrecting = true;
+    if (hasHostIds()) {
+      retry();
+    } else {
+      listener.refused(RivalProcesses.describe("at " + registered.internode()));
     }
   }
 
@@ -465,9 +485,8 @@ public final class Joining {
    * gets a moment to find this node. Without the ring the node stops, but records nothing on its
    * disk.
    */
-  private void disowned(UUID senderId, Endpoint address) {
-    NodeInfo sender = ring.ordered().member(senderId);
-    if (isDisowned || sender == null || !sender.internode().equals(address)) {
+  private void disowned(NodeAddress sender) {
+    if (isDisowned || ring.ordered().memberAt(sender) == null) {
       return;
     }
     isDisowned = true;
@@ -512,7 +531,8 @@ public final class Joining {
     }
     boolean heard =
         ring.metadata().members().stream().map(NodeInfo::hostId).allMatch(core::isAlive);
-    if (!isDisowned && (heard || core.clock().nanos() - begunNanos >= HEAR_NANOS)) {
+    boolean hasWaited = core.clock().nanos() - begunNanos >= HEAR_NANOS && !rivals.isContested();
+    if (!isDisowned && (heard || hasWaited)) {
       listener.joined();
     } else {
       core.shard().schedule(HEAR_PAUSE_NANOS, this::serveWhenOthersKnown);

@@ -230,7 +230,7 @@ final class SharedFetch {
       return;
     }
     internode.ask(
-        neighbour.node().internode(),
+        neighbour.node().address(),
         Verb.FETCHED_RANGES,
         request -> request.writeLong(number),
         internode.epoch(),

@@ -1,9 +1,7 @@
 package io.quorate.node.repair;
 
-import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
@@ -53,14 +51,11 @@ record RoundServices(NodeCore node, DataParts data) {
   void noteUnreportedWrites() {
     ClusterMetadata metadata = node.metadata();
     Set<UUID> absent = metadata.repairRounds().newest().absent();
-    Set<Endpoint> others = node.internode().senders().take();
-    for (NodeInfo member : metadata.members()) {
-      if (!absent.contains(member.hostId())) {
-        others.remove(member.internode());
-      }
-    }
-    // An absent node may have a new address that the metadata do not know yet.
-    if (!absent.isEmpty() && !others.isEmpty()) {
+    boolean hasUnreported =
+        node.internode().senders().take().stream()
+            .map(metadata::memberAt) // null for a node of release 0.3.0 at a new address
+            .anyMatch(sender -> sender == null || absent.contains(sender.hostId()));
+    if (!absent.isEmpty() && hasUnreported) {
       data.lacking().suspect(metadata.sharingRowsWith(node.hostId()), metadata.epoch());
     }
   }

@@ -178,7 +178,7 @@ final class TrueHealth {
   }
 
   SimulatedHost host(NodeInfo node) {
-    return Objects.requireNonNull(states.get(node.internode().host())).host;
+    return Objects.requireNonNull(states.get(cluster.hostOf(node))).host;
   }
 
   /** Returns the longest time that a node has needed to store or read a row, or {@link #NEVER}. */

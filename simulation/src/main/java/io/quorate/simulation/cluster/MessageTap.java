@@ -1,8 +1,8 @@
 package io.quorate.simulation.cluster;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import java.io.IOException;
 import java.util.function.BiPredicate;
 
@@ -25,9 +25,9 @@ public class MessageTap implements Messaging {
   private static final int READ_FEED = 41;
 
   private final Messaging real;
-  private final BiPredicate<Endpoint, ByteBuf> loses;
+  private final BiPredicate<NodeAddress, ByteBuf> loses;
 
-  public MessageTap(Messaging real, BiPredicate<Endpoint, ByteBuf> loses) {
+  public MessageTap(Messaging real, BiPredicate<NodeAddress, ByteBuf> loses) {
     this.real = real;
     this.loses = loses;
   }
@@ -86,7 +86,7 @@ public class MessageTap implements Messaging {
   }
 
   @Override
-  public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+  public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
     if (loses.test(to, message)) {
       message.release();
     } else {

@@ -511,8 +511,10 @@ public final class Operator {
     return replacements;
   }
 
-  private static PeerId peer(SimulatedHost host) {
-    return new PeerId(host.name() + ":7000");
+  private PeerId peer(SimulatedHost host) {
+    UUID hostId = cluster.world().links().lastHostId(host.name());
+    NodeInfo member = hostId == null ? null : cluster.metadata().member(hostId);
+    return new PeerId(member == null ? host.name() : member.raftName());
   }
 
   private void transferLeadership() {
@@ -550,10 +552,10 @@ public final class Operator {
     }
   }
 
-  private static boolean isOf(Transition transition, Plan plan) {
+  private boolean isOf(Transition transition, Plan plan) {
     return transition.kind() != Transition.Kind.CATCH_UP
         && transition.nodes().stream()
-            .map(node -> node.internode().host())
+            .map(node -> cluster.hostOf(node))
             .anyMatch(subject ->
                 subject.equals(acting(plan).name())
                     || plan.hosts.stream().anyMatch(host -> subject.equals(host.name())));
@@ -633,7 +635,7 @@ public final class Operator {
         SimulatedHost replacementHost = acting(now);
         boolean isMember =
             metadata.nodes().stream()
-                .anyMatch(node -> node.internode().host().equals(replacementHost.name()));
+                .anyMatch(node -> cluster.hostOf(node).equals(replacementHost.name()));
         if (removed.contains(now.host().name())
             && !isMember
             && cluster.failure(replacementHost) != null) {

@@ -18,6 +18,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.node.Node;
 import io.quorate.node.RunningNode;
 import io.quorate.node.config.BackupConfig;
@@ -82,6 +83,8 @@ public final class SimulatedCluster {
   private final TreeMap<String, String> datacenters = new TreeMap<>();
   private final TreeMap<String, SortedSet<String>> features = new TreeMap<>();
   private final TreeMap<String, String> names = new TreeMap<>();
+  private final Map<String, String> advertised = new TreeMap<>();
+  private int freshAddresses;
   private boolean replaceAcceptsDataLoss = true;
   private OwnershipPolicy ownershipPolicy = OwnershipPolicy.DEFAULT;
   private VoterPolicy voterPolicy = VoterPolicy.DEFAULT;
@@ -150,11 +153,39 @@ public final class SimulatedCluster {
   /** Adds a host whose node replaces that of a host which is down. */
   public SimulatedHost addReplacement(SimulatedHost dead) {
     SimulatedHost added = addHost();
-    replaced.put(added.name(), dead.name());
+    replaced.put(added.name(), nameForOperators(dead));
     setDatacenter(added, datacenter(dead));
 
     racks.put(added.name(), racks.getOrDefault(dead.name(), "rack1"));
     return added;
+  }
+
+  /** An address that has changed hands may mean another node in the metadata. */
+  private String nameForOperators(SimulatedHost host) {
+    return advertised.isEmpty()
+        ? host.name()
+        : String.valueOf(world.links().lastHostId(host.name()));
+  }
+
+  /** Returns an IP address that no host has had. */
+  public String freshAddress() {
+    freshAddresses++;
+    return "10.1." + freshAddresses / 250 + "." + freshAddresses % 250;
+  }
+
+  /**
+   * Gives another IP address to a host that is down. From now on all hosts are seeds.
+   *
+   * @param name what its node advertises: the address, or a host name
+   */
+  public void move(SimulatedHost host, String address, String name) {
+    world.links().move(host.name(), address);
+    advertised.put(host.name(), name);
+  }
+
+  /** Returns the name of the host of a node, wherever its address leads. */
+  public String hostOf(NodeInfo node) {
+    return world.links().hostOf(node.address());
   }
 
   /** Sets whether replacements give up rows with a single replica, from their next start on. */
@@ -164,7 +195,7 @@ public final class SimulatedCluster {
 
   /** Replaces the disk of a host that is down. Its next node replaces the old one. */
   public void replaceDisk(SimulatedHost host) {
-    replaced.put(host.name(), host.name());
+    replaced.put(host.name(), nameForOperators(host));
     host.disk().exchange();
   }
 
@@ -475,10 +506,10 @@ public final class SimulatedCluster {
     return new NodeConfig(
         "simulated",
         Path.of("/data"),
-        address,
-        address,
+        world.links().addressOf(address),
+        advertised.getOrDefault(address, address),
         ports.getOrDefault(address, 7000),
-        address,
+        world.links().addressOf(address),
         9042,
         ports.getOrDefault(address, 7000),
         9042,
@@ -530,7 +561,12 @@ public final class SimulatedCluster {
 
   /** The seeds of a node. For a later node these are all nodes, because the first may be gone. */
   private List<Endpoint> seeds(String address) {
-    if (areVotersTheSeeds || voters.stream().anyMatch(voter -> voter.host().equals(address))) {
+    if (!advertised.isEmpty()) {
+      return hosts.stream()
+          .map(host -> new Endpoint(advertised.getOrDefault(host.name(), host.name()), 7000))
+          .toList();
+    } else if (areVotersTheSeeds
+        || voters.stream().anyMatch(voter -> voter.host().equals(address))) {
       return voters;
     }
     List<Endpoint> seeds = new ArrayList<>(voters);

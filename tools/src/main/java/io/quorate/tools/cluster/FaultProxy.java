@@ -118,9 +118,10 @@ public final class FaultProxy implements AutoCloseable {
   private void forward(Socket sender) {
     try (sender;
         Socket receiver = new Socket()) {
+      sender.setTcpNoDelay(true);
       receiver.setTcpNoDelay(true);
       receiver.connect(target);
-      Thread.startVirtualThread(() -> closeAfter(receiver, sender));
+      Thread.startVirtualThread(() -> forwardAcknowledgements(receiver, sender));
       DataInputStream in = new DataInputStream(sender.getInputStream());
       OutputStream out = receiver.getOutputStream();
       out.write(in.readNBytes(MAGIC_AND_VERSION_BYTES));
@@ -162,9 +163,9 @@ public final class FaultProxy implements AutoCloseable {
     return new String(text, StandardCharsets.UTF_8);
   }
 
-  private static void closeAfter(Socket receiver, Socket sender) {
+  private static void forwardAcknowledgements(Socket receiver, Socket sender) {
     try (sender) {
-      receiver.getInputStream().transferTo(OutputStream.nullOutputStream());
+      receiver.getInputStream().transferTo(sender.getOutputStream());
     } catch (IOException ended) {
       // A reset ends the connection, too.
     }

@@ -17,8 +17,8 @@ import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import com.datastax.oss.driver.api.core.servererrors.ProtocolError;
 import io.netty.buffer.ByteBuf;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.node.TestTimeout;
 import io.quorate.system.TestCluster;
 import java.io.IOException;
@@ -67,7 +67,7 @@ class CausalContextTest {
     }
 
     @Override
-    public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+    public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
       int verb = message.getByte(1);
       if (dropsWrites && message.getByte(0) == REQUEST && (verb == MUTATION || verb == HINT)) {
         message.release();
@@ -77,7 +77,7 @@ class CausalContextTest {
     }
 
     @Override
-    public void sendLater(Endpoint to, ByteBuf message) {
+    public void sendLater(NodeAddress to, ByteBuf message) {
       real.sendLater(to, message);
     }
 

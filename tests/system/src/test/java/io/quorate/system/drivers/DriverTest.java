@@ -13,8 +13,8 @@ import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
@@ -139,7 +139,7 @@ class DriverTest {
     }
 
     @Override
-    public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+    public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
       int start = message.readerIndex();
       if (message.getByte(start) == REQUEST && message.getByte(start + 1) <= READ_RANGE) {
         rowRequests.incrementAndGet();

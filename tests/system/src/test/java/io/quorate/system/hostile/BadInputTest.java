@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -585,7 +586,7 @@ class BadInputTest {
     Random random = new Random(SEED);
     for (int i = 0; i < 20; i++) {
       try (RawClient peer = new RawClient(HOST, INTERNODE)) {
-        peer.send(hello("bad-input"));
+        peer.send(PeerMessages.hello("bad-input", PEER, new UUID(1, 1), 0));
         for (int j = 0; j < 50; j++) {
           byte[] message = random(random, 100);
           message[0] = (byte) random.nextInt(4);

@@ -2,9 +2,9 @@ package io.quorate.system.hostile;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.node.RawClient;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
 
 /**
@@ -38,6 +40,8 @@ final class PeerMessages {
 
   /** The samples by kind, and by verb or status. */
   private final Map<Integer, List<byte[]>> recorded = new TreeMap<>();
+
+  private final Map<String, Messaging.Identity> identities = new ConcurrentHashMap<>();
 
   private void record(ByteBuf message) {
     byte[] bytes = ByteBufUtil.getBytes(message);
@@ -74,11 +78,12 @@ final class PeerMessages {
 
     @Override
     public void start(Identity identity, Receiver receiver) throws IOException {
+      identities.put(identity.advertised().host(), identity);
       real.start(identity, receiver);
     }
 
     @Override
-    public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+    public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
       record(message);
       real.send(to, traffic, message);
     }
@@ -100,13 +105,23 @@ final class PeerMessages {
     return ByteBuffer.allocate(4).putInt((int) crc.getValue()).array();
   }
 
-  static byte[] hello(String host) throws IOException {
+  /** Returns the hello of the node at a host, or that of a stranger. */
+  byte[] hello(String host) throws IOException {
+    Messaging.Identity node = identities.get(host);
+    UUID id = node == null ? new UUID(1, host.hashCode()) : node.hostId();
+    return hello("quorate", host, id, node == null ? 0 : node.process());
+  }
+
+  static byte[] hello(String cluster, String host, UUID id, long process) throws IOException {
+    ByteBuffer ids = ByteBuffer.allocate(61).putInt(0x037F_4944).put(new byte[16]);
+    ids.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+    ids.putLong(process);
     byte[] said =
         RawClient.bytes(out -> {
           out.writeBytes("QRTN");
           out.writeByte(2);
-          out.writeByte("quorate".length());
-          out.writeBytes("quorate");
+          out.writeByte(cluster.length());
+          out.writeBytes(cluster);
           out.writeByte(host.length());
           out.writeBytes(host);
           out.writeShort(7000);
@@ -114,6 +129,7 @@ final class PeerMessages {
     return RawClient.bytes(out -> {
       out.write(said);
       out.write(checksum(said, said.length));
+      frame(out, ids.array());
     });
   }
 
@@ -157,7 +173,7 @@ final class PeerMessages {
         socket.shutdownOutput();
         InputStream in = socket.getInputStream();
         while (in.read() >= 0) {
-          // The node sends nothing back. The end of the stream means that it has read everything.
+          // The end of the stream means that the node has read everything.
         }
       }
     }

@@ -221,7 +221,7 @@ class PeerMessagesTest {
   private void say(String from, byte[]... messages) throws IOException {
     try (Socket socket = new Socket(cluster.address(1), 7000)) {
       DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-      out.write(PeerMessages.hello(from));
+      out.write(this.messages.hello(from));
       for (byte[] message : messages) {
         PeerMessages.frame(out, message);
       }
@@ -247,7 +247,7 @@ class PeerMessagesTest {
 
   private void readMessages(Socket answer, CompletableFuture<Boolean> answered) {
     try (DataInputStream in = new DataInputStream(answer.getInputStream())) {
-      in.skipNBytes(PeerMessages.hello(cluster.address(1)).length);
+      in.skipNBytes(this.messages.hello(cluster.address(1)).length);
       while (true) {
         int length = in.readInt();
         in.readInt();

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.netty.buffer.ByteBuf;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.Subnet;
@@ -97,7 +97,7 @@ class OverviewTest {
     }
 
     @Override
-    public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+    public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
       int at = message.readerIndex();
       if (message.getByte(at) == REQUEST && message.getByte(at + 1) == ADMIN_QUESTION) {
         questions.incrementAndGet();

@@ -1,0 +1,89 @@
+package io.quorate.environment.connections;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Messaging.Identity;
+import io.quorate.environment.NodeAddress;
+import io.quorate.environment.TlsMode;
+import io.quorate.environment.connections.Hello.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, a node takes the messages of another one, or a moved node is locked out. */
+class AddressBookTest implements AddressBook.Listener {
+  private static final UUID CLUSTER = new UUID(9, 9);
+  private static final UUID SELF = new UUID(1, 1);
+  private static final UUID PEER = new UUID(2, 2);
+  private static final Endpoint OLD = new Endpoint("10.0.0.2", 7000);
+  private static final Endpoint NEW = new Endpoint("10.0.0.9", 7000);
+  private static final NodeAddress BY_NAME = new NodeAddress(PEER, new Endpoint("peer", 7000));
+
+  private final List<Runnable> probes = new ArrayList<>();
+  private final AtomicReference<@Nullable UUID> clusterId = new AtomicReference<>(CLUSTER);
+  private final Endpoint own = new Endpoint("10.0.0.1", 7000);
+  private final AddressBook book =
+      new AddressBook(
+          new Identity("c", clusterId::get, SELF, 0, own, own, TlsMode.OFF, (_, _) -> {}), this);
+
+  @Override
+  public void found(UUID hostId) {}
+
+  @Override
+  public void probe(NodeAddress node, Runnable ended) {
+    assertThat(node.endpoint()).isEqualTo(OLD);
+    probes.add(ended);
+  }
+
+  private static Hello of(long process) {
+    return new Hello(CLUSTER, PEER, process, SELF);
+  }
+
+  @Test
+  void aWrongHelloIsRefusedAndTeachesNothing() {
+    assertThat(book.answer(new Hello(PEER, PEER, 1, SELF), OLD)).isEqualTo(Outcome.OTHER_CLUSTER);
+    assertThat(book.answer(new Hello(CLUSTER, PEER, 1, PEER), OLD)).isEqualTo(Outcome.OTHER_NODE);
+    assertThat(book.answer(new Hello(CLUSTER, SELF, 0, null), own)).isEqualTo(Outcome.OTHER_NODE);
+    assertThat(book.addressOf(BY_NAME)).isEqualTo(BY_NAME.endpoint());
+  }
+
+  @Test
+  void aNewNodeDropsOtherClustersOnceItKnowsItsOwn() {
+    Hello foreign = new Hello(new UUID(8, 8), PEER, 1, null);
+    clusterId.set(null);
+    assertThat(book.answer(foreign, OLD)).isEqualTo(Outcome.ACCEPTED);
+
+    clusterId.set(CLUSTER);
+    assertThat(book.isCurrent(foreign)).isFalse();
+  }
+
+  @Test
+  void aRestartAtTheSameAddressNeedsNoProbe() {
+    book.answer(of(1), OLD);
+
+    assertThat(book.answer(of(2), OLD)).isEqualTo(Outcome.ACCEPTED);
+    assertThat(book.isCurrent(of(1))).isFalse();
+  }
+
+  @Test
+  void aSecondProcessIsAcceptedOnlyWhenTheFirstIsGone() {
+    book.answer(of(1), OLD);
+    assertThat(book.answer(of(2), NEW)).isEqualTo(Outcome.CONTESTED);
+    assertThat(book.answer(of(2), NEW)).isEqualTo(Outcome.CONTESTED);
+    assertThat(probes).hasSize(1);
+    probes.removeFirst().run();
+    assertThat(book.answer(of(2), NEW)).isEqualTo(Outcome.DUPLICATE);
+    assertThat(book.addressOf(BY_NAME)).isEqualTo(OLD);
+
+    assertThat(book.answer(of(3), NEW)).isEqualTo(Outcome.CONTESTED);
+    book.failed(BY_NAME, OLD);
+    probes.removeFirst().run();
+    assertThat(book.answer(of(3), NEW)).isEqualTo(Outcome.ACCEPTED);
+    book.failed(BY_NAME, OLD); // an attempt of another shard ends late
+    assertThat(book.addressOf(BY_NAME)).isEqualTo(NEW);
+  }
+}

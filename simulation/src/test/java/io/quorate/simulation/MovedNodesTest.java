@@ -1,0 +1,237 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.Feature;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.node.state.NodeState;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Response;
+import io.quorate.simulation.Mutant.Edit;
+import io.quorate.simulation.cluster.MessageTap;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** If this breaks, nodes that get other addresses are counted twice, or are cut off. */
+class MovedNodesTest {
+  private static final int ROWS = 30;
+  private static final String BOOK = "environment.connections.AddressBook";
+
+  static List<PlantedMistake> mistakes() {
+    return List.of(
+        new PlantedMistake(
+            "addresses.A_COPY_IS_ACCEPTED",
+            PlantedMistake.Trial.ofTest(() -> new MovedNodesTest().aCopyOfARunningNodeIsRefused()),
+            new Edit(
+                BOOK, "outcome == Outcome.CONTESTED || outcome == Outcome.DUPLICATE", "false")),
+        new PlantedMistake(
+            "addresses.A_VOTE_BELONGS_TO_AN_ADDRESS",
+            PlantedMistake.Trial.ofTest(() -> new MovedNodesTest().allNodesGetNewAddresses(3)),
+            new Edit(
+                "node.core.RaftNames", "metadata.features().contains(Feature.HOST_IDS)", "false")));
+  }
+
+  private static StoryCluster start(int count) {
+    return new StoryCluster(count, _ -> {}).withTable(Math.min(3, count), "");
+  }
+
+  private static StoryCluster startDuringUpgrade(int count) {
+    SortedSet<String> old = new TreeSet<>(Feature.KNOWN);
+    old.remove(Feature.HOST_IDS);
+    return new StoryCluster(
+            count, cluster -> cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, old)))
+        .withTable(count, "");
+  }
+
+  private static void move(StoryCluster nodes, SimulatedHost host, String address) {
+    host.kill();
+    nodes.cluster.move(host, address, address);
+  }
+
+  private static void startAll(StoryCluster nodes) {
+    nodes.cluster.hosts().stream().filter(host -> !host.isUp()).forEach(nodes.cluster::start);
+    nodes.await(() -> nodes.cluster.hosts().stream().allMatch(nodes.cluster::serves));
+  }
+
+  private static void assertReadsSeeWrites(
+      StoryCluster nodes, SimulatedHost writer, SimulatedHost reader) {
+    for (int k = 0; k < ROWS; k++) {
+      nodes.run(writer, ConsistencyLevel.QUORUM, "INSERT INTO k.t (k, v) VALUES (" + k + ", 1)");
+      Response rows =
+          nodes.run(reader, ConsistencyLevel.QUORUM, "SELECT v FROM k.t WHERE k = " + k);
+      assertThat(((Response.Rows) rows).rowCount()).as("row %d", k).isEqualTo(1);
+    }
+  }
+
+  private static void assertAllAreRegistered(StoryCluster nodes) {
+    nodes.runFor(5);
+    nodes.run("CREATE TABLE k.later (k int PRIMARY KEY)");
+    assertThat(nodes.cluster.metadata().members())
+        .extracting(NodeInfo::address)
+        .containsExactlyInAnyOrderElementsOf(
+            nodes.cluster.hosts().stream()
+                .map(host -> nodes.cluster.node(host).core().self().address())
+                .toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void twoNodesSwapTheirAddresses(boolean isDuringUpgrade) {
+    StoryCluster nodes = isDuringUpgrade ? startDuringUpgrade(3) : start(3);
+    SimulatedHost second = nodes.cluster.hosts().get(1);
+    move(nodes, second, nodes.last.name());
+    move(nodes, nodes.last, second.name());
+    startAll(nodes);
+
+    assertReadsSeeWrites(nodes, second, nodes.last);
+    if (!isDuringUpgrade) {
+      assertAllAreRegistered(nodes);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 6})
+  void allNodesGetNewAddresses(int count) {
+    StoryCluster nodes = start(count);
+    nodes.cluster.hosts().forEach(host -> move(nodes, host, nodes.cluster.freshAddress()));
+    startAll(nodes);
+
+    assertReadsSeeWrites(nodes, nodes.first, nodes.last);
+    assertAllAreRegistered(nodes);
+    assertThat(nodes.cluster.node(nodes.first).core().raftNames().labelledStatus().voters())
+        .allMatch(voter -> voter.name().startsWith("10.1."));
+  }
+
+  @Test
+  void requestsFindMovedNodesWithoutTheMetadataRing() {
+    StoryCluster nodes = start(3);
+    nodes.cluster.filterMessaging(
+        (_, real) -> new MessageTap(real, (_, bytes) -> MessageTap.isOfRaft(bytes)));
+    nodes.cluster.hosts().forEach(host -> move(nodes, host, nodes.cluster.freshAddress()));
+    startAll(nodes);
+
+    assertReadsSeeWrites(nodes, nodes.first, nodes.last);
+    assertThat(nodes.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void aNodeIsFoundWhileItsNameLeadsToAnotherOne() {
+    StoryCluster nodes = start(3);
+    nodes.last.kill();
+    nodes.cluster.move(nodes.last, nodes.cluster.freshAddress(), "pod");
+    nodes.world.links().setRecord("pod", nodes.first.name());
+    startAll(nodes);
+
+    assertReadsSeeWrites(nodes, nodes.first, nodes.last);
+    assertThat(nodes.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void aLearnerAtTheAddressOfAVoterDoesNotGetItsVote() {
+    StoryCluster nodes = start(4);
+    List<SimulatedHost> hosts = nodes.cluster.hosts();
+    hosts.subList(1, 3).forEach(SimulatedHost::kill);
+    move(nodes, hosts.get(1), nodes.cluster.freshAddress());
+    move(nodes, nodes.last, hosts.get(1).name());
+    nodes.start(nodes.last);
+    nodes.runFor(20);
+
+    assertThat(nodes.cluster.node(nodes.first).raft().status().leader()).isNull();
+  }
+
+  @Test
+  void aNewNodeJoinsAtTheFirstAddressOfAVoter() {
+    StoryCluster nodes = start(3);
+    move(nodes, nodes.last, nodes.cluster.freshAddress());
+    SimulatedHost added = nodes.cluster.addHost();
+    nodes.cluster.move(added, nodes.last.name(), nodes.last.name());
+    nodes.start(nodes.last);
+    nodes.start(added);
+
+    assertAllAreRegistered(nodes);
+    assertThat(nodes.cluster.metadata().members())
+        .extracting(NodeInfo::raftName)
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void duringAnUpgradeAVoterThatTheRingCannotSpareNamesItsOldAddress() {
+    StoryCluster nodes = startDuringUpgrade(1);
+    move(nodes, nodes.first, nodes.cluster.freshAddress());
+    startAll(nodes);
+    nodes.runFor(10);
+    assertThat(nodes.cluster.node(nodes.first).problems())
+        .singleElement()
+        .asString()
+        .contains("start it at " + nodes.first.name() + ":7000");
+
+    move(nodes, nodes.first, nodes.first.name());
+    startAll(nodes);
+    assertAllAreRegistered(nodes);
+  }
+
+  private static SimulatedHost startCopy(StoryCluster nodes, SimulatedHost original) {
+    SimulatedHost copy = nodes.cluster.addHost();
+    copy.disk().copy(original.disk());
+    nodes.cluster.mayFail(copy);
+    nodes.cluster.start(copy);
+    nodes.await(() -> nodes.cluster.serves(copy) || nodes.cluster.failure(copy) != null);
+    return copy;
+  }
+
+  @Test
+  void aCopyOfARunningNodeIsRefused() {
+    StoryCluster nodes = start(3);
+    SimulatedHost copy = startCopy(nodes, nodes.last);
+
+    assertThat(nodes.cluster.failure(copy)).contains("another process runs");
+    nodes.runFor(30);
+    assertReadsSeeWrites(nodes, nodes.last, nodes.first);
+  }
+
+  @Test
+  void theOldMachineOfAMovedDiskIsRefused() {
+    StoryCluster nodes = start(3);
+    nodes.last.kill();
+    SimulatedHost copy = startCopy(nodes, nodes.last);
+    nodes.world.links().cut(copy.name(), nodes.last.name());
+    nodes.cluster.mayFail(nodes.last);
+    nodes.cluster.start(nodes.last);
+    nodes.runFor(30);
+
+    assertThat(nodes.cluster.failure(nodes.last)).contains("another process runs");
+    assertReadsSeeWrites(nodes, copy, nodes.first);
+  }
+
+  @Test
+  void aNodeThatWasCutOffStopsWhenItsCopyHasTakenOver() {
+    StoryCluster nodes = start(3);
+    List<String> others = List.of("10.0.0.1", "10.0.0.2", "10.0.0.4");
+    nodes.world.links().partition(List.of(nodes.last.name()), others);
+    SimulatedHost copy = startCopy(nodes, nodes.last);
+    nodes.runFor(10);
+    nodes.world.links().heal();
+    nodes.runFor(30);
+
+    assertThat(nodes.cluster.state(nodes.last)).isEqualTo(NodeState.STOPPED);
+    assertReadsSeeWrites(nodes, copy, nodes.first);
+  }
+
+  @Test
+  void aNodeOfAnotherClusterWithTheSameNameStaysOut() {
+    StoryCluster nodes = start(3);
+    StoryCluster others = start(4);
+    SimulatedHost stranger = startCopy(nodes, others.last);
+    nodes.runFor(10);
+
+    assertThat(nodes.cluster.metadata(stranger).clusterId())
+        .isNotEqualTo(nodes.cluster.metadata(nodes.first).clusterId());
+    assertThat(nodes.cluster.node(nodes.first).core().membership().members()).hasSize(3);
+    assertThat(nodes.cluster.node(stranger).core().membership().members()).hasSize(1);
+  }
+}
