@@ -81,6 +81,8 @@ class MinorityTest {
     story.runFor(3);
 
     assertServes(near, "k.t");
+    // Two clocks can differ by the delay of a message, which a client needs for this way too.
+    story.world.runFor(TimeUnit.MILLISECONDS.toNanos(1));
     assertServes(far, "k.t");
   }
 }

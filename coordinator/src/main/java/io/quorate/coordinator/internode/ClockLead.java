@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,6 +163,9 @@ final class ClockLead {
   private boolean hasHeardAll;
   private boolean areAllUp;
 
+  /** The number of clocks in the median if all members are up. */
+  private int clockCount;
+
   ClockLead(long monotonicMicros, long wallMicros) {
     wallLead = wallMicros - monotonicMicros;
     lead = wallLead;
@@ -175,6 +179,10 @@ final class ClockLead {
   /** Notes whether all members are up. A node that is cut off would not slow down with the rest. */
   void setAllUp(boolean allUp) {
     areAllUp = allUp;
+  }
+
+  void setMemberCount(int members) {
+    clockCount = Math.min(members, ClockPeers.FAN_OUT);
   }
 
   /** Records the current readings of this node's clocks. */
@@ -322,7 +330,13 @@ final class ClockLead {
     isTieBroken = isTie && hasSteadyClockAt(low[later]) && !hasSteadyClockAt(low[earlier]);
     median = low[isTieBroken ? later : earlier];
     highMedian = high[isTieBroken ? later : earlier];
-    if (samples > 0 && !isTie) {
+    // Two nodes with the same wrong time may hear each other before they hear the rest.
+    long agreeing =
+        IntStream.rangeClosed(0, samples)
+            .filter(i ->
+                low[i] - highMedian <= MAX_AHEAD_MICROS && median - high[i] <= MAX_AHEAD_MICROS)
+            .count();
+    if (samples > 0 && !isTie && agreeing > clockCount / 2) {
       agreedLead = medianLead();
     }
   }

@@ -275,6 +275,7 @@ public final class ClusterClock {
     long before = lead.lead();
     int samples = lead.samples();
     boolean hadSurplus = lead.surplusMicros() > 0;
+    lead.setMemberCount(ring.metadata().members().size());
     lead.record(from, clocks, delay, arrivedMicros);
     follow();
     if (lead.samples() != samples) {

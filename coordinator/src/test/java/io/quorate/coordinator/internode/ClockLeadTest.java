@@ -252,4 +252,16 @@ class ClockLeadTest {
 
     assertThat(lead.pace().leadAt(20 * SECOND)).isEqualTo(EPOCH - SECOND - offer);
   }
+
+  @Test
+  void halfOfTheClocksMakeNoTimeSteady() {
+    ClockLead lead = new ClockLead(0, EPOCH);
+    lead.setMemberCount(4);
+    Clocks same = new Clocks(EPOCH, EPOCH, true, false, false, 0);
+
+    lead.record(node(1), same, NO_DELAY, 0);
+    assertThat(lead.isSteady()).isFalse();
+    lead.record(node(2), same, NO_DELAY, 0);
+    assertThat(lead.isSteady()).isTrue();
+  }
 }
