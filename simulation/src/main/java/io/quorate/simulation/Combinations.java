@@ -24,7 +24,12 @@ final class Combinations {
           Fault.CHURN,
           Fault.REPLICATION_CHANGES);
   private static final List<Ingredient> OUTAGES =
-      List.of(Fault.POWER_LOSSES, Fault.BLACKOUTS, Fault.SHORT_OUTAGES);
+      List.of(
+          Fault.POWER_LOSSES,
+          Fault.BLACKOUTS,
+          Fault.SHORT_OUTAGES,
+          Fault.NEW_ADDRESSES,
+          Fault.STALE_NAMES);
 
   /**
    * No ingredient of the first list meets another ingredient of the second list.
@@ -54,6 +59,7 @@ final class Combinations {
                   OUTAGES,
                   List.of(
                       Fault.CUTS,
+                      Fault.HALF_DEAD_CONNECTIONS,
                       Fault.MISSED_WRITES,
                       Fault.BARE_QUORUMS,
                       Fault.LOST_DISTANT_WRITES,

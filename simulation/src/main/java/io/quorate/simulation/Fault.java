@@ -117,6 +117,12 @@ public enum Fault implements Ingredient {
   LONG_CUTS(4_000),
   /** The messages of Raft do not reach one node, or any node, for 4 to 12 s. */
   SILENT_RAFT(4_000),
+  /** One, two or all nodes restart at fresh addresses, or at each other's. */
+  NEW_ADDRESSES(6_000),
+  /** The same for nodes with host names, which lead to the old addresses for up to 8 s. */
+  STALE_NAMES(6_000),
+  /** Connections from one node to another stay open, and lose all bytes until they are replaced. */
+  HALF_DEAD_CONNECTIONS(9_600),
   /** The compaction of one node falls behind the large values of {@link Workload#STATEMENTS}. */
   BACKLOG;
 

@@ -20,6 +20,7 @@ final class Faults {
   final StorageFaults disks;
   final SnapshotImports imports;
   private final OwnershipFaults ownership;
+  private final AddressFaults addresses;
   private final Simulation run;
   private final List<String> strikes = new ArrayList<>();
 
@@ -38,6 +39,7 @@ final class Faults {
             run.has(Setting.THREE_RACKS) ? 3 : 1,
             run.stream("operator"));
     network = new NetworkFaults(run);
+    addresses = new AddressFaults(run);
     nodes = new NodeFaults(run);
     disks = new StorageFaults(run);
     imports = new SnapshotImports(run.cluster, DeletedRows.KEYSPACE, DeletedRows.TABLE_ID);
@@ -142,6 +144,9 @@ final class Faults {
       case HANDOVERS -> ownership.handOver(victim);
       case LONG_CUTS -> network.isolate(victim, 4_000 + random.nextInt(8_000), random);
       case SILENT_RAFT -> network.silenceRaft(victim, 4_000 + random.nextInt(8_000), random);
+      case NEW_ADDRESSES -> addresses.move(false, random);
+      case STALE_NAMES -> addresses.move(true, random);
+      case HALF_DEAD_CONNECTIONS -> addresses.forgetConnections(victim, random);
       case BACKLOG -> disks.pileUpFiles(victim);
     }
   }

@@ -174,7 +174,7 @@ final class NodeFaults {
     noteLongPause(millis);
   }
 
-  private void noteLongPause(int millis) {
+  void noteLongPause(int millis) {
     pausedUntilNanos =
         Math.max(pausedUntilNanos, run.world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(millis));
   }

@@ -62,6 +62,10 @@ public enum Scenario {
   static final List<Ingredient> OF_AVAILABILITY =
       List.of(Workload.STATEMENTS, Fault.LONG_CUTS, Fault.SILENT_RAFT, Fault.BACKLOG);
 
+  /** These have a chance of their own. */
+  static final List<Ingredient> OF_ADDRESSES =
+      List.of(Fault.NEW_ADDRESSES, Fault.STALE_NAMES, Fault.HALF_DEAD_CONNECTIONS);
+
   /** Returns the recipe of a seed. */
   public Recipe recipe(long seed) {
     Draw draw = new Draw(seed, SimulatedWorld.stream(seed, name()));
@@ -110,9 +114,22 @@ public enum Scenario {
               .percent(30, Fault.UNRELIABLE_LINKS, Setting.IMPATIENT_CHANGES)
               .percent(15, Setting.ROUNDS, Workload.SCHEMA_CHANGES, Setting.CHANGING_SHARDS)
               .recipe(10, Math.min(1, draw.below(3)), 1 << draw.below(3));
-      case AVAILABILITY -> availability(draw);
-      case SWARM -> swarm(draw);
+      case AVAILABILITY -> withAddressFaults(availability(draw), 15);
+      case SWARM -> withAddressFaults(swarm(draw), 25);
     };
+  }
+
+  private static Recipe withAddressFaults(Recipe recipe, int percent) {
+    Randomness random = SimulatedWorld.stream(recipe.seed(), "addresses");
+    Recipe more = recipe;
+    for (Ingredient fault : OF_ADDRESSES) {
+      if (random.nextInt(100) < percent
+          && Combinations.objection(Combinations.both(more.ingredients(), List.of(fault)))
+              == null) {
+        more = more.with(fault);
+      }
+    }
+    return more;
   }
 
   private static Recipe changing(Draw draw) {
@@ -330,6 +347,7 @@ public enum Scenario {
   private static Ingredient[] withoutSizes(Ingredient[] all) {
     return Stream.of(all)
         .filter(each -> !Setting.SIZES.contains(each) && !OF_AVAILABILITY.contains(each))
+        .filter(each -> !OF_ADDRESSES.contains(each))
         .toArray(Ingredient[]::new);
   }
 

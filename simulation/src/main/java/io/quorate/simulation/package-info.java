@@ -21,9 +21,9 @@
  *       io.quorate.simulation.Verdict} of its {@code Story}. {@code MetadataChecker} and {@code
  *       OwnershipSteps} check every step, and {@code Liveness} the recovery. {@link
  *       io.quorate.simulation.FaultReduction} finds the faults that a failure needs.
- *   <li>{@code Faults}: lets {@code NetworkFaults}, {@code NodeFaults}, {@code StorageFaults},
- *       {@code OwnershipFaults}, {@code SnapshotImports} and the {@code Operator} strike. A {@code
- *       MessageTap} loses single messages.
+ *   <li>{@code Faults}: lets {@code NetworkFaults}, {@code AddressFaults}, {@code NodeFaults},
+ *       {@code StorageFaults}, {@code OwnershipFaults}, {@code SnapshotImports} and the {@code
+ *       Operator} strike. A {@code MessageTap} loses single messages.
  *   <li>{@code Actor}: the clients of a workload and their checker. {@code SimulatedSchema} creates
  *       their tables.
  *   <li>{@code RegisterClients} and {@code CausalClients} use {@code Registers}, and record a

@@ -1,0 +1,104 @@
+package io.quorate.simulation;
+
+import io.quorate.environment.Messaging.Traffic;
+import io.quorate.environment.Randomness;
+import io.quorate.environment.connections.Heartbeats;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedLinks;
+import io.quorate.simulation.cluster.SimulatedCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** The faults of addresses, names and connections. {@link Fault} describes each of them. */
+final class AddressFaults {
+  private static final int MAX_STALE_MILLIS = 8_000;
+
+  /** As after a cut, gossip gets this time to notice that a link is back. */
+  private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private final Simulation run;
+  private final SimulatedCluster cluster;
+  private final SimulatedLinks links;
+
+  /** The time until which the name of each host is stale. */
+  private final Map<String, Long> staleUntilNanos = new TreeMap<>();
+
+  AddressFaults(Simulation run) {
+    this.run = run;
+    this.cluster = run.cluster;
+    this.links = run.world.links();
+  }
+
+  /**
+   * Restarts one, two or all nodes. Each takes the address of the next one. The last one takes a
+   * fresh address, or that of the first one.
+   */
+  void move(boolean haveNames, Randomness random) {
+    List<SimulatedHost> victims = new ArrayList<>(cluster.hosts());
+    victims.removeIf(host -> !cluster.serves(host) || !run.faults.nodes.isWanted(host));
+    int count = RandomQuery.any(List.of(1, 2, 2, 2, victims.size()), random);
+    while (victims.size() > count) {
+      victims.remove(random.nextInt(victims.size()));
+    }
+    List<String> old = victims.stream().map(host -> links.addressOf(host.name())).toList();
+    boolean isCircle = count > 1 && random.nextInt(2) == 0;
+    boolean areAllFresh = count > 2 && random.nextInt(2) == 0;
+    for (int i = 0; i < victims.size(); i++) {
+      SimulatedHost host = victims.get(i);
+      boolean isFresh = areAllFresh || (i == victims.size() - 1 && !isCircle);
+      String address = isFresh ? cluster.freshAddress() : old.get((i + 1) % old.size());
+      run.faults.nodes.interruptPower(host, 100 + random.nextInt(1_500));
+      run.story.count("address_changes");
+      run.story.tell(host.name() + " gets the address " + address);
+      cluster.move(host, address, haveNames ? staleName(host, old.get(i), random) : address);
+    }
+  }
+
+  private String staleName(SimulatedHost host, String oldAddress, Randomness random) {
+    String name = "pod-" + host.name().replace('.', '-');
+    int millis = random.nextInt(MAX_STALE_MILLIS);
+    run.story.tell(name + " leads to " + oldAddress + " for " + millis + " ms");
+    links.setRecord(name, oldAddress);
+    run.faults.endAfter(millis, () -> links.setRecord(name, links.addressOf(host.name())));
+    // Two nodes meet if one of them finds the other. So only two stale names are a faulty link.
+    long now = run.world.nowNanos();
+    long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
+    staleUntilNanos.values().removeIf(until -> until < now);
+    staleUntilNanos.forEach(
+        (other, until) -> noteOutage(host.name(), other, Math.min(nanos, until - now)));
+    staleUntilNanos.put(host.name(), now + nanos);
+    return name;
+  }
+
+  /** Lets a firewall forget the connections between two nodes: all, or those of one kind. */
+  void forgetConnections(SimulatedHost victim, Randomness random) {
+    SimulatedHost other = RandomQuery.any(cluster.hosts(), random);
+    List<Traffic> all = List.of(Traffic.values());
+    List<Traffic> kinds = random.nextInt(2) == 0 ? all : List.of(RandomQuery.any(all, random));
+    if (other == victim) {
+      return;
+    }
+    run.story.tell(
+        "the connections from "
+            + victim.name()
+            + " to "
+            + other.name()
+            + " are half dead: "
+            + kinds);
+    for (Traffic traffic : kinds) {
+      links.forgetConnections(victim, other, traffic);
+      long ticks = Heartbeats.IDLE_TICKS + Heartbeats.limitTicks(traffic) + 1;
+      run.faults.nodes.noteLongPause((int) (ticks * Heartbeats.TICK_NANOS / 1_000_000));
+      if (traffic != Traffic.BULK) { // no request needs these
+        noteOutage(victim.name(), other.name(), ticks * Heartbeats.TICK_NANOS);
+      }
+    }
+  }
+
+  private void noteOutage(String one, String other, long nanos) {
+    links.noteTrouble(one, other, nanos + RETURN_NANOS);
+  }
+}
