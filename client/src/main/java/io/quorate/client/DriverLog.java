@@ -16,8 +16,14 @@ final class DriverLog {
   private long minuteBeginNanos = System.nanoTime();
   private long warningCount;
 
+  /** Several nodes may have the name of one contact point. */
+  private static String describe(InetSocketAddress node) {
+    boolean isNamed = !node.isUnresolved() && SessionTls.nameOf(node) != null;
+    return (isNamed ? node.getAddress().getHostAddress() + " of " : "") + Connection.text(node);
+  }
+
   static void nodeProblem(InetSocketAddress node, String problem) {
-    NODES.log(Level.WARNING, "node " + Connection.text(node) + " " + problem);
+    NODES.log(Level.WARNING, "node " + describe(node) + " " + problem);
   }
 
   static void fallback(String line) {
@@ -25,7 +31,7 @@ final class DriverLog {
   }
 
   static void nodeChange(InetSocketAddress node, String change) {
-    NODES.log(Level.INFO, "node " + Connection.text(node) + " " + change);
+    NODES.log(Level.INFO, "node " + describe(node) + " " + change);
   }
 
   /** Logs the warnings of a response. Texts that are not prepared contain data, and are omitted. */

@@ -34,7 +34,7 @@ class BlockedOutputTest {
   @TempDir Path directory;
   private Process node;
 
-  /** Both outputs are one pipe that nobody reads. Each command of the admin port is logged. */
+  /** The output is a pipe that nobody reads. Each command of the admin port is logged. */
   @BeforeEach
   void fillThePipe() throws IOException {
     Path file =
@@ -46,7 +46,6 @@ class BlockedOutputTest {
                     "-Dquorate.ends.with.parent=true",
                     NodeProcess.class.getName(),
                     file.toString()))
-            .redirectErrorStream(true)
             .start();
     TestTimeout.await()
         .ignoreExceptions()
@@ -90,6 +89,14 @@ class BlockedOutputTest {
     long arrived = lines.stream().filter(line -> line.contains("filler")).count();
     assertThat(lost).isPositive().isBetween(LINES - arrived, LINES - arrived + 20);
     assertThat(lines.getLast()).endsWith("stopped");
+  }
+
+  @Test
+  @Tag("soak")
+  void theReasonOfAFailureArrivesOnStandardError() throws Exception {
+    Files.move(directory.resolve("data"), directory.resolve("gone"));
+    assertThat(node.waitFor()).isOne();
+    assertThat(node.errorReader().lines().toList().getLast()).contains(directory.toString());
   }
 
   @Test
