@@ -14,12 +14,14 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,6 +33,7 @@ import picocli.CommandLine.Spec;
 final class KubernetesCommands {
   private static final String ZONE_LABEL = "topology.kubernetes.io/zone";
   private static final Path API_FILES = Path.of("/run/kubernetes-api");
+  private static final int SEEDS = 3;
   private static final int ADMIN_PORT = 7080;
   private static final int ANSWER_MILLIS = 30_000;
 
@@ -72,8 +75,13 @@ final class KubernetesCommands {
     List<NodeStatus> nodes;
     try {
       ClientCredentials login = new CredentialOptions().resolve(LocalLogin.NONE);
-      AdminClient anyReady = new AdminClient(name, ADMIN_PORT, ANSWER_MILLIS, login);
-      nodes = anyReady.get("/v1/status", Status.class).nodes();
+      List<AdminClient> seeds =
+          IntStream.range(0, SEEDS)
+              .mapToObj(pod ->
+                  new AdminClient(
+                      name + "-" + pod + "." + name + "-nodes", ADMIN_PORT, ANSWER_MILLIS, login))
+              .toList();
+      nodes = firstReady(seeds).get("/v1/status", Status.class).nodes();
     } catch (CommandFailed silent) {
       // An upgrade may be the cure for a cluster that does not answer. It must not remove a pod.
       if (!isKnown("kubernetes.default")
@@ -90,6 +98,23 @@ final class KubernetesCommands {
       }
     }
     return 0;
+  }
+
+  /** A node that starts or is cut off may not know all nodes, whose pods would just be removed. */
+  static AdminClient firstReady(List<AdminClient> pods) {
+    List<String> reasons = new ArrayList<>();
+    for (AdminClient pod : pods) {
+      try {
+        AdminClient.Answer answer = pod.ask("GET", "/health/ready", Map.of());
+        if (answer.isOk()) {
+          return pod;
+        }
+        reasons.add(answer.body().strip());
+      } catch (CommandFailed silent) {
+        reasons.add(String.valueOf(silent.getMessage()));
+      }
+    }
+    throw new CommandFailed("no seed is ready: " + String.join("; ", reasons));
   }
 
   /** Returns the hosts of the pods whose number is {@code replicas} or more, the highest first. */

@@ -1,14 +1,44 @@
 package io.quorate.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.quorate.environment.Endpoint;
+import io.quorate.tools.cli.AdminClient;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a smaller StatefulSet loses the wrong nodes. */
 class KubernetesCommandsTest {
+  @Test
+  void onlyAReadyPodIsAskedForTheNodes() throws IOException {
+    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    AtomicInteger asked = new AtomicInteger();
+    server.createContext(
+        "/health/ready",
+        exchange -> {
+          exchange.sendResponseHeaders(asked.incrementAndGet() == 2 ? 200 : 503, -1);
+          exchange.close();
+        });
+    server.start();
+    try {
+      List<AdminClient> pods =
+          Stream.generate(() -> new AdminClient("127.0.0.1", server.getAddress().getPort(), 60_000))
+              .limit(3)
+              .toList();
+      assertThat(KubernetesCommands.firstReady(pods)).isSameAs(pods.get(1));
+      assertThatThrownBy(() -> KubernetesCommands.firstReady(pods))
+          .hasMessageContaining("no seed is ready");
+    } finally {
+      server.stop(0);
+    }
+  }
+
   @Test
   void onlyTheNodesOfRemovedPodsAreDecommissionedAndTheLastOneFirst() {
     List<Endpoint> members =
