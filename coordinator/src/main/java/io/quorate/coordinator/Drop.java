@@ -64,7 +64,7 @@ final class Drop extends TimeoutWheel.Entry {
     } else if (metadata.transactions().pauseOfDrop(keyspace, table) == null) {
       SortedSet<UUID> down =
           new TreeSet<>(metadata.members().stream().map(NodeInfo::hostId).toList());
-      down.removeIf(replicas::isAlive);
+      down.removeIf(replicas::storesMetadata);
       ring.change(
           new TransactionChange.PauseForDrop(keyspace, table, down),
           deadlineNanos,

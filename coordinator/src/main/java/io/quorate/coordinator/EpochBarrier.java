@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 
 /**
  * Waits until some nodes use the metadata that this node has now, and have it on their disks. Each
- * node is asked until it confirms, until gossip reports it as down, or until the deadline.
+ * node is asked until it confirms, until gossip reports it as down or stalled, or until the
+ * deadline.
  *
  * <p>Owned by the calling shard.
  */
@@ -62,7 +63,7 @@ final class EpochBarrier extends TimeoutWheel.Entry {
     }
     if (replicas.isLocal(node)) {
       replicas.ring().whenDurable(() -> stopAwaiting(node));
-    } else if (!replicas.isAlive(node.hostId())) {
+    } else if (!replicas.storesMetadata(node.hostId())) {
       down.add(node);
       stopAwaiting(node);
     } else {

@@ -669,6 +669,12 @@ public final class RingCoordinator implements Coordinator {
   }
 
   @Override
+  public boolean isLeftBehind() {
+    return replicas.internode().newestRefusalEpoch() > ring.metadata().epoch()
+        && replicas.internode().peers().isSelfStalled();
+  }
+
+  @Override
   public boolean isAlive(UUID node) {
     return replicas.isAlive(node);
   }

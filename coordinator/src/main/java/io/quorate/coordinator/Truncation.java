@@ -38,7 +38,7 @@ final class Truncation {
 
   void start(TableMetadata table) {
     List<NodeInfo> nodes = holders();
-    int alive = (int) nodes.stream().map(NodeInfo::hostId).filter(replicas::isAlive).count();
+    int alive = (int) nodes.stream().map(NodeInfo::hostId).filter(replicas::storesMetadata).count();
     if (alive < nodes.size()) {
       answer.failed(RequestFailure.unavailable(ConsistencyLevel.ALL, nodes.size(), alive));
     } else {

@@ -13,6 +13,7 @@ import io.quorate.cql.request.BackdatedWrites;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.Computations;
 import io.quorate.cql.request.Errors;
+import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.Guardrails;
 import io.quorate.cql.request.LargeData;
@@ -297,6 +298,7 @@ public final class QueryProcessor {
       ResponseReceiver answer) {
     answer.executes(
         statements.size() == 1 ? statements.getFirst() : new BatchText(request.kind(), statements));
+    refuseIfLeftBehind();
     ExecutionContext context = context(request.parameters(), client, answer);
     List<ModificationPlan> modifications = new ArrayList<>(statements.size());
     for (PlannedStatement statement : statements) {
@@ -406,6 +408,15 @@ public final class QueryProcessor {
     return values;
   }
 
+  /**
+   * A write that the replicas have refused has an unknown outcome, so no driver would repeat it.
+   */
+  private void refuseIfLeftBehind() {
+    if (coordinator.isLeftBehind()) {
+      throw new RequestException(ErrorCode.OVERLOADED, Coordinator.LEFT_BEHIND);
+    }
+  }
+
   private ExecutionContext context(
       QueryParameters parameters, ClientState client, ResponseReceiver answer) {
     Access access = client.access(coordinator.metadata().roles());
@@ -419,6 +430,10 @@ public final class QueryProcessor {
       ClientState client,
       ResponseReceiver answer) {
     answer.executes(statement);
+    if (!(statement.plan() instanceof Plan.Read || statement.plan() instanceof Plan.ReadVirtual)
+        && statement.subject() != ExecutedStatement.Subject.OTHER) {
+      refuseIfLeftBehind();
+    }
     BoundValues ofClient = checked(statement, given.values());
     BoundValues values = Objects.requireNonNullElse(statement.literals(), ofClient);
     QueryParameters parameters = values == given.values() ? given : given.withValues(values);

@@ -638,6 +638,11 @@ final class FakeCoordinator implements Coordinator, Traces {
   }
 
   @Override
+  public boolean isLeftBehind() {
+    return false;
+  }
+
+  @Override
   public boolean isAlive(UUID hostId) {
     return !dead.contains(hostId);
   }

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param builtViews the hash codes of the IDs of the materialized views that it has built
  * @param health {@link #HEALTHY}, or the name of the trouble that it has found in itself. A later
  *     release may send other names
+ * @param storage the writes that its disk takes
  */
 public record Member(
     UUID hostId,
@@ -39,6 +41,7 @@ public record Member(
     @Nullable UUID schemaVersion,
     Set<Integer> builtViews,
     String health,
+    Storage storage,
     Status status) {
 
   public static final String HEALTHY = "OK";
@@ -57,6 +60,15 @@ public record Member(
     SHUTDOWN
   }
 
+  /** The state of a node's disk, from the best to the worst. Gossip itself needs no disk. */
+  public enum Storage {
+    WORKING,
+    /** The commit log or a flush fails. The node still follows the metadata, and can send rows. */
+    REFUSES_ROWS,
+    /** The disk hangs, or does not take the metadata. */
+    STALLED
+  }
+
   private static final String ENDPOINT = "ENDPOINT";
   private static final String CQL_ADDRESS = "CQL_ADDRESS";
   private static final String DATACENTER = "DC";
@@ -67,6 +79,7 @@ public record Member(
   private static final String SCHEMA_VERSION = "SCHEMA";
   private static final String BUILT_VIEWS = "VIEWS";
   private static final String HEALTH = "HEALTH";
+  private static final String STORAGE = "STORAGE";
   static final String STATUS = "STATUS";
 
   public NodeAddress address() {
@@ -104,6 +117,24 @@ public record Member(
     return with(loadBytes, metadataEpoch, schemaVersion, builtViews, newHealth, status);
   }
 
+  /** Returns a copy with another state of the disk. */
+  public Member withStorage(Storage newStorage) {
+    return new Member(
+        hostId,
+        endpoint,
+        cqlAddress,
+        datacenter,
+        rack,
+        releaseVersion,
+        loadBytes,
+        metadataEpoch,
+        schemaVersion,
+        builtViews,
+        health,
+        newStorage,
+        status);
+  }
+
   /** Returns a copy with another status. */
   public Member withStatus(Status newStatus) {
     return with(loadBytes, metadataEpoch, schemaVersion, builtViews, health, newStatus);
@@ -129,6 +160,7 @@ public record Member(
         version,
         views,
         newHealth,
+        storage,
         newStatus);
   }
 
@@ -154,6 +186,7 @@ public record Member(
               .collect(Collectors.joining()));
     }
     attributes.put(HEALTH, health);
+    attributes.put(STORAGE, storage.name());
     attributes.put(STATUS, status.name());
     return attributes;
   }
@@ -177,7 +210,16 @@ public record Member(
         schemaVersion == null ? null : UUID.fromString(schemaVersion),
         hashes(attributes.getOrDefault(BUILT_VIEWS, "")),
         attributes.getOrDefault(HEALTH, HEALTHY),
+        storage(attributes.get(STORAGE)),
         Status.valueOf(required(attributes, STATUS)));
+  }
+
+  /** Release 0.3.0 sends no state, and a later release may send an unknown one. */
+  private static Storage storage(@Nullable String name) {
+    return Stream.of(Storage.values())
+        .filter(each -> each.name().equals(name))
+        .findAny()
+        .orElse(Storage.WORKING);
   }
 
   private static Set<Integer> hashes(String digits) {

@@ -66,6 +66,7 @@ class MembershipTest {
                   null,
                   Set.of(),
                   Member.HEALTHY,
+                  Member.Storage.WORKING,
                   Member.Status.RUNNING),
               ++generation,
               (to, bytes) -> messaging.send(to, Unpooled.wrappedBuffer(bytes)));
@@ -308,6 +309,7 @@ class MembershipTest {
             null,
             Set.of(),
             Member.HEALTHY,
+            Member.Storage.WORKING,
             Member.Status.RUNNING);
     return new GossipCore(GossipConfig.DEFAULT, world.random(), self, 100, 0);
   }

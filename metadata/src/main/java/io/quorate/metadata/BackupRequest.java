@@ -21,4 +21,8 @@ public record BackupRequest(
   boolean covers(KeyspaceMetadata candidate) {
     return hasAllKeyspaces() || keyspace.equals(candidate.name());
   }
+
+  public BackupRequest acceptingGaps(boolean accepts) {
+    return new BackupRequest(name, keyspace, table, isScheduled, accepts);
+  }
 }

@@ -6,6 +6,7 @@ import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.clients.Clients;
+import io.quorate.node.core.DiskReport;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.data.DataParts;
@@ -71,12 +72,15 @@ final class PeerEvents implements Membership.Listener {
 
   /** A trouble that only a later release knows counts as none. */
   private void reportHealth(Member member) {
+    Peers.Trouble ofDisk = DiskReport.troubleOf(member.storage());
     peers.report(
         member.hostId(),
-        Arrays.stream(Peers.Trouble.values())
-            .filter(trouble -> trouble.name().equals(member.health()))
-            .findAny()
-            .orElse(null));
+        ofDisk != null
+            ? ofDisk
+            : Arrays.stream(Peers.Trouble.values())
+                .filter(trouble -> trouble.name().equals(member.health()))
+                .findAny()
+                .orElse(null));
   }
 
   /**

@@ -607,6 +607,11 @@ public final class RaftNode {
     return writeTicks * config.tickNanos();
   }
 
+  /** The time for which the present write to the log has lasted. Call this on the shard. */
+  public long pendingWriteNanos() {
+    return isPersisting ? (tick - persistingSinceTick) * config.tickNanos() : 0;
+  }
+
   /** The status at the last tick or leader change. Safe from any thread. */
   public RaftStatus status() {
     return status;

@@ -22,7 +22,8 @@ final class Combinations {
           Fault.ONE_JOIN,
           Fault.MOVES,
           Fault.CHURN,
-          Fault.REPLICATION_CHANGES);
+          Fault.REPLICATION_CHANGES,
+          Fault.HALF_ALIVE);
   private static final List<Ingredient> OUTAGES =
       List.of(
           Fault.POWER_LOSSES,
@@ -99,6 +100,10 @@ final class Combinations {
               "each node restores its own auto snapshot, so it must keep its ranges and its files",
               List.of(Workload.UNDO),
               both(both(OWNERSHIP, DAMAGE), List.of(Fault.FINAL_DEATH))),
+          new Rule(
+              "a node that cannot store counts as dead, so the other replicas must be a quorum",
+              List.of(Fault.HALF_ALIVE),
+              both(FEW_REPLICAS, List.of(Workload.SCHEMA_CHANGES))),
           // Limits of the simulation
           new Rule(
               "only the checkers of the bank and of lists allow for clocks that are a minute wrong",
@@ -149,6 +154,7 @@ final class Combinations {
       case Workload.DELETED_PAIRS -> List.of(Setting.FAST_ROUNDS);
       case Workload.BULK -> List.of(Setting.NARROW_DISKS, Setting.BUSY_HEALING);
       case Workload.RESTORES -> List.of(Workload.BANK);
+      case Fault.HALF_ALIVE -> List.of(Setting.ROUNDS, Setting.IMPATIENT_CHANGES);
       case Fault.BACKLOG -> List.of(Workload.STATEMENTS);
       case Fault.LOST_DISKS -> List.of(Fault.OPERATOR);
       case Fault.STORE_FAILURES -> List.of(Workload.BACKUPS);

@@ -124,7 +124,9 @@ public enum Fault implements Ingredient {
   /** Connections from one node to another stay open, and lose all bytes until they are replaced. */
   HALF_DEAD_CONNECTIONS(9_600),
   /** The compaction of one node falls behind the large values of {@link Workload#STATEMENTS}. */
-  BACKLOG;
+  BACKLOG,
+  /** The disk of one node hangs or has no free byte, and outlasts all other faults. */
+  HALF_ALIVE;
 
   private final int meanPauseMillis;
   private final boolean dependsOnCalm;

@@ -19,6 +19,7 @@ final class Faults {
   final NodeFaults nodes;
   final StorageFaults disks;
   final SnapshotImports imports;
+  final HalfAliveNode halfAlive;
   private final OwnershipFaults ownership;
   private final AddressFaults addresses;
   private final Simulation run;
@@ -42,6 +43,7 @@ final class Faults {
     addresses = new AddressFaults(run);
     nodes = new NodeFaults(run);
     disks = new StorageFaults(run);
+    halfAlive = new HalfAliveNode(run);
     imports = new SnapshotImports(run.cluster, DeletedRows.KEYSPACE, DeletedRows.TABLE_ID);
     ownership = new OwnershipFaults(run, operator);
     Stream.of("crashes", "cuts", "absences", "damaged_files", "imports", "ownership_changes")
@@ -148,6 +150,7 @@ final class Faults {
       case STALE_NAMES -> addresses.move(true, random);
       case HALF_DEAD_CONNECTIONS -> addresses.forgetConnections(victim, random);
       case BACKLOG -> disks.pileUpFiles(victim);
+      case HALF_ALIVE -> halfAlive.plan(random);
     }
   }
 

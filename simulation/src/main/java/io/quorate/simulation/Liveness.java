@@ -158,6 +158,18 @@ final class Liveness {
                         Callback.of(then, refused.andThen(why -> then.accept(List.of()))))));
   }
 
+  /** Waits until the nodes have found and replaced their damaged files. */
+  void awaitNoDamage() {
+    if (run.has(Fault.DAMAGED_ROWS, Fault.DAMAGED_REGISTERS)) {
+      run.faults.disks.findDamage();
+      cluster.serving().forEach(this::resumePausedWork);
+      run.await(
+          REPAIR_SECONDS,
+          run.faults.disks::isAllDamageRepaired,
+          () -> "damaged files remain" + waiting());
+    }
+  }
+
   /** Waits for the hints and the repair rounds on which the last checks of the workloads rely. */
   void awaitRepairs() {
     awaitIdle(); // the last requests may have altered a keyspace
@@ -215,7 +227,7 @@ final class Liveness {
         && run.faults.disks.areAllWhole();
   }
 
-  private String waiting() {
+  String waiting() {
     StringBuilder waiting = new StringBuilder();
     for (SimulatedHost host : cluster.hosts()) {
       if (cluster.serves(host)) {

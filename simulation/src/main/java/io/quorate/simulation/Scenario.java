@@ -115,7 +115,7 @@ public enum Scenario {
               .percent(15, Setting.ROUNDS, Workload.SCHEMA_CHANGES, Setting.CHANGING_SHARDS)
               .recipe(10, Math.min(1, draw.below(3)), 1 << draw.below(3));
       case AVAILABILITY -> withAddressFaults(availability(draw), 15);
-      case SWARM -> withAddressFaults(swarm(draw), 25);
+      case SWARM -> withHalfAliveNode(withAddressFaults(swarm(draw), 25));
     };
   }
 
@@ -342,6 +342,12 @@ public enum Scenario {
     }
     boolean fitsUndo = Combinations.objection(draw.plus(Workload.UNDO)) == null;
     return fitsUndo && sizes.below(4) == 0 ? recipe.with(Workload.UNDO) : recipe;
+  }
+
+  private static Recipe withHalfAliveNode(Recipe recipe) {
+    boolean isDrawn = SimulatedWorld.stream(recipe.seed(), "half alive").nextInt(100) < 20;
+    List<Ingredient> all = Combinations.both(recipe.ingredients(), List.of(Fault.HALF_ALIVE));
+    return isDrawn && Combinations.objection(all) == null ? recipe.with(Fault.HALF_ALIVE) : recipe;
   }
 
   private static Ingredient[] withoutSizes(Ingredient[] all) {

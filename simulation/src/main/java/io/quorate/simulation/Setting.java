@@ -115,7 +115,8 @@ public enum Setting implements Ingredient {
           NARROW_DISKS,
           Workload.BULK,
           Workload.WRITERS,
-          Workload.UNDO);
+          Workload.UNDO,
+          Fault.HALF_ALIVE);
 
   static final String REMOTE = "remote";
   static final String THIRD = "third";

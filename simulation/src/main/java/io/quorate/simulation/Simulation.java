@@ -73,7 +73,10 @@ public final class Simulation {
     faults = new Faults(this);
     liveness = new Liveness(this);
     availability =
-        new AvailabilityChecker(cluster, faults.disks::lacksRows, faults.network::isRaftSilent);
+        new AvailabilityChecker(
+            cluster,
+            host -> faults.disks.lacksRows(host) || faults.halfAlive.is(host),
+            faults.network::isRaftSilent);
   }
 
   /**
@@ -117,7 +120,7 @@ public final class Simulation {
     recipe
         .all(Setting.class)
         .forEach(setting -> setting.applyTo(cluster, recipe, stream(setting.name())));
-    if (has(Workload.BACKUPS, Workload.RESTORES, Workload.BULK)) {
+    if (has(Workload.BACKUPS, Workload.RESTORES, Workload.BULK, Fault.HALF_ALIVE)) {
       // The few rows of this workload are uploaded slowly, so that faults hit the uploads.
       boolean isSlow = recipe.all(Workload.class).equals(List.of(Workload.BACKUPS));
       cluster.setBackups(SimulatedBackups.config(isSlow ? 4_000 : 0));
@@ -163,6 +166,7 @@ public final class Simulation {
     story.tell("everything heals");
     faults.end();
     actors.forEach(actor -> actor.awaitJobs(this));
+    faults.halfAlive.demandOperations();
     if (!has(Setting.BUSY_HEALING)) {
       endClientsAfterLeastWork();
     }

@@ -220,6 +220,10 @@ final class StorageFaults {
                 && cluster.node(host).engine().repairState().damagedTokens().isEmpty());
   }
 
+  boolean isAllDamageRepaired() {
+    return areAllWhole() && cluster.hosts().stream().noneMatch(this::isDamaged);
+  }
+
   /** Lets the nodes read their files. A flipped bit is found only when its block is read. */
   void findDamage() {
     for (SimulatedHost host : cluster.serving()) {

@@ -91,7 +91,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             SharedRegistersTest.mistakes(),
             FlushRulesTest.mistakes(),
             UnequalReplicasTest.mistakes(),
-            List.of(ReplicaScansTest.mistake()),
+            List.of(ReplicaScansTest.mistake(), HalfAliveTest.mistake()),
             QueryMistakes.ALL)
         .flatMap(List::stream)
         .toList();

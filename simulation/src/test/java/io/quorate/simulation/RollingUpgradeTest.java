@@ -144,6 +144,7 @@ class RollingUpgradeTest {
                 self.schemaVersion(),
                 self.builtViews(),
                 self.health(),
+                self.storage(),
                 self.status()));
     world.runFor(TimeUnit.SECONDS.toNanos(2));
     SimulatedHost upgraded = cluster.hosts().getLast();

@@ -36,6 +36,10 @@ public final class Peers {
   public enum Trouble {
     /** Its syncs take much longer than those of its neighbours, or its merges are far behind. */
     SLOW_DISK,
+    /** Its commit log or its flushes fail, mostly because its disk is nearly full. */
+    REFUSING_DISK,
+    /** Its disk hangs, or does not even take the metadata. */
+    STALLED_DISK,
     /** All its messages are late, because of its network or its processor. */
     SLOW_NODE,
     /** Its clock is so far ahead that it gives no timestamps, and so can propose no update. */
@@ -149,6 +153,21 @@ public final class Peers {
   /** Returns the trouble that a node reports about itself; null if it reports none. */
   public @Nullable Trouble reportOf(UUID node) {
     return reported.get(node);
+  }
+
+  /** Returns whether a node, which may be this one, reports that it cannot store the metadata. */
+  public boolean isStalled(UUID node) {
+    return reported.get(node) == Trouble.STALLED_DISK;
+  }
+
+  /** Returns whether this node cannot store the metadata, and so cannot catch up. */
+  public boolean isSelfStalled() {
+    return isStalled(hostId);
+  }
+
+  /** Returns whether a node, which may be this one, reports that it cannot store rows. */
+  public boolean refusesRows(UUID node) {
+    return isStalled(node) || reported.get(node) == Trouble.REFUSING_DISK;
   }
 
   /** Returns the measured links. This node is among them, with its own trouble. */

@@ -2,6 +2,7 @@ package io.quorate.coordinator.quorum;
 
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.TimeoutWheel;
+import io.quorate.coordinator.request.ClusterView;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
@@ -98,6 +99,13 @@ public final class Replanning<T> extends TimeoutWheel.Entry implements Callback<
     }
     if (failure.code() == ErrorCode.WRITE_FAILURE && !failure.hasNoEffect()) {
       unknownOutcome = failure;
+    }
+    if (newer > ring.metadata().epoch() && internode.peers().isSelfStalled()) {
+      answer.failed(
+          unknownOutcome != null
+              ? unknownOutcome
+              : RequestFailure.overloaded(ClusterView.LEFT_BEHIND));
+      return;
     }
     refusal = failure;
     internode.timeouts().enter(this, deadlineNanos);

@@ -43,7 +43,8 @@ public final class ReplicaOrder {
     Peers peers = replicas.internode().peers();
     List<NodeInfo> leaders = nearestFirst(replicas, quorum, false, SICK);
     Peers.Link own = peers.own();
-    if (own != null && own.trouble() == Peers.Trouble.SLOW_DISK) {
+    if ((own != null && own.trouble() == Peers.Trouble.SLOW_DISK)
+        || peers.refusesRows(replicas.localHostId())) {
       leaders.sort(Comparator.comparing(replicas::isLocal));
     }
     leaders.sort(Comparator.comparing(peers::isCutOff));

@@ -149,6 +149,11 @@ public final class Replicas {
     return node.equals(hostId) || liveness.test(node);
   }
 
+  /** Returns whether a node is up, and can store the metadata. */
+  public boolean storesMetadata(UUID node) {
+    return isAlive(node) && !internode.peers().isStalled(node);
+  }
+
   public MetadataRing ring() {
     return ring;
   }

@@ -285,6 +285,8 @@ public final class TableRepair {
     for (NodeInfo replica : replicas) {
       if (!cluster.isAlive(replica)) {
         problem(replica.internode() + " is down");
+      } else if (cluster.internode().peers().isStalled(replica.hostId())) {
+        problem(replica.internode() + " has a stalled disk");
       } else if (metadata.missed().gainedBy(keyspace, first).contains(replica.hostId())) {
         problem(replica.internode() + " has to catch up first");
       } else {

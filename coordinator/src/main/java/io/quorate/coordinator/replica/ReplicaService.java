@@ -229,6 +229,10 @@ public final class ReplicaService {
       request.run();
       return;
     }
+    if (internode.peers().isSelfStalled()) {
+      reply.refuse(new ReplicaRefusal("its disk does not take metadata epoch " + epoch));
+      return;
+    }
     int sizeBytes = memoryBytes(reply, slices);
     if (waitingBytes.addAndGet(sizeBytes) > MAX_WAITING_BYTES) {
       waitingBytes.addAndGet(-sizeBytes);

@@ -16,6 +16,10 @@ import java.util.UUID;
  * Each answer arrives on that shard, exactly once.
  */
 public interface ClusterView {
+  /** The error of a node that {@link #isLeftBehind}. Drivers then choose another node. */
+  String LEFT_BEHIND =
+      "This node has outdated metadata, because its disk is full, hangs or fails. Use another node";
+
   /** Returns the current metadata of this node. */
   ClusterMetadata metadata();
 
@@ -24,6 +28,9 @@ public interface ClusterView {
 
   /** Returns whether a node is considered alive. */
   boolean isAlive(UUID hostId);
+
+  /** Returns whether replicas demand newer metadata, which this node cannot store. */
+  boolean isLeftBehind();
 
   /** Returns whether all SSTables of a table on this node have an index. */
   boolean isBuilt(TableMetadata table, SecondaryIndex index);

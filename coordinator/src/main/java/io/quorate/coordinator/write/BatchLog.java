@@ -638,7 +638,7 @@ public final class BatchLog {
   private boolean isDue(BatchEntry entry) {
     long ageMicros = environment.clock().wallMicros() - entry.keptSinceMicros();
     boolean coordinatorMayReplay =
-        entry.isCopy() && entry.partner() != null && replicas.isAlive(entry.partner());
+        entry.isCopy() && entry.partner() != null && replicas.storesMetadata(entry.partner());
     // After the clock was set back, the age is unknown.
     return ageMicros < 0
         || ageMicros >= replayAfterMicros * (coordinatorMayReplay ? COPY_GRACE_FACTOR : 1);
@@ -784,6 +784,7 @@ public final class BatchLog {
       NodeInfo partner = partner();
       if (partner != null
           && replicas.isAlive(partner)
+          && !internode.peers().refusesRows(partner.hostId())
           && mayStoreCopy(metadata, self).test(partner)) {
         candidates.removeIf(node -> node.hostId().equals(partner.hostId()));
         candidates.addFirst(partner);

@@ -134,7 +134,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
         if (quorum.level() != ConsistencyLevel.ANY) {
           countOut(replica, false, "a replica is down");
         }
-      } else if (isBehindCongestion(replica)) {
+      } else if (isBehindCongestion(replica) || isStalledAtAny(replica)) {
         keepHint(replica);
       } else if (Fanout.reaches(replicas, replica)) {
         trace.asks(replica, request);
@@ -157,6 +157,13 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   private boolean isBehindCongestion(NodeInfo replica) {
     return quorum.weight(replica) == 0
         && replicas.internode().isBacklogged(replica, Verb.MUTATION, BACKLOG_NANOS);
+  }
+
+  /** A hanging disk gives no answer, and the hint after the timeout would count too late. */
+  private boolean isStalledAtAny(NodeInfo replica) {
+    return quorum.level() == ConsistencyLevel.ANY
+        && !replicas.isLocal(replica)
+        && !replicas.storesMetadata(replica.hostId());
   }
 
   private Fanout fanout() {

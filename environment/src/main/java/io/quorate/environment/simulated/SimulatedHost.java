@@ -226,6 +226,13 @@ public final class SimulatedHost {
     latestHangEndNanos = Math.max(latestHangEndNanos, diskHangsUntilNanos);
   }
 
+  /** Ends a hang of the disk by a power loss, because only that frees the threads that wait. */
+  public void resetDisk() {
+    crash();
+    diskHangsUntilNanos = Math.min(diskHangsUntilNanos, world.nowNanos());
+    latestHangEndNanos = Math.min(latestHangEndNanos, world.nowNanos());
+  }
+
   /** Makes each task of a shard wait for the processor for some time. */
   public void slowProcessor(long nanosPerTask) {
     taskNanos = nanosPerTask;

@@ -197,7 +197,7 @@ final class MaintenanceApi {
     for (NodeInfo member : metadata.members()) {
       if ((!datacenters.isEmpty() && !datacenters.contains(member.datacenter()))
           || (!named.isEmpty() && !named.contains(member.hostId()))
-          || (request.isTrue("skip_down") && !node.isAlive(member.hostId()))) {
+          || (request.isTrue("skip_down") && !node.storesRows(member.hostId()))) {
         excluded.add(member.hostId());
       }
     }

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  *   POST /v1/removenode?node=&amp;force=&amp;accept_data_loss=
  *        removes dead nodes; host IDs or addresses, separated by commas
  *   POST /v1/transition/cancel?change=  by number, node or keyspace; optional if there is only one
- *   POST /v1/transition/skip?node=&amp;change=    stops waiting for a dead node
+ *   POST /v1/transition/skip?node=&amp;change=    stops waiting for a node
  * </pre>
  *
  * <p>Changes continue in the background; {@code /v1/transition} shows their progress.
@@ -105,7 +105,7 @@ final class OwnershipApi {
   }
 
   private boolean isDown(UUID hostId) {
-    return !node.isAlive(hostId);
+    return NextChange.countsAsDown(node, hostId);
   }
 
   private Change describe(
@@ -168,7 +168,7 @@ final class OwnershipApi {
     // These nodes must be dead when the change starts, since nothing informs them.
     List<Endpoint> alive =
         plan.dead().stream()
-            .filter(dead -> node.isAlive(dead.hostId()))
+            .filter(dead -> node.storesMetadata(dead.hostId()))
             .map(NodeInfo::internode)
             .toList();
     plan.preview(
@@ -287,7 +287,7 @@ final class OwnershipApi {
     MetadataChange.BeginTransition removal = removal(now, request);
     for (UUID hostId : removal.dead()) {
       NodeInfo info = now.member(hostId);
-      if (info != null && node.isAlive(hostId)) {
+      if (info != null && node.storesMetadata(hostId)) {
         reply.accept(
             Reply.error(
                 409, info.internode() + " is alive: run 'nodetool decommission' at it instead"));
@@ -356,7 +356,7 @@ final class OwnershipApi {
     return transition.number() + " (" + transition.describe() + ")";
   }
 
-  /** Leaves a node that is down out of a change at once. */
+  /** Leaves a node out of a change at once. The fence makes that safe even if the node runs. */
   private void skip(Request request, Consumer<Reply> reply) {
     ClusterMetadata metadata = node.metadata();
     NodeInfo dead = named(metadata, request);
@@ -368,10 +368,7 @@ final class OwnershipApi {
       throw new IllegalArgumentException(dead.internode() + ": no change is waiting for this node");
     }
     Transition now = named(metadata, waiting, request.parameter("change"));
-    if (node.isAlive(dead.hostId())) {
-      reply.accept(Reply.error(409, dead.internode() + " is alive and will answer"));
-      return;
-    }
+
     change(
         new MetadataChange.LeaveOutOfTransition(now.number(), dead.hostId()),
         this::transition,

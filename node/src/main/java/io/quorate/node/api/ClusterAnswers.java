@@ -21,7 +21,10 @@ public interface ClusterAnswers {
       Repair repair,
       List<String> problems) {}
 
-  /** A sick node has a trouble: {@code SLOW_DISK}, {@code SLOW_NODE} or {@code WRONG_CLOCK}. */
+  /**
+   * A sick node has a trouble: {@code SLOW_DISK}, {@code REFUSING_DISK}, {@code STALLED_DISK},
+   * {@code SLOW_NODE} or {@code WRONG_CLOCK}.
+   */
   record NodeStatus(
       UUID hostId,
       Endpoint address,

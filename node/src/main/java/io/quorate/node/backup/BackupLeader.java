@@ -54,11 +54,17 @@ public final class BackupLeader implements NodeService {
     this.proposals = node.worker();
   }
 
-  /** Returns the change that begins a backup without the nodes that are down. */
+  /**
+   * Returns the change that begins a backup without the nodes that are down or cannot store. A node
+   * that refuses only rows may still manage a snapshot, so it takes part if it is needed.
+   */
   static BackupChange.Begin begin(NodeCore node, BackupRequest request) {
     ClusterMetadata metadata = node.metadata();
     SortedSet<UUID> down = metadata.readingNodes();
-    down.removeIf(node::isAlive);
+    down.removeIf(node::storesRows);
+    if (hasGaps(metadata, request, down)) {
+      down.removeIf(node::storesMetadata);
+    }
     return new BackupChange.Begin(
         metadata.backups().lastNumber(),
         request,
@@ -96,11 +102,14 @@ public final class BackupLeader implements NodeService {
   }
 
   private void watch(ClusterMetadata metadata, RunningBackup running) {
+    long graceMillis = node.config().ownershipPolicy().leaveOutMillis();
+    long neededMillis =
+        running.request().acceptsGaps() ? graceMillis : Math.max(graceMillis, NEEDED_NODE_MILLIS);
     for (UUID host : running.workers()) {
-      long millis = downtime.millis(host);
-      if (millis >= node.config().ownershipPolicy().leaveOutMillis()
-          && (millis >= NEEDED_NODE_MILLIS || !isNeeded(metadata, running, host))) {
-        propose(new BackupChange.LeaveOut(running.number(), host, "it is down"));
+      if (downtime.stalledMillis(host) >= neededMillis
+          || (downtime.millis(host) >= graceMillis && !isNeeded(metadata, running, host))) {
+        String why = node.isAlive(host) ? "its disk is full, hangs or fails" : "it is down";
+        propose(new BackupChange.LeaveOut(running.number(), host, why));
       }
     }
   }
@@ -108,8 +117,12 @@ public final class BackupLeader implements NodeService {
   private static boolean isNeeded(ClusterMetadata metadata, RunningBackup running, UUID host) {
     Set<UUID> absent = new TreeSet<>(running.leftOut().keySet());
     absent.add(host);
-    return running.step() != Step.SEALING
-        && !metadata.backupGaps(running.request(), absent).isEmpty();
+    return running.step() != Step.SEALING && hasGaps(metadata, running.request(), absent);
+  }
+
+  private static boolean hasGaps(
+      ClusterMetadata metadata, BackupRequest request, Set<UUID> absent) {
+    return !metadata.backupGaps(request.acceptingGaps(false), absent).isEmpty();
   }
 
   private void propose(BackupChange change) {

@@ -66,7 +66,7 @@ public final class BackupSweeper implements NodeService {
 
   private boolean isChosen() {
     for (NodeInfo each : node.metadata().nodes()) {
-      if (node.isAlive(each.hostId())) {
+      if (node.storesMetadata(each.hostId())) {
         return each.hostId().equals(node.hostId());
       }
     }

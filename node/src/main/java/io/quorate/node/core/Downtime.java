@@ -5,20 +5,23 @@ import io.quorate.gossip.Membership;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.node.state.NodeService;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
- * The time for which other nodes have been down. Changes of ownership, repair rounds and backups go
- * on without a node after some downtime. Each node counts, so that a new leader need not wait
- * again.
+ * The time for which nodes have been down, or unable to store ({@link DiskReport}). Changes of
+ * ownership, repair rounds, backups and restores go on without a node after some downtime. Each
+ * node counts, so that a new leader need not wait again.
  *
  * <p>A node that is cut off or paused knows nothing about its peers. After an outage of the network
- * it finds them one by one, and the last ones would seem to have been down for all that time. So
- * only the time counts in which this node runs and knows a leader of the metadata ring.
+ * it finds them one by one, and the last ones would seem to have been down for all that time. The
+ * same holds after an outage of all disks. So only the time counts in which this node runs, stores
+ * the metadata, and knows a leader of the metadata ring.
  *
  * <p>Owned by the first shard.
  */
@@ -26,33 +29,63 @@ public final class Downtime implements NodeService, Membership.Listener {
   private static final long TICK_MILLIS = 500;
 
   private final NodeCore node;
-
-  /** The times at which nodes were first found down, by {@link #watchedMillis()}. */
-  private final Map<UUID, Long> downSinceMillis = new TreeMap<>();
+  private final Outages dead;
+  private final Outages withoutMetadata;
+  private final Outages withoutRows;
+  private final List<Outages> all;
 
   private long watchedMillis;
 
+  /** The nodes that lack one ability. */
+  private final class Outages {
+    final Predicate<UUID> isAble;
+
+    /** The times at which the nodes were first found so, by {@link #watchedMillis()}. */
+    final Map<UUID, Long> sinceMillis = new TreeMap<>();
+
+    Outages(Predicate<UUID> isAble) {
+      this.isAble = isAble;
+    }
+
+    long millis(UUID hostId) {
+      if (isAble.test(hostId)) {
+        sinceMillis.remove(hostId);
+        return -1;
+      }
+      return watchedMillis - sinceMillis.computeIfAbsent(hostId, _ -> watchedMillis);
+    }
+  }
+
   public Downtime(NodeCore node) {
     this.node = node;
+    dead = new Outages(node::isAlive);
+    withoutMetadata = new Outages(node::storesMetadata);
+    withoutRows = new Outages(node::storesRows);
+    all = List.of(dead, withoutMetadata, withoutRows);
     node.membership().addListener(this);
   }
 
   @Override
   public void start() {
-    node.ring().onNodes(_ -> node.shard().execute(this::followMembers));
     node.ring().whenPublished(this::followMembers);
     node.worker().every(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS), this::tick);
   }
 
-  /** Gossip reports no node that has been down since the start of this one. */
   private void followMembers() {
     ClusterMetadata metadata = node.metadata();
-    downSinceMillis.keySet().removeIf(hostId -> metadata.member(hostId) == null);
-    metadata.members().forEach(member -> millis(member.hostId()));
+    all.forEach(each -> each.sinceMillis.keySet().removeIf(id -> metadata.member(id) == null));
+    metadata.members().forEach(member -> follow(member.hostId()));
+  }
+
+  private void follow(UUID hostId) {
+    for (Outages each : all) {
+      each.millis(hostId);
+    }
   }
 
   private void tick() {
-    if (node.ring().hasLeader()) {
+    followMembers();
+    if (node.ring().hasLeader() && node.storesMetadata(node.hostId())) {
       watchedMillis += TICK_MILLIS;
     }
   }
@@ -62,35 +95,43 @@ public final class Downtime implements NodeService, Membership.Listener {
     return watchedMillis;
   }
 
-  /** Returns the time for which a node has been down; -1 if it is alive. */
+  /** Returns the time for which a node has been down or unable to store rows; -1 if it works. */
   public long millis(UUID hostId) {
-    return node.isAlive(hostId)
-        ? -1
-        : watchedMillis - downSinceMillis.computeIfAbsent(hostId, _ -> watchedMillis);
+    return withoutRows.millis(hostId);
   }
 
-  /** Returns whether a node has been down for some time. */
+  /** As {@link #millis}, for work in which a node has to store only the metadata. */
+  public long stalledMillis(UUID hostId) {
+    return withoutMetadata.millis(hostId);
+  }
+
+  /** Returns the time for which gossip has missed a node; -1 if it is alive. */
+  public long deadMillis(UUID hostId) {
+    return dead.millis(hostId);
+  }
+
+  /** Returns whether a node has been down or unable to store rows for some time. */
   public boolean isAtLeast(UUID hostId, long nanos) {
-    return !node.isAlive(hostId) && TimeUnit.MILLISECONDS.toNanos(millis(hostId)) >= nanos;
+    return TimeUnit.MILLISECONDS.toNanos(millis(hostId)) >= nanos;
   }
 
-  /** Returns the nodes that are down. */
+  /** Returns the nodes that are down, or cannot store the metadata. */
   public Set<UUID> nodes() {
-    return Collections.unmodifiableSet(downSinceMillis.keySet());
+    return Collections.unmodifiableSet(withoutMetadata.sinceMillis.keySet());
   }
 
   @Override
   public void onAlive(Member member) {
-    downSinceMillis.remove(member.hostId());
+    follow(member.hostId());
   }
 
   @Override
   public void onDown(Member member) {
-    downSinceMillis.putIfAbsent(member.hostId(), watchedMillis);
+    follow(member.hostId());
   }
 
   @Override
   public void onChange(Member member) {
-    // Only liveness matters.
+    // The next tick finds the state of its disk.
   }
 }

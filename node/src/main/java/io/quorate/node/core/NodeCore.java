@@ -134,6 +134,7 @@ public record NodeCore(
         null,
         Set.of(),
         Member.HEALTHY,
+        Member.Storage.WORKING,
         Member.Status.RUNNING);
   }
 
@@ -164,6 +165,16 @@ public record NodeCore(
     return other.equals(hostId()) || membership.isAlive(other);
   }
 
+  /** Returns whether a node is up, and can store the metadata. */
+  public boolean storesMetadata(UUID other) {
+    return isAlive(other) && !internode.peers().isStalled(other);
+  }
+
+  /** Returns whether a node is up, and can store the metadata and rows. */
+  public boolean storesRows(UUID other) {
+    return isAlive(other) && !internode.peers().refusesRows(other);
+  }
+
   /** Returns the name of a table, or its ID if it does not exist. */
   public String tableName(@Nullable UUID id) {
     TableMetadata table = id == null ? null : metadata().table(id);
@@ -179,7 +190,8 @@ public record NodeCore(
   public @Nullable String troubleOf(NodeInfo info) {
     Peers peers = internode.peers();
     Peers.Link own = info.hostId().equals(hostId()) ? peers.own() : null;
-    Peers.Trouble trouble = own == null ? peers.reportOf(info.hostId()) : own.trouble();
+    Peers.Trouble reported = peers.reportOf(info.hostId());
+    Peers.Trouble trouble = reported != null || own == null ? reported : own.trouble();
     return trouble == null ? null : trouble.name();
   }
 

@@ -5,7 +5,8 @@
  *   <li>{@link NodeCore}: these parts, and the steps that many procedures share.
  *   <li>{@link Procedure}: background work in steps. A {@link Worker} runs it. {@code
  *       docs/internals/background-work.md} says how to add a job.
- *   <li>{@link Downtime}: the time for which other nodes have been down.
+ *   <li>{@link DiskReport}: tells the cluster when this node cannot store rows or metadata.
+ *   <li>{@link Downtime}: the time for which nodes have been down, or unable to store.
  *   <li>{@link RaftMetadataRing}: applies the changes in the order of the Raft log, and publishes
  *       the {@link io.quorate.metadata.ClusterMetadata}. It also proposes changes.
  *   <li>{@code SchemaFollower}: makes the storage engine create, alter, truncate and drop tables

@@ -8,6 +8,7 @@ import io.quorate.environment.NodeAddress;
 import io.quorate.gossip.Member;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
+import io.quorate.node.core.DiskReport;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
@@ -47,7 +48,7 @@ public record MetadataParts(
         new VotingRight(node, firstVoters(node), record, recovery, () -> liveMembers(node)),
         recovery,
         downtime,
-        List.of(downtime, new MetadataVoters(node)));
+        List.of(new DiskReport(node), downtime, new MetadataVoters(node)));
   }
 
   private static void createRaft(NodeCore node, Environment files, RingEvents events) {

@@ -98,6 +98,10 @@ public final class MetadataVoters implements NodeService {
     }
     ClusterMetadata metadata = core.metadata();
     Set<PeerId> followers = followers(status);
+    // A member with a stalled disk answers heartbeats, but takes no entries.
+    metadata.members().stream()
+        .filter(member -> core.internode().peers().isStalled(member.hostId()))
+        .forEach(member -> followers.remove(RaftMetadataRing.peer(member)));
     Set<PeerId> current = new TreeSet<>(status.voters());
     Set<PeerId> lost = lost(metadata, current, followers);
     if (!changes.isIdle() || !status.outgoingVoters().isEmpty()) {

@@ -9,9 +9,7 @@ import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.MetadataChange.TransactionChange;
-import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.TransactionPause;
 import io.quorate.metadata.schema.InternalTable;
@@ -36,8 +34,8 @@ import org.slf4j.LoggerFactory;
 /**
  * This node's part in each {@link TransactionPause}. It reports when it has no intent or commit
  * record of the paused tables. On the leader of the metadata ring, it also leaves out the nodes
- * that are down, or sick and late, and ends a pause that lasts too long. So a pause does not depend
- * on the node that began it.
+ * that are down, or cannot store the metadata, and ends a pause that lasts too long. So a pause
+ * does not depend on the node that began it.
  *
  * <p>Owned by the first shard. Does nothing while there is no pause.
  */
@@ -111,9 +109,9 @@ public final class PauseMember implements NodeService {
   }
 
   /**
-   * Reports when this node has no intents. With damaged registers it may be unable to list them, or
-   * to remove them. The pause then drains without it: the other replicas know all committed
-   * transactions.
+   * Reports when this node has no intents. With damaged registers or a full disk it may be unable
+   * to list them, or to remove them. The pause then drains without it: the other replicas know all
+   * committed transactions.
    */
   private void drain(TransactionPause pause) {
     worker.start(
@@ -131,7 +129,10 @@ public final class PauseMember implements NodeService {
 
   private Procedure failWhenStuck(TransactionPause pause) {
     Function<List<HeldIntent>, Procedure> judge =
-        held -> !held.isEmpty() && hasDamagedRegisters() ? fail(DAMAGED) : failWhenStuck(pause);
+        held ->
+            !held.isEmpty() && (hasDamagedRegisters() || !node.storesRows(node.hostId()))
+                ? fail("it cannot remove its intents")
+                : failWhenStuck(pause);
     return steps().sleep(UNREADABLE_NANOS).then(() -> withIntents(pause, judge));
   }
 
@@ -202,7 +203,7 @@ public final class PauseMember implements NodeService {
     Procedure again = steps().sleep(WATCH_NANOS).then(() -> watch(number, seenNanos));
     long nowNanos = node.clock().nanos();
     SortedSet<UUID> down = new TreeSet<>(pause.awaited());
-    down.removeIf(node::isAlive);
+    down.removeIf(node::storesMetadata);
     boolean leavesOut = pause.step() == TransactionPause.Step.DRAINING && !down.isEmpty();
     long limitNanos =
         down.isEmpty() || leavesOut
@@ -217,16 +218,7 @@ public final class PauseMember implements NodeService {
       return node.offer(new TransactionChange.LeaveOut(number, down)).then(again);
     }
     log.warn("a pause of transactions is overdue; it has waited for {}", pause.awaited());
-    boolean awaitsSick =
-        !pause.awaited().isEmpty() && pause.awaited().stream().allMatch(this::isSick);
-    if (awaitsSick && pause.step() == TransactionPause.Step.DRAINING) {
-      // The other nodes drain again, and need time for their cuts.
-      return node.offer(new TransactionChange.LeaveOut(number, pause.awaited()))
-          .then(() -> watch(number, node.clock().nanos()));
-    }
-    return (awaitsSick ? leaveOutOfBackup(metadata, pause) : NOTHING)
-        .then(node.offer(new TransactionChange.Expire(number)))
-        .then(again);
+    return node.offer(new TransactionChange.Expire(number)).then(again);
   }
 
   /**
@@ -241,31 +233,5 @@ public final class PauseMember implements NodeService {
     return metadata.mayHaveIntents(pause)
         ? Math.min((backup.attempts() - 1) / 2, MAX_DOUBLINGS)
         : MAX_DOUBLINGS;
-  }
-
-  private boolean isSick(UUID host) {
-    NodeInfo member = node.metadata().member(host);
-    return member != null && node.internode().peers().isSick(member);
-  }
-
-  /** Lets a backup go on without the nodes that its pause awaits, unless it needs them. */
-  private Procedure leaveOutOfBackup(ClusterMetadata metadata, TransactionPause pause) {
-    RunningBackup backup = metadata.backups().running();
-    if (backup == null || backup.number() != pause.backup()) {
-      return NOTHING;
-    }
-    Set<UUID> without = new TreeSet<>(backup.leftOut().keySet());
-    without.addAll(pause.awaited());
-    without.addAll(pause.absent());
-    // A backup that accepts gaps would not notice that it needs a node.
-    if (backup.request().acceptsGaps()
-        || !metadata.backupGaps(backup.request(), without).isEmpty()) {
-      return NOTHING;
-    }
-    String why = "it is sick, and has not reached the cut in time";
-    return steps()
-        .forEach(
-            pause.awaited(),
-            host -> node.offer(new BackupChange.LeaveOut(backup.number(), host, why)));
   }
 }

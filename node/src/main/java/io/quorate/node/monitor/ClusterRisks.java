@@ -74,7 +74,7 @@ final class ClusterRisks {
   }
 
   private List<Problem> waitingChanges(ClusterMetadata metadata) {
-    Predicate<UUID> isDown = hostId -> !node.isAlive(hostId);
+    Predicate<UUID> isDown = hostId -> NextChange.countsAsDown(node, hostId);
     Map<Long, Streaming.Progress> progress = Map.copyOf(transitions.progress());
     List<String> waiting = new ArrayList<>();
     for (Transition change : metadata.transitions()) {

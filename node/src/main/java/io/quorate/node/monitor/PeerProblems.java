@@ -66,6 +66,11 @@ final class PeerProblems {
           case SLOW_DISK ->
               Alert.NODE_SICK.because(
                   host + " has a much slower disk than the other nodes" + figure);
+          case REFUSING_DISK ->
+              Alert.NODE_SICK.because(host + " cannot store rows: its disk is full or fails");
+          case STALLED_DISK ->
+              Alert.NODE_SICK.because(
+                  host + " cannot store anything: its disk hangs, is full or fails");
           case SLOW_NODE ->
               Alert.NODE_SICK.because(
                   host + " has a slow network or is short of CPU time" + figure);
@@ -93,7 +98,7 @@ final class PeerProblems {
                   : "");
       case SLOW_NODE -> ": its shortest round trip takes " + millis(shortestRoundTripNanos());
       case SLOW_LINK -> ": a round trip takes " + millis(link.roundTripNanos());
-      case WRONG_CLOCK, DEAF, SILENT -> "";
+      case REFUSING_DISK, STALLED_DISK, WRONG_CLOCK, DEAF, SILENT -> "";
     };
   }
 

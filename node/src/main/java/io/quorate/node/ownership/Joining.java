@@ -412,7 +412,8 @@ public final class Joining {
   }
 
   private String describe(ClusterMetadata metadata, Newcomer newcomer) {
-    String waits = NextChange.whyWaiting(metadata, newcomer, node -> !core.isAlive(node));
+    String waits =
+        NextChange.whyWaiting(metadata, newcomer, node -> NextChange.countsAsDown(core, node));
     if (waits != null) {
       return waits;
     }

@@ -12,6 +12,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.Transition.Kind;
 import io.quorate.node.config.OwnershipPolicy;
+import io.quorate.node.core.NodeCore;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -52,14 +53,37 @@ public final class NextChange {
   private final ClusterMetadata metadata;
   private final OwnershipPolicy policy;
   private final ToLongFunction<UUID> downMillis;
+  private final ToLongFunction<UUID> deadMillis;
 
   /**
-   * @param downMillis returns for how long a node has been down; negative if it is alive
+   * @param downMillis returns for how long a node has {@linkplain #countsAsDown counted as down};
+   *     negative if it works
+   * @param deadMillis the same by gossip alone. Only a dead node is removed or replaced
    */
-  NextChange(ClusterMetadata metadata, OwnershipPolicy policy, ToLongFunction<UUID> downMillis) {
+  NextChange(
+      ClusterMetadata metadata,
+      OwnershipPolicy policy,
+      ToLongFunction<UUID> downMillis,
+      ToLongFunction<UUID> deadMillis) {
     this.metadata = metadata;
     this.policy = policy;
     this.downMillis = downMillis;
+    this.deadMillis = deadMillis;
+  }
+
+  /** Returns whether a node is down, or cannot store what changes of ownership ask of it. */
+  public static boolean countsAsDown(NodeCore node, UUID hostId) {
+    return hasToFetch(node.metadata(), hostId)
+        ? !node.storesRows(hostId)
+        : !node.storesMetadata(hostId);
+  }
+
+  /** Any other node may have a full disk: it stays a source, so that new nodes can relieve it. */
+  static boolean hasToFetch(ClusterMetadata metadata, UUID hostId) {
+    return metadata.transitions().stream().anyMatch(each -> each.receivers().contains(hostId))
+        || (metadata.missed().nodes().contains(hostId)
+            && metadata.missed().all().stream()
+                .anyMatch(each -> each.isGained() && each.hostId().equals(hostId)));
   }
 
   /**
@@ -90,17 +114,21 @@ public final class NextChange {
    */
   List<Object> situation() {
     long[] limitsMillis = {
+      0,
       DEAD_MILLIS,
       policy.leaveOutMillis(),
       LONG_GRACE_FACTOR * policy.leaveOutMillis(),
       policy.removeMillis()
     };
-    Map<UUID, Long> passedLimits = new TreeMap<>();
+    Map<UUID, List<Long>> passedLimits = new TreeMap<>();
     for (NodeInfo member : metadata.members()) {
       long millis = downMillis.applyAsLong(member.hostId());
       if (millis >= 0) {
         passedLimits.put(
-            member.hostId(), Arrays.stream(limitsMillis).filter(limit -> millis >= limit).count());
+            member.hostId(),
+            Stream.of(millis, deadMillis.applyAsLong(member.hostId()))
+                .map(time -> Arrays.stream(limitsMillis).filter(limit -> time >= limit).count())
+                .toList());
       }
     }
     return List.of(
@@ -161,10 +189,10 @@ public final class NextChange {
   }
 
   private Optional<MetadataChange> replace() {
-    long deadMillis = Math.min(DEAD_MILLIS, policy.leaveOutMillis());
+    long graceMillis = Math.min(DEAD_MILLIS, policy.leaveOutMillis());
     List<Newcomer> ready =
         metadata.newcomers().values().stream()
-            .filter(each -> each.replaced() != null && isDown(each.replaced()))
+            .filter(each -> each.replaced() != null && deadMillis.applyAsLong(each.replaced()) >= 0)
             .filter(each -> !isDown(each.hostId()) && !makesProgress(each))
             .toList();
     // Nodes that died together are replaced together. So are nodes whose replacements need each
@@ -172,7 +200,7 @@ public final class NextChange {
     boolean areDead =
         ready.stream()
             .map(each -> Objects.requireNonNull(each.replaced()))
-            .allMatch(replaced -> downMillis.applyAsLong(replaced) >= deadMillis);
+            .allMatch(replaced -> deadMillis.applyAsLong(replaced) >= graceMillis);
     return areDead ? begin(ready) : Optional.empty();
   }
 
@@ -190,7 +218,7 @@ public final class NextChange {
     metadata.newcomers().values().forEach(newcomer -> taken.add(newcomer.replaced()));
     List<NodeInfo> dead =
         metadata.nodes().stream()
-            .filter(node -> downMillis.applyAsLong(node.hostId()) >= policy.removeMillis())
+            .filter(node -> deadMillis.applyAsLong(node.hostId()) >= policy.removeMillis())
             .filter(node -> !taken.contains(node.hostId()))
             .toList();
     if (dead.isEmpty()) {
@@ -240,7 +268,7 @@ public final class NextChange {
         .<MetadataChange>map(young -> new CancelTransition(young.number(), true))
         .filter(cancel ->
             metadata.apply(cancel) instanceof ChangeOutcome.Applied applied
-                && new NextChange(applied.metadata(), policy, downMillis).joinsAll())
+                && new NextChange(applied.metadata(), policy, downMillis, deadMillis).joinsAll())
         .findFirst();
   }
 

@@ -124,7 +124,15 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
   }
 
   private void proposeNext(ClusterMetadata metadata) {
-    NextChange next = new NextChange(metadata, node.config().ownershipPolicy(), downtime::millis);
+    NextChange next =
+        new NextChange(
+            metadata,
+            node.config().ownershipPolicy(),
+            id ->
+                NextChange.hasToFetch(metadata, id)
+                    ? downtime.millis(id)
+                    : downtime.stalledMillis(id),
+            downtime::deadMillis);
     boolean expectsNewcomers = expectsNewcomers(metadata);
     boolean mayRemove =
         downtime.watchedMillis() - outageEndMillis
@@ -152,7 +160,7 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
   private void propose(ClusterMetadata metadata, MetadataChange change) {
     if (change instanceof MetadataChange.LeaveOutOfTransition leave) {
       log.warn(
-          "change {} continues without {}, which is down",
+          "change {} continues without {}, which is down or cannot store",
           leave.transition(),
           address(metadata, leave.hostId()));
     } else if (change instanceof MetadataChange.DropNewcomer drop) {

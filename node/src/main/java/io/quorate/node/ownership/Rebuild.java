@@ -265,7 +265,10 @@ public final class Rebuild {
       List<NodeInfo> replicas = metadata.replicas(keyspace.name(), first);
       if (replicas.stream().anyMatch(replica -> replica.hostId().equals(node.hostId()))) {
         for (NodeInfo source :
-            sources(replicas, datacenter, host -> node.isAlive(host) && !lacking.contains(host))) {
+            sources(
+                replicas,
+                datacenter,
+                host -> node.storesMetadata(host) && !lacking.contains(host))) {
           pieces.addAll(Streaming.pieces(metadata, source, keyspace, first, range.last(), false));
         }
       }

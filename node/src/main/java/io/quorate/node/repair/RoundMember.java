@@ -40,10 +40,10 @@ import org.slf4j.LoggerFactory;
  * Takes part in the {@link RepairRounds} for this node. Closes each round, and then compares the
  * rows whose first replica is this node.
  *
- * <p>The live node with the lowest host id begins a round every hour. It leaves out the nodes that
- * have been down for ten minutes. Any node begins a round earlier in two cases: it was left out of
- * the last round, or it knows of a live node that may lack writes. A node that is behind does not,
- * because it stays out of the rounds until it has caught up.
+ * <p>The working node with the lowest host id begins a round every hour. It leaves out the nodes
+ * that have been down or unable to store for ten minutes. Any node begins a round earlier in two
+ * cases: it was left out of the last round, or it knows of a live node that may lack writes. A node
+ * that is behind does not, because it stays out of the rounds until it has caught up.
  *
  * <p>Owned by the first shard.
  */
@@ -58,9 +58,6 @@ public final class RoundMember implements NodeService {
 
   /** An early round also waits for this multiple of the duration of the last comparison. */
   private static final int PAUSE_FACTOR = 5;
-
-  /** A node that is up has this number of intervals to complete a step. */
-  private static final int MAX_INTERVALS = 24;
 
   /** An alert is raised when the replicas have not been compared for this number of intervals. */
   private static final int LATE_INTERVALS = 3;
@@ -155,8 +152,11 @@ public final class RoundMember implements NodeService {
 
   /** Returns whether no round was completed for three intervals. Safe for any thread. */
   public boolean isLate() {
-    long expected = LATE_INTERVALS * services.intervalNanos() + RoundServices.MAX_GRACE_NANOS;
-    return lagSeconds() > TimeUnit.NANOSECONDS.toSeconds(expected);
+    return lagSeconds() > TimeUnit.NANOSECONDS.toSeconds(lateNanos());
+  }
+
+  private long lateNanos() {
+    return LATE_INTERVALS * services.intervalNanos() + RoundServices.MAX_GRACE_NANOS;
   }
 
   /** Describes a purge horizon in the future; null if there is none. Safe for any thread. */
@@ -373,6 +373,9 @@ public final class RoundMember implements NodeService {
         services.leaveRound();
       }
     }
+    if (closing != null && now - stepSinceNanos >= lateNanos()) {
+      services.leaveRound(); // it is stuck for a reason that its disk does not show
+    }
     if (newest.step() != RepairRound.Step.DONE) {
       leaveOutLate(metadata, now);
     } else if (isDue(metadata, now)) {
@@ -394,7 +397,7 @@ public final class RoundMember implements NodeService {
   private boolean isFirst(ClusterMetadata metadata) {
     return metadata.nodes().stream()
         .map(NodeInfo::hostId)
-        .filter(node::isAlive)
+        .filter(node::storesRows)
         .findFirst()
         .filter(node.hostId()::equals)
         .isPresent();
@@ -410,8 +413,9 @@ public final class RoundMember implements NodeService {
     boolean isNeeded =
         rounds.newest().absent().contains(node.hostId())
             || (isFirst && rounds.compared() < 2)
-            || lacking.hasAny(node::isAlive);
-    isNeeded &= !metadata.missed().nodes().contains(node.hostId());
+            || lacking.hasAny(node::storesRows);
+    isNeeded &=
+        node.storesRows(node.hostId()) && !metadata.missed().nodes().contains(node.hostId());
     return rested >= (isNeeded ? Math.min(pause, intervalNanos) : intervalNanos)
         && (isNeeded || isFirst);
   }
@@ -439,8 +443,8 @@ public final class RoundMember implements NodeService {
 
   private void leaveOutLate(ClusterMetadata metadata, long now) {
     RepairRound newest = metadata.repairRounds().newest();
-    long stepNanos = now - stepSinceNanos;
-    if (!isFirst(metadata) || stepNanos < services.graceNanos()) {
+
+    if (!isFirst(metadata) || now - stepSinceNanos < services.graceNanos()) {
       return;
     }
     SortedSet<UUID> present = new TreeSet<>();
@@ -451,12 +455,7 @@ public final class RoundMember implements NodeService {
         continue;
       }
       present.add(host);
-      boolean isDown = downtime.isAtLeast(host, services.graceNanos());
-      boolean isStuck =
-          newest.step() == RepairRound.Step.CLOSING
-              && newest.awaits(host)
-              && stepNanos >= MAX_INTERVALS * services.intervalNanos();
-      if (isDown || isStuck) {
+      if (downtime.isAtLeast(host, services.graceNanos())) {
         late.add(host);
       }
     }

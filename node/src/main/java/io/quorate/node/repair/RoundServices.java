@@ -32,9 +32,7 @@ record RoundServices(NodeCore node, DataParts data) {
         node.metadata(), node.hostId(), node.engine().repairState().damagedTokens());
   }
 
-  /**
-   * Lets the others continue a round without this node, until its damaged rows have been restored.
-   */
+  /** Lets the others continue a round without this node. */
   void leaveRound() {
     ClusterMetadata metadata = node.metadata();
     RepairRound newest = metadata.repairRounds().newest();

@@ -131,7 +131,7 @@ final class LateWrites {
         new ArrayList<>(
             node.metadata().replicas(source.keyspaces().getFirst().name(), open.update().token()));
     others.removeIf(
-        each -> data.replicas().isLocal(each) || (isPartial && !node.isAlive(each.hostId())));
+        each -> data.replicas().isLocal(each) || (isPartial && !node.storesRows(each.hostId())));
     List<Boolean> replaced = new ArrayList<>();
     Function<NodeInfo, Procedure> ask =
         other ->

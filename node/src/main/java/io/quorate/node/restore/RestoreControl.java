@@ -63,7 +63,8 @@ public final class RestoreControl {
             return fail("there are no auto snapshots before 'nodetool upgrade finalize'");
           }
           SortedSet<UUID> down = node.metadata().readingNodes();
-          down.removeIf(node::isAlive);
+          // A restore that needs all nodes tries a full disk too, and reports its error.
+          down.removeIf(request.isPartial() ? node::storesRows : node::storesMetadata);
           long lastNumber = last == null ? 0 : last.number();
           return propose(new RestoreChange.Begin(lastNumber, request, node.hostId(), down));
         });
@@ -156,9 +157,13 @@ public final class RestoreControl {
       }
     }
     restore.awaited().stream()
-        .filter(host -> !node.isAlive(host))
+        .filter(host -> !node.storesMetadata(host))
         .limit(MAX_LISTED_NODES)
-        .forEach(host -> lines.add("waiting for " + metadata.addressOf(host) + ", which is down"));
+        .forEach(host ->
+            lines.add(
+                "waiting for "
+                    + metadata.addressOf(host)
+                    + (node.isAlive(host) ? ", whose disk is stalled" : ", which is down")));
     return lines;
   }
 

@@ -66,7 +66,7 @@ final class RestoreLeader implements NodeService {
     long millis = downtime.millis(host);
     if (restore.step().isOfDriver()) {
       for (UUID successor : restore.possibleDrivers()) {
-        if (millis >= DRIVER_MILLIS && node.isAlive(successor)) {
+        if (millis >= DRIVER_MILLIS && node.storesRows(successor)) {
           return new RestoreChange.HandOver(restore.turn(), host, successor);
         }
       }
@@ -76,7 +76,12 @@ final class RestoreLeader implements NodeService {
       return new RestoreChange.LeaveOut(restore.turn(), host);
     }
     return millis >= NEEDED_NODE_MILLIS
-        ? new RestoreChange.Fail(restore.turn(), host, "the node has been down for ten minutes")
+        ? new RestoreChange.Fail(
+            restore.turn(),
+            host,
+            node.isAlive(host)
+                ? "the node has been unable to store for ten minutes"
+                : "the node has been down for ten minutes")
         : null;
   }
 }

@@ -83,7 +83,10 @@ class NextChangeTest {
 
   private Optional<MetadataChange> ofLeader() {
     return new NextChange(
-            metadata, OwnershipPolicy.DEFAULT, hostId -> down.contains(hostId) ? 600_000 : -1)
+            metadata,
+            OwnershipPolicy.DEFAULT,
+            hostId -> down.contains(hostId) ? 600_000 : -1,
+            hostId -> down.contains(hostId) ? 600_000 : -1)
         .find(false, false, number -> false);
   }
 
@@ -140,7 +143,10 @@ class NextChangeTest {
 
   private List<Object> situation(long downMillis) {
     return new NextChange(
-            metadata, OwnershipPolicy.DEFAULT, hostId -> hostId.equals(id(1)) ? downMillis : -1)
+            metadata,
+            OwnershipPolicy.DEFAULT,
+            hostId -> hostId.equals(id(1)) ? downMillis : -1,
+            hostId -> hostId.equals(id(1)) ? downMillis : -1)
         .situation();
   }
 

@@ -243,6 +243,11 @@ final class WatchedCoordinator implements Coordinator {
   }
 
   @Override
+  public boolean isLeftBehind() {
+    return real.isLeftBehind();
+  }
+
+  @Override
   public boolean isAlive(UUID hostId) {
     return real.isAlive(hostId);
   }

@@ -76,6 +76,7 @@ public final class Operator {
   private long newestEpoch;
 
   private long nextPlanNanos;
+  private boolean hasBegun;
   private boolean ended;
 
   /** A planned ownership change. */
@@ -149,6 +150,10 @@ public final class Operator {
   }
 
   public void begin() {
+    if (hasBegun) {
+      return;
+    }
+    hasBegun = true;
     nextPlanNanos = world.nowNanos() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(3_000));
     reconcile();
   }
@@ -177,7 +182,7 @@ public final class Operator {
    * Plans a join, a move, a decommission or a removal, also after {@link #end}. If no node can be
    * spared, a node joins instead. If no node may die, a node is decommissioned.
    */
-  void plan(Transition.Kind kind) {
+  public void plan(Transition.Kind kind) {
     SimulatedHost via = upToDateNode();
     List<SimulatedHost> members = via == null ? List.of() : members(cluster.metadata(via));
     if (via == null || members.isEmpty()) {
@@ -199,6 +204,10 @@ public final class Operator {
   public void end() {
     ended = true;
     List.copyOf(resting).forEach(this::wake);
+  }
+
+  public boolean hasPlans() {
+    return !plans.isEmpty();
   }
 
   /** Returns whether all plans and changes are complete, as far as one node knows. */

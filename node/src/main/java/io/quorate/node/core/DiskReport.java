@@ -1,0 +1,76 @@
+package io.quorate.node.core;
+
+import io.quorate.coordinator.internode.Peers;
+import io.quorate.gossip.Member.Storage;
+import io.quorate.node.state.NodeService;
+import io.quorate.raft.RaftNode;
+import io.quorate.sstable.EngineStatus;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the cluster by gossip when this node cannot store rows or metadata. The other nodes then
+ * wait for it no longer than for a dead node ({@link Downtime}).
+ *
+ * <p>Owned by the first shard. It never touches the disk.
+ */
+public final class DiskReport implements NodeService {
+  private static final Logger log = LoggerFactory.getLogger(DiskReport.class);
+  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long HANG_NANOS = TimeUnit.SECONDS.toNanos(EngineStatus.HANG_SECONDS);
+
+  /** A full disk may take one write between two failures. That must not end the downtime. */
+  private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final NodeCore node;
+  private Storage reported = Storage.WORKING;
+  private long seenNanos;
+
+  public DiskReport(NodeCore node) {
+    this.node = node;
+  }
+
+  /** Returns the trouble of a node whose disk is in some state; null if it works. */
+  public static Peers.@Nullable Trouble troubleOf(Storage storage) {
+    return switch (storage) {
+      case WORKING -> null;
+      case REFUSES_ROWS -> Peers.Trouble.REFUSING_DISK;
+      case STALLED -> Peers.Trouble.STALLED_DISK;
+    };
+  }
+
+  @Override
+  public void start() {
+    node.worker().every(TICK_NANOS, this::tick);
+  }
+
+  private void tick() {
+    Storage found = examine();
+    long now = node.clock().nanos();
+    if (found.compareTo(reported) < 0 && now - seenNanos < RECOVERY_NANOS) {
+      return;
+    }
+    seenNanos = now;
+    if (found != reported && !node.life().isDraining()) {
+      log.warn("this node reports the state of its disk to the cluster: {}", found);
+      reported = found;
+      node.internode().peers().report(node.hostId(), troubleOf(found));
+      node.membership().updateSelf(own -> own.withStorage(found));
+    }
+  }
+
+  private Storage examine() {
+    RaftNode raft = node.ring().raft();
+    EngineStatus engine = node.engine().status();
+    if (raft.status().failure() != null
+        || raft.pendingWriteNanos() >= HANG_NANOS + 2 * raft.writeNanos()
+        || engine.isDiskHanging()) {
+      return Storage.STALLED;
+    }
+    return engine.writeRefusal() != null || engine.flushFailure() != null
+        ? Storage.REFUSES_ROWS
+        : Storage.WORKING;
+  }
+}
