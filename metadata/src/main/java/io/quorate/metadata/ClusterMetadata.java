@@ -409,6 +409,14 @@ public final class ClusterMetadata {
     return transitionRules().obstacle(transition, isDown);
   }
 
+  /**
+   * Returns whether the future ranges of a newcomer take writes at a quorum while some nodes are
+   * down.
+   */
+  public boolean takesWrites(Transition joining, UUID newcomer, Predicate<UUID> isDown) {
+    return transitionRules().takesWrites(joining, newcomer, isDown);
+  }
+
   /** Like the method above, for the change of ownership that a change would start. */
   public @Nullable String obstacle(MetadataChange change, Predicate<UUID> isDown) {
     if (!(applyAtOnce(change) instanceof ChangeOutcome.Applied applied)) {

@@ -120,6 +120,9 @@ public final class Feature {
   /** The cluster has an ID. Relays and the metadata ring know nodes by their host IDs. */
   public static final String HOST_IDS = "host-ids";
 
+  /** A join of several nodes can leave out one of them, which is then behind. */
+  public static final String ABSENT_NEWCOMERS = "absent-newcomers";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -153,6 +156,7 @@ public final class Feature {
                   CHANGE_FEED,
                   FEED_SERIES,
                   PAST_RINGS,
+                  ABSENT_NEWCOMERS,
                   NAMED_STREAMS,
                   UNLIMITED_LIFETIMES,
                   STRONG_COMPRESSION)));

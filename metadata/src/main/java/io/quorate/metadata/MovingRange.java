@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -150,6 +151,16 @@ record MovingRange(
       }
     }
     return true;
+  }
+
+  /** Returns false if a node is a new replica, and these lack a QUORUM or its LOCAL_QUORUM. */
+  boolean takesWrites(UUID hostId, Predicate<UUID> isDown) {
+    Predicate<UUID> counts = id -> !isDown.test(id) && !lacking.contains(id);
+    return next.stream()
+        .filter(node -> node.hostId().equals(hostId))
+        .flatMap(node -> Stream.of(next, in(node.datacenter(), next)))
+        .allMatch(
+            some -> some.stream().map(NodeInfo::hostId).filter(counts).count() > some.size() / 2);
   }
 
   /** One of two replicas is enough too, because each quorum contains it. */

@@ -325,7 +325,8 @@ final class TransitionRules {
       return new Outcome.Unchanged();
     }
     List<MovingRange> moving = moving(now);
-    String refusal = refusalToLeaveOut(now, hostId, moving);
+    String refusal =
+        maySpareNewcomer(now, hostId, moving) ? null : refusalToLeaveOut(now, hostId, moving);
     if (refusal != null) {
       return new Outcome.Refused(now.name() + " " + refusal);
     }
@@ -343,6 +344,24 @@ final class TransitionRules {
       }
     }
     return new Outcome.Changed(advanced(next.receivedBy(receivers)));
+  }
+
+  /** A newcomer is like any other absent receiver, if the join still serves another one. */
+  private boolean maySpareNewcomer(Transition now, UUID hostId, List<MovingRange> moving) {
+    Transition next = now.leavingOut(hostId);
+    return features.contains(Feature.ABSENT_NEWCOMERS)
+        && now.kind() == Kind.JOIN
+        && now.isOf(hostId)
+        && next.subjects().stream().anyMatch(next::takesPart)
+        && moving.stream().allMatch(range -> range.hasQuorums(next));
+  }
+
+  /**
+   * Returns whether the future ranges of a newcomer take writes at a quorum while some nodes are
+   * down.
+   */
+  boolean takesWrites(Transition joining, UUID newcomer, Predicate<UUID> isDown) {
+    return moving(joining).stream().allMatch(range -> range.takesWrites(newcomer, isDown));
   }
 
   /**

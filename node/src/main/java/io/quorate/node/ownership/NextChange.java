@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.LongPredicate;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A running change leaves out a node that is down.
- *   <li>A newcomer that has died is dropped, and a catch-up that cannot go on is cancelled.
+ *   <li>A newcomer that has died is dropped or left out, and a catch-up that cannot go on is
+ *       cancelled.
  *   <li>Newcomers replace dead nodes.
  *   <li>Nodes that have been dead for long are removed, if the policy says so.
  *   <li>A node that is behind catches up. A join that has been held up for long gives way to it.
@@ -54,21 +56,25 @@ public final class NextChange {
   private final OwnershipPolicy policy;
   private final ToLongFunction<UUID> downMillis;
   private final ToLongFunction<UUID> deadMillis;
+  private final LongUnaryOperator ageMillis;
 
   /**
    * @param downMillis returns for how long a node has {@linkplain #countsAsDown counted as down};
    *     negative if it works
    * @param deadMillis the same by gossip alone. Only a dead node is removed or replaced
+   * @param ageMillis returns for how long a change has run, by its number
    */
   NextChange(
       ClusterMetadata metadata,
       OwnershipPolicy policy,
       ToLongFunction<UUID> downMillis,
-      ToLongFunction<UUID> deadMillis) {
+      ToLongFunction<UUID> deadMillis,
+      LongUnaryOperator ageMillis) {
     this.metadata = metadata;
     this.policy = policy;
     this.downMillis = downMillis;
     this.deadMillis = deadMillis;
+    this.ageMillis = ageMillis;
   }
 
   /** Returns whether a node is down, or cannot store what changes of ownership ask of it. */
@@ -137,7 +143,8 @@ public final class NextChange {
         metadata.transitions(),
         metadata.schemaVersion(),
         policy,
-        passedLimits);
+        passedLimits,
+        metadata.newcomers().keySet().stream().filter(this::isOverdue).toList());
   }
 
   private boolean isDown(UUID hostId) {
@@ -154,6 +161,9 @@ public final class NextChange {
     for (Transition transition : metadata.transitions()) {
       if (down.stream().anyMatch(transition::takesPart)) {
         for (UUID needed : metadata.needed(transition)) {
+          if (transition.isOf(needed) && transition.step() == Transition.Step.WRITE_BOTH) {
+            continue; // see giveUp
+          }
           MetadataChange change = new LeaveOutOfTransition(transition.number(), needed);
           // A node that leaves still has its hints, and would be refused for good.
           long factor = transition.leaving().contains(needed) ? LONG_GRACE_FACTOR : 1;
@@ -167,18 +177,50 @@ public final class NextChange {
     return Optional.empty();
   }
 
+  /** Returns for how long the change of a newcomer had run when the node went down. */
+  private long workedMillis(UUID newcomer) {
+    Transition joining = metadata.transitionOf(newcomer);
+    return joining == null
+        ? 0
+        : ageMillis.applyAsLong(joining.number()) - downMillis.applyAsLong(newcomer);
+  }
+
+  /** It pays to wait for a newcomer for as long as a new start would take. */
+  private boolean isOverdue(UUID newcomer) {
+    return isDown(newcomer)
+        && downMillis.applyAsLong(newcomer)
+            >= Math.max(LONG_GRACE_FACTOR * policy.leaveOutMillis(), workedMillis(newcomer));
+  }
+
   /**
-   * Writes need a quorum of the new replicas too. So a dead newcomer is dropped early if other new
-   * replicas may be down, or wait for it.
+   * Decides about a newcomer that is down. To drop it cancels its change, so that all other
+   * newcomers fetch again. That happens early only if writes fail, which need a quorum of the new
+   * replicas too. A long join rather ends without the node, at the price of a dead member.
    */
+  private Optional<MetadataChange> giveUp(UUID newcomer) {
+    Optional<MetadataChange> drop = Optional.of(new DropNewcomer(newcomer));
+    Transition joining = metadata.transitionOf(newcomer);
+    if (joining == null || !metadata.takesWrites(joining, newcomer, this::isLongDown)) {
+      return drop;
+    }
+    if (!isOverdue(newcomer) || !joining.takesPart(newcomer)) {
+      return Optional.empty();
+    }
+    if (workedMillis(newcomer) < LONG_GRACE_FACTOR * policy.leaveOutMillis()) {
+      return drop;
+    }
+    MetadataChange leaveOut = new LeaveOutOfTransition(joining.number(), newcomer);
+    return metadata.needed(joining).contains(newcomer)
+        ? Optional.of(leaveOut).filter(this::applies).or(() -> drop)
+        : Optional.empty();
+  }
+
   private Optional<MetadataChange> giveUp() {
     for (UUID hostId : metadata.newcomers().keySet()) {
-      Transition joining = metadata.transitionOf(hostId);
-      boolean isAlone =
-          metadata.newcomers().size() == 1 && joining != null && joining.absent().isEmpty();
-      long graceMillis = policy.leaveOutMillis() * (isAlone ? LONG_GRACE_FACTOR : 1);
-      if (downMillis.applyAsLong(hostId) >= graceMillis && applies(new DropNewcomer(hostId))) {
-        return Optional.of(new DropNewcomer(hostId));
+      Optional<MetadataChange> change =
+          isLongDown(hostId) ? giveUp(hostId).filter(this::applies) : Optional.empty();
+      if (change.isPresent()) {
+        return change;
       }
     }
     return metadata.transitions().stream()
@@ -251,7 +293,9 @@ public final class NextChange {
     return metadata.transitions().stream()
         .filter(Transition::addsNodes)
         .filter(each ->
-            metadata.obstacle(each, id -> downMillis.applyAsLong(id) >= graceMillis) != null)
+            metadata.obstacle(
+                    each, id -> !each.isOf(id) && downMillis.applyAsLong(id) >= graceMillis)
+                != null)
         .findFirst()
         .map(stuck -> new CancelTransition(stuck.number(), true));
   }
@@ -268,7 +312,8 @@ public final class NextChange {
         .<MetadataChange>map(young -> new CancelTransition(young.number(), true))
         .filter(cancel ->
             metadata.apply(cancel) instanceof ChangeOutcome.Applied applied
-                && new NextChange(applied.metadata(), policy, downMillis, deadMillis).joinsAll())
+                && new NextChange(applied.metadata(), policy, downMillis, deadMillis, ageMillis)
+                    .joinsAll())
         .findFirst();
   }
 

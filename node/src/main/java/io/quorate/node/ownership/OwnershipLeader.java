@@ -132,7 +132,8 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
                 NextChange.hasToFetch(metadata, id)
                     ? downtime.millis(id)
                     : downtime.stalledMillis(id),
-            downtime::deadMillis);
+            downtime::deadMillis,
+            this::ageMillis);
     boolean expectsNewcomers = expectsNewcomers(metadata);
     boolean mayRemove =
         downtime.watchedMillis() - outageEndMillis
@@ -151,6 +152,11 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
         .entrySet()
         .removeIf(each -> !isRecent(each.getValue()) || metadata.member(each.getKey()) != null);
     return !strangerSinceNanos.isEmpty();
+  }
+
+  private long ageMillis(long change) {
+    long now = node.clock().nanos();
+    return TimeUnit.NANOSECONDS.toMillis(now - begunNanos.getOrDefault(change, now));
   }
 
   private boolean isRecent(@Nullable Long nanos) {

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a change of ownership that is due waits until an operator steps in. */
@@ -86,7 +87,8 @@ class NextChangeTest {
             metadata,
             OwnershipPolicy.DEFAULT,
             hostId -> down.contains(hostId) ? 600_000 : -1,
-            hostId -> down.contains(hostId) ? 600_000 : -1)
+            hostId -> down.contains(hostId) ? 600_000 : -1,
+            _ -> 0)
         .find(false, false, number -> false);
   }
 
@@ -146,7 +148,8 @@ class NextChangeTest {
             metadata,
             OwnershipPolicy.DEFAULT,
             hostId -> hostId.equals(id(1)) ? downMillis : -1,
-            hostId -> hostId.equals(id(1)) ? downMillis : -1)
+            hostId -> hostId.equals(id(1)) ? downMillis : -1,
+            _ -> 0)
         .situation();
   }
 
@@ -162,5 +165,30 @@ class NextChangeTest {
         .doesNotHaveDuplicates();
     change(new AddNewcomer(new Newcomer(node(8, 1_500), null, false), 7));
     assertThat(situation(29_000)).isNotEqualTo(before);
+  }
+
+  /** Nodes 8 and 9 join far from each other, and node 8 is down. */
+  private Optional<MetadataChange> afterMinutes(int ofJoin, int ofDowntime) {
+    ToLongFunction<UUID> millis = id -> down.contains(id) ? ofDowntime * 60_000L : -1;
+    return new NextChange(metadata, OwnershipPolicy.DEFAULT, millis, millis, _ -> ofJoin * 60_000L)
+        .find(false, false, _ -> false);
+  }
+
+  @Test
+  void aNewcomerIsAwaitedForAsLongAsItsJoinHasRunUnlessWritesFail() {
+    startSevenNodes(3);
+    change(new AddNewcomer(new Newcomer(node(8, 1_500), null, false), 7));
+    change(new AddNewcomer(new Newcomer(node(9, 5_500), null, false), 8));
+    change(ofLeader().orElseThrow());
+    down.add(id(8));
+    MetadataChange drop = new MetadataChange.DropNewcomer(id(8));
+
+    assertThat(afterMinutes(5, 4)).isEmpty();
+    assertThat(afterMinutes(6, 5)).contains(drop);
+    assertThat(afterMinutes(119, 59)).isEmpty();
+    assertThat(afterMinutes(120, 60)).as("before the upgrade is finalized").contains(drop);
+    down.add(id(2));
+    change(afterMinutes(60, 1).orElseThrow()); // leaves out node 2
+    assertThat(afterMinutes(60, 1)).contains(drop);
   }
 }
