@@ -123,6 +123,9 @@ public final class Feature {
   /** A join of several nodes can leave out one of them, which is then behind. */
   public static final String ABSENT_NEWCOMERS = "absent-newcomers";
 
+  /** A report for a repair round names the tables that have received old timestamps. */
+  public static final String BACKDATED_TABLES = "backdated-tables";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -156,6 +159,7 @@ public final class Feature {
                   CHANGE_FEED,
                   FEED_SERIES,
                   PAST_RINGS,
+                  BACKDATED_TABLES,
                   ABSENT_NEWCOMERS,
                   NAMED_STREAMS,
                   UNLIMITED_LIFETIMES,

@@ -13,7 +13,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -323,6 +325,8 @@ public sealed interface MetadataChange {
    *     round before; {@link Long#MAX_VALUE} if there is none
    * @param lacking the nodes that may lack writes that this node has coordinated
    * @param mayAllLack true if all other nodes may lack such writes too
+   * @param backdated the tables that {@code leastMicros} leaves out, with their own least
+   *     timestamps. Needs {@link Feature#BACKDATED_TABLES}
    */
   record CloseRound(
       long round,
@@ -330,16 +334,18 @@ public sealed interface MetadataChange {
       long wallSeconds,
       long leastMicros,
       SortedSet<UUID> lacking,
-      boolean mayAllLack)
+      boolean mayAllLack,
+      SortedMap<UUID, Long> backdated)
       implements RoundChange {
     public CloseRound {
+      backdated = Collections.unmodifiableSortedMap(new TreeMap<>(backdated));
       lacking = Collections.unmodifiableSortedSet(new TreeSet<>(lacking));
     }
 
     /** Creates a report that names each lacking node. */
     public CloseRound(
         long round, UUID hostId, long wallSeconds, long leastMicros, SortedSet<UUID> lacking) {
-      this(round, hostId, wallSeconds, leastMicros, lacking, false);
+      this(round, hostId, wallSeconds, leastMicros, lacking, false, new TreeMap<>());
     }
   }
 

@@ -81,6 +81,7 @@ import java.util.concurrent.TimeUnit;
  * @param compared number of rounds that were compared
  * @param imports the tables with imported data that not all replicas have compared. Each purges
  *     nothing in a range until the horizon of that range is after the given wall time
+ * @param backdated the tables whose data may be older than the least timestamps above
  */
 public record RepairRounds(
     RepairRound newest,
@@ -95,7 +96,8 @@ public record RepairRounds(
     long comparedSinceMicros,
     int unreported,
     long compared,
-    SortedMap<UUID, Long> imports) {
+    SortedMap<UUID, Long> imports,
+    BackdatedTables backdated) {
 
   /** The state before the first round. */
   public static final RepairRounds NONE =
@@ -112,7 +114,8 @@ public record RepairRounds(
           Long.MAX_VALUE,
           0,
           0,
-          new TreeMap<>());
+          new TreeMap<>(),
+          BackdatedTables.NONE);
 
   /** Number of rounds in which all rows are compared completely. */
   private static final int SLICES = 512;
@@ -224,7 +227,7 @@ public record RepairRounds(
 
   /**
    * Returns the least timestamp of the data that the replicas of a token have to compare; {@link
-   * Long#MAX_VALUE} if they are known to be equal.
+   * Long#MAX_VALUE} if they are known to be equal. A {@link #backdated} table may need more.
    */
   public long compareSince(String keyspace, long token, List<NodeInfo> replicas) {
     Hold hold = held(keyspace).at(token);

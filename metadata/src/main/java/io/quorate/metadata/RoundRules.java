@@ -59,6 +59,7 @@ final class RoundRules {
   private int unreported;
   private long compared;
   private PersistentMap<UUID, Long> imports;
+  private BackdatedTables backdated;
 
   private RoundRules(ClusterMetadata metadata, long epoch) {
     this.metadata = metadata;
@@ -77,6 +78,7 @@ final class RoundRules {
     unreported = before.unreported();
     compared = before.compared();
     imports = PersistentMap.copyOf(before.imports());
+    backdated = before.backdated();
   }
 
   private RepairRounds result() {
@@ -94,7 +96,8 @@ final class RoundRules {
         comparedSinceMicros,
         unreported,
         compared,
-        imports);
+        imports,
+        backdated);
   }
 
   /** Returns the repair rounds after a change; null if the change comes too late. */
@@ -206,6 +209,7 @@ final class RoundRules {
 
   private void close(CloseRound by) {
     newest = newest.closedBy(by.hostId(), by.wallSeconds(), by.leastMicros(), by.lacking());
+    backdated = backdated.with(by.backdated(), by.leastMicros());
     newcomers.remove(by.hostId());
     if (by.mayAllLack()) {
       unreported = Math.max(unreported, 1);
@@ -332,6 +336,17 @@ final class RoundRules {
     equalSeconds = newest.startSeconds();
     compared++;
     newest = newest.at(Step.DONE, epoch, List.of());
+    backdated = backdated.neededFrom(leastCarriedMicros(), table -> metadata.table(table) != null);
+  }
+
+  /** Returns the least timestamp that a finished round passes on to later comparisons. */
+  private long leastCarriedMicros() {
+    return Stream.concat(
+            absences.values().stream().map(Absence::sinceMicros),
+            held.values().stream()
+                .flatMap(ranges -> ranges.ranges().stream())
+                .map(range -> range.hold().sinceMicros()))
+        .reduce(Math.min(leastBeforeMicros, comparedSinceMicros), Math::min);
   }
 
   /** Lowers all times to that of a round which began when the clocks returned (rule A17). */

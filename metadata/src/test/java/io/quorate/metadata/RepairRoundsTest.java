@@ -11,6 +11,8 @@ import io.quorate.metadata.MetadataChange.RegisterNode;
 import io.quorate.metadata.RepairRound.Step;
 import io.quorate.metadata.codec.MetadataCodec;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -129,7 +131,13 @@ class RepairRoundsTest {
       begin((mayAllLack ? 4 : 5) * HOUR);
       change(
           new CloseRound(
-              rounds().newest().number(), A, Long.MAX_VALUE, 400, new TreeSet<>(), mayAllLack));
+              rounds().newest().number(),
+              A,
+              Long.MAX_VALUE,
+              400,
+              new TreeSet<>(),
+              mayAllLack,
+              new TreeMap<>()));
       close(B, 500);
       close(C, 500);
 
@@ -238,5 +246,42 @@ class RepairRoundsTest {
                 new BeginRound(rounds().newest().number(), 11 * HOUR, MARGIN, new TreeSet<>())))
         .as("one round at a time")
         .isInstanceOf(ChangeOutcome.Conflict.class);
+  }
+
+  @Test
+  void aBackdatedTableIsComparedFromItsOwnTimestamp() {
+    UUID table = new UUID(1, 1);
+    completeRound(HOUR);
+    begin(2 * HOUR);
+    change(
+        new CloseRound(
+            rounds().newest().number(),
+            A,
+            Long.MAX_VALUE,
+            400,
+            new TreeSet<>(),
+            false,
+            new TreeMap<>(Map.of(table, 1L))));
+    close(B, 500, C);
+    close(C, 500);
+
+    assertThat(compared(C)).isEqualTo(400);
+    assertThat(rounds().backdated().sinceMicros(table, compared(C))).isOne();
+    assertThat(rounds().backdated().sinceMicros(table, compared(A, B))).isEqualTo(Long.MAX_VALUE);
+  }
+
+  /** Otherwise a table whose timestamps always lag would need ever longer comparisons. */
+  @Test
+  void theEntriesOfATableAreBoundedAndTheNewestStayExact() {
+    UUID table = new UUID(1, 1);
+    BackdatedTables all = BackdatedTables.NONE;
+    for (long common = 100; common < 120; common++) {
+      all = all.with(Map.of(table, common - 50), common);
+    }
+
+    assertThat(all.byTable().get(table)).hasSize(4);
+    for (long common = 100; common < 120; common++) {
+      assertThat(all.sinceMicros(table, common)).isEqualTo(common < 117 ? 50 : common - 50);
+    }
   }
 }

@@ -82,6 +82,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             RareCasesTest.mistakes(),
             LostFilesTest.mistakes(),
             MovedNodesTest.mistakes(),
+            BackdatedWritesTest.mistakes(),
             WrongClockTest.mistakes(),
             EncryptedClusterTest.mistakes(),
             OldProposalsTest.mistakes(),

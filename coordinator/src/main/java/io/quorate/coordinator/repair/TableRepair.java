@@ -276,7 +276,11 @@ public final class TableRepair {
     last = Math.min(last, rounds.held(keyspace).lastTokenOfRange(first));
     boolean isSkipped = scope.kind != Kind.COMPLETE && rounds.skips(keyspace, first);
     long sinceMicros =
-        scope.onlyLacking() ? rounds.compareSince(keyspace, first, replicas) : Long.MIN_VALUE;
+        scope.onlyLacking()
+            ? rounds
+                .backdated()
+                .sinceMicros(scope.table, rounds.compareSince(keyspace, first, replicas))
+            : Long.MIN_VALUE;
     if (!isWanted || isSkipped || replicas.size() < 2 || sinceMicros == Long.MAX_VALUE) {
       done(new TokenRange(first, last), 0);
       return;

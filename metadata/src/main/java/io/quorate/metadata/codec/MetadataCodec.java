@@ -240,14 +240,7 @@ public final class MetadataCodec {
         out.writeLong(c.marginSeconds());
         out.writeUuids(c.absent());
       }
-      case MetadataChange.CloseRound c -> {
-        out.writeLong(c.round());
-        out.writeUuid(c.hostId());
-        out.writeLong(c.wallSeconds());
-        out.writeLong(c.leastMicros());
-        out.writeUuids(c.lacking());
-        out.writeBoolean(c.mayAllLack());
-      }
+      case MetadataChange.CloseRound c -> RoundsCodec.writeReport(out, c);
       case MetadataChange.LeaveOutOfRound c -> {
         out.writeLong(c.round());
         out.writeUuids(c.hosts());
@@ -323,14 +316,7 @@ public final class MetadataCodec {
       case 17 ->
           new MetadataChange.BeginRound(
               in.readLong(), in.readLong(), in.readLong(), in.readUuids());
-      case 18 ->
-          new MetadataChange.CloseRound(
-              in.readLong(),
-              in.readUuid(),
-              in.readLong(),
-              in.readLong(),
-              in.readUuids(),
-              in.readBoolean());
+      case 18 -> RoundsCodec.readReport(in);
       case 19 -> new MetadataChange.LeaveOutOfRound(in.readLong(), in.readUuids());
       case 20 -> new MetadataChange.EndComparison(in.readLong(), in.readUuid());
       case 22 -> new MetadataChange.CreateAs(in.readText(), readCreation(in));

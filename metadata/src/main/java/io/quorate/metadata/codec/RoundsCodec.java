@@ -1,6 +1,9 @@
 package io.quorate.metadata.codec;
 
+import io.quorate.metadata.BackdatedTables;
+import io.quorate.metadata.BackdatedTables.Backdating;
 import io.quorate.metadata.HeldRanges;
+import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.sstable.row.TokenRange;
@@ -18,6 +21,7 @@ import java.util.TreeMap;
  */
 final class RoundsCodec {
   private static final int IMPORTS = 1;
+  private static final int BACKDATED = 2;
 
   private RoundsCodec() {}
 
@@ -47,7 +51,49 @@ final class RoundsCodec {
       out.beginSection(IMPORTS);
       out.writeMap(rounds.imports(), MetadataOutput::writeUuid, MetadataOutput::writeLong);
     }
+    if (!rounds.backdated().byTable().isEmpty()) {
+      out.beginSection(BACKDATED);
+      out.writeMap(
+          rounds.backdated().byTable(),
+          MetadataOutput::writeUuid,
+          (to, all) -> to.writeList(all, RoundsCodec::writeBackdating));
+    }
     out.endRecord();
+  }
+
+  private static void writeBackdating(MetadataOutput out, Backdating each) throws IOException {
+    out.writeLong(each.leastMicros());
+    out.writeLong(each.commonMicros());
+  }
+
+  private static List<Backdating> readBackdatings(MetadataInput in) throws IOException {
+    return in.readList(from -> new Backdating(from.readLong(), from.readLong()));
+  }
+
+  static void writeReport(MetadataOutput out, CloseRound report) throws IOException {
+    out.writeLong(report.round());
+    out.writeUuid(report.hostId());
+    out.writeLong(report.wallSeconds());
+    out.writeLong(report.leastMicros());
+    out.writeUuids(report.lacking());
+    out.writeBoolean(report.mayAllLack());
+    if (!report.backdated().isEmpty()) {
+      out.beginSection(BACKDATED);
+      out.writeMap(report.backdated(), MetadataOutput::writeUuid, MetadataOutput::writeLong);
+    }
+  }
+
+  static CloseRound readReport(MetadataInput in) throws IOException {
+    return new CloseRound(
+        in.readLong(),
+        in.readUuid(),
+        in.readLong(),
+        in.readLong(),
+        in.readUuids(),
+        in.readBoolean(),
+        in.beginSection(BACKDATED)
+            ? in.readMap(MetadataInput::readUuid, MetadataInput::readLong)
+            : new TreeMap<>());
   }
 
   private static void writeAbsence(MetadataOutput out, RepairRounds.Absence absence)
@@ -95,7 +141,11 @@ final class RoundsCodec {
             in.readLong(),
             in.beginSection(IMPORTS)
                 ? in.readMap(MetadataInput::readUuid, MetadataInput::readLong)
-                : new TreeMap<>()));
+                : new TreeMap<>(),
+            in.beginSection(BACKDATED)
+                ? new BackdatedTables(
+                    in.readMap(MetadataInput::readUuid, RoundsCodec::readBackdatings))
+                : BackdatedTables.NONE));
   }
 
   private static RepairRound readRound(MetadataInput in) throws IOException {

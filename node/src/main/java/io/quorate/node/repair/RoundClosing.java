@@ -8,6 +8,7 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
@@ -18,7 +19,9 @@ import io.quorate.node.data.DataParts;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +55,9 @@ final class RoundClosing {
 
   /** A report names more lacking nodes only if they are at most half of the cluster. */
   private static final int MAX_NAMED_NODES = 16;
+
+  /** A report names at most this many tables, in 6 KB. The others lower its common timestamp. */
+  private static final int MAX_NAMED_TABLES = 256;
 
   private final NodeCore node;
   private final DataParts data;
@@ -223,9 +229,23 @@ final class RoundClosing {
    */
   private Procedure report(Map<UUID, Long> unrepaired) {
     ClusterMetadata metadata = node.metadata();
+    RepairRounds earlier = metadata.repairRounds();
+    // Timestamps from clocks are not much older than the last round.
+    long usualMicros =
+        TimeUnit.SECONDS.toMicros(earlier.equalSeconds() - earlier.newest().marginSeconds());
+    int mostNamed = metadata.features().contains(Feature.BACKDATED_TABLES) ? MAX_NAMED_TABLES : 0;
+    List<Map.Entry<UUID, Long>> oldestFirst =
+        unrepaired.entrySet().stream()
+            .filter(arrival -> metadata.table(arrival.getKey()) != null)
+            .sorted(Map.Entry.comparingByValue())
+            .toList();
+    SortedMap<UUID, Long> backdated = new TreeMap<>();
     long least = Long.MAX_VALUE;
-    for (Map.Entry<UUID, Long> arrival : unrepaired.entrySet()) {
-      if (metadata.table(arrival.getKey()) != null) {
+    for (Map.Entry<UUID, Long> arrival : oldestFirst) {
+      if (arrival.getValue() < usualMicros && backdated.size() < mostNamed) {
+        backdated.put(arrival.getKey(), arrival.getValue());
+        least = usualMicros;
+      } else {
         least = Math.min(least, arrival.getValue());
       }
     }
@@ -237,7 +257,8 @@ final class RoundClosing {
     if (mayAllLack) {
       lacking.retainAll(Set.of(node.hostId()));
     }
-    closed.accept(new CloseRound(round, node.hostId(), startSeconds, least, lacking, mayAllLack));
+    closed.accept(
+        new CloseRound(round, node.hostId(), startSeconds, least, lacking, mayAllLack, backdated));
     return NOTHING;
   }
 }
