@@ -25,4 +25,9 @@ public record BackupRequest(
   public BackupRequest acceptingGaps(boolean accepts) {
     return new BackupRequest(name, keyspace, table, isScheduled, accepts);
   }
+
+  /** Returns whether a schedule has asked for it, because no complete backup was possible. */
+  boolean isFallback() {
+    return isScheduled && acceptsGaps;
+  }
 }

@@ -369,7 +369,23 @@ final class BackupRules {
       oldestWithLogs = Math.max(oldestWithLogs, schedule.oldestWithLogs(kept, isRead, isByDate));
     }
     failure = null;
+    if (backup.request().isFallback()) {
+      retainFallbacks(isRead);
+      // That raises the alert, and lets the schedule try a complete backup soon.
+      fail(backup, "only a partial backup was possible, which is kept" + reasons(backup));
+    }
     end(true);
+  }
+
+  /** Partial backups displace no complete one, so a long outage needs a limit of its own. */
+  private void retainFallbacks(Predicate<KeptBackup> isRead) {
+    List<KeptBackup> surplus =
+        kept.reversed().stream()
+            .filter(each -> each.request().isFallback())
+            .skip(Math.max(1, schedule.keep()))
+            .filter(isRead.negate())
+            .toList();
+    kept = kept.stream().filter(each -> !surplus.contains(each)).toList();
   }
 
   private void fail(RunningBackup backup, String why) {

@@ -144,4 +144,12 @@ public record BackupState(
         && (wallSeconds >= dueSeconds
             || dueSeconds - wallSeconds > 2 * schedule.everySeconds() + 60);
   }
+
+  /** Returns whether the schedule has made a partial backup in the period of a wall time. */
+  public boolean hasPartialOfPeriod(long seconds) {
+    return kept.stream()
+        .anyMatch(each ->
+            each.request().isFallback()
+                && schedule.nextAfter(each.createdMillis() / 1_000) == schedule.nextAfter(seconds));
+  }
 }

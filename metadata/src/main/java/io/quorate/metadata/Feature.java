@@ -126,6 +126,9 @@ public final class Feature {
   /** A report for a repair round names the tables that have received old timestamps. */
   public static final String BACKDATED_TABLES = "backdated-tables";
 
+  /** A schedule makes a partial backup if too many nodes are down, and retains few of these. */
+  public static final String PARTIAL_SCHEDULES = "partial-schedules";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -159,6 +162,7 @@ public final class Feature {
                   CHANGE_FEED,
                   FEED_SERIES,
                   PAST_RINGS,
+                  PARTIAL_SCHEDULES,
                   BACKDATED_TABLES,
                   ABSENT_NEWCOMERS,
                   NAMED_STREAMS,

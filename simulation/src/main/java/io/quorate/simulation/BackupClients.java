@@ -261,6 +261,9 @@ final class BackupClients extends SimulatedBackups implements Actor {
 
   private void checkRows() {
     for (KeptBackup backup : state().kept()) {
+      if (backup.request().acceptsGaps()) {
+        continue; // it promises no row
+      }
       List<Integer> expected =
           acknowledged.subList(0, rowsBefore.getOrDefault(backup.createdMillis(), 0));
       List<Integer> missing = missingAfterRestore(backup.name(), expected);
@@ -274,7 +277,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   private void checkBatches(Simulation run) throws IOException {
     Exports folder = new BackupFolder(store(), "").exports();
     for (KeptBackup backup : state().kept()) {
-      if (backup.request().hasAllKeyspaces()) {
+      if (backup.request().hasAllKeyspaces() && !backup.request().acceptsGaps()) {
         String copy = "batches_" + backup.number();
         RestoreScope scope = new RestoreScope(KEYSPACE, null, copy, null);
         SimulatedRestore.run(cluster, backup.name(), scope, RestoreRequest.PresentRows.KEEP);

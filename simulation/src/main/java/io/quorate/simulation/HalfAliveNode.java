@@ -157,7 +157,7 @@ final class HalfAliveNode {
 
   private boolean hasBackupAfter(long number) {
     BackupState state = cluster.metadata().backups();
-    if (state.kept().stream().anyMatch(each -> each.number() > number)) {
+    if (state.kept().stream().anyMatch(each -> each.number() > number && each.isWhole())) {
       return true;
     }
     if (state.running() == null) {

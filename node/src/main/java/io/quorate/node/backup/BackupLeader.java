@@ -2,6 +2,7 @@ package io.quorate.node.backup;
 
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.RunningBackup.Step;
@@ -38,7 +39,7 @@ public final class BackupLeader implements NodeService {
   /** A node that has just started does not know yet which nodes are up. */
   private static final int WARM_UP_SECONDS = 10;
 
-  /** The time for which a backup that is due waits for enough nodes. Then it begins, and fails. */
+  /** The time for which a backup that is due waits for enough nodes. Then it saves what it can. */
   private static final int DUE_SECONDS = 60;
 
   private final NodeCore node;
@@ -94,9 +95,14 @@ public final class BackupLeader implements NodeService {
     if (dueSeconds > 0 && upSeconds > WARM_UP_SECONDS) {
       String name = SCHEDULED + NAME.format(Instant.ofEpochMilli(node.checkedClock().wallMillis()));
       BackupChange.Begin begin = begin(node, new BackupRequest(name, "", "", true, false));
-      if (dueSeconds > DUE_SECONDS
-          || metadata.backupGaps(begin.request(), begin.down()).isEmpty()) {
+      if (!hasGaps(metadata, begin.request(), begin.down())) {
         propose(begin);
+      } else if (dueSeconds > DUE_SECONDS) {
+        // The further attempts of a period fail at once, until a complete backup is possible.
+        boolean isPartial =
+            metadata.features().contains(Feature.PARTIAL_SCHEDULES)
+                && !metadata.backups().hasPartialOfPeriod(begin.wallMillis() / 1_000);
+        propose(begin(node, begin.request().acceptingGaps(isPartial)));
       }
     }
   }
