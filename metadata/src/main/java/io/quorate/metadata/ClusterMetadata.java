@@ -8,6 +8,7 @@ import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.LifetimeLimits;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.schema.ViewCost;
 import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.TokenRange;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -1206,5 +1208,17 @@ public final class ClusterMetadata {
       }
     }
     return false;
+  }
+
+  /**
+   * Returns whether a view deserves the warning of {@link ViewCost} at the size of this cluster.
+   */
+  public boolean isCostly(TableMetadata view) {
+    return !view.keys().isLocal()
+        && nodes().stream()
+            .collect(Collectors.groupingBy(NodeInfo::datacenter, Collectors.counting()))
+            .values()
+            .stream()
+            .anyMatch(count -> count >= ViewCost.MANY_NODES);
   }
 }

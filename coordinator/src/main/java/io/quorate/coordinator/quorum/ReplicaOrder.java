@@ -76,8 +76,29 @@ public final class ReplicaOrder {
               quorum.weight(replica) > 1
                   && peers.distance(replica) <= Peers.IN_DATACENTER
                   && (rank & (SLOW_AT_SCANS | SLOW | sickRank)) == 0;
-          return isFastInSeveralSets ? rank : rank + IN_ONE_SET;
+          rank += isFastInSeveralSets ? 0 : IN_ONE_SET;
+          return isScan
+              ? rank * quorum.targets().size() + placeOfRack(peers, replica, quorum.targets())
+              : rank;
         });
+  }
+
+  /**
+   * Counts the replicas whose racks are asked before that of a replica. The order is the same for
+   * all ranges, so a lookup at a quorum asks two racks of three. It begins at the rack of this
+   * node, so that all racks get the same load.
+   */
+  private static int placeOfRack(Peers peers, NodeInfo replica, List<NodeInfo> targets) {
+    Peers.Link own = peers.own();
+    String start = own == null ? "" : own.node().rack();
+    boolean wraps = replica.rack().compareTo(start) < 0;
+    int place = 0;
+    for (int i = 0; i < targets.size(); i++) {
+      String rack = targets.get(i).rack();
+      boolean isOnSameSide = (rack.compareTo(start) < 0) == wraps;
+      place += (isOnSameSide ? rack.compareTo(replica.rack()) < 0 : wraps) ? 1 : 0;
+    }
+    return place;
   }
 
   /**

@@ -20,6 +20,7 @@ import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableOptions;
+import io.quorate.metadata.schema.ViewCost;
 import io.quorate.metadata.schema.ViewMetadata;
 import io.quorate.metadata.schema.ViewRestriction;
 import io.quorate.protocol.ErrorCode;
@@ -86,7 +87,14 @@ final class ViewChanges {
     List<ViewMetadata> views = new ArrayList<>(table.viewDefinitions());
     views.add(define(create, table, schema, context, warnings));
     SchemaLimits.checkTableName(keyspaceName, name);
-    return changing(table, views, Change.CREATED, name);
+    PlannedChange planned = changing(table, views, Change.CREATED, name);
+    boolean isCostly =
+        table.withViews(views).views().stream()
+            .anyMatch(view -> view.name().equals(name) && schema.metadata().isCostly(view));
+    String warning = "Materialized view " + name + ": " + ViewCost.WARNING + ". " + ViewCost.REMEDY;
+    return isCostly
+        ? new PlannedChange(planned.change(), planned.told(), List.of(warning))
+        : planned;
   }
 
   private static void checkTable(TableMetadata table, String view) {

@@ -22,6 +22,8 @@ public record Remark(Kind kind, String subject, String text, String acceptedAs) 
     DIFFERS,
     /** The object has something {@link Hidden}. */
     HIDDEN,
+    /** The object is moved, but is much slower or less available in the target. */
+    COSTLY,
     /** The object is moved with a change. */
     CONVERTED,
     /** Anything else. */
@@ -29,7 +31,7 @@ public record Remark(Kind kind, String subject, String text, String acceptedAs) 
 
     /** Returns whether a migration succeeds only if its user accepts the remark by name. */
     public boolean needsAcceptance() {
-      return this == CANNOT_MOVE || this == DIFFERS || this == HIDDEN;
+      return this == CANNOT_MOVE || this == DIFFERS || this == HIDDEN || this == COSTLY;
     }
   }
 

@@ -499,6 +499,7 @@ public final class SchemaPlan {
         remarks.add(Remark.cannotMove(name, "the target has a table with the name of the view"));
       } else {
         count("view");
+        remarks.addAll(CostlyViews.remarks(source, name, target.facts()));
         TableDefinition wanted = new TableDefinition(view, columns.get(name), List.of());
         if (existing.containsKey(name)) {
           compareViews(wanted, existing.get(name));

@@ -9,6 +9,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.ViewCost;
 import io.quorate.node.api.CheckupAnswers.Checkup;
 import io.quorate.node.api.CheckupAnswers.NodeCheckup;
 import io.quorate.node.api.CheckupAnswers.NodeSizes;
@@ -182,6 +183,7 @@ public final class Checklist {
     list.checkTopology(metadata.members());
     list.checkSeeds(answers, metadata.members().size());
     list.checkKeyspaces(metadata);
+    list.checkViews(metadata);
     list.checkRoles(metadata);
     list.checkBackups(metadata.backups(), nowMillis);
     list.problems.forEach(each -> hosts.put(each, List.of()));
@@ -307,6 +309,21 @@ public final class Checklist {
         metadata.keyspaces().stream().filter(isFound).map(KeyspaceMetadata::name).toList();
     String subject = names.size() == 1 ? "keyspace " : "keyspaces ";
     addIf(!names.isEmpty(), name, subject + SomeNames.of(names) + ": " + what, next);
+  }
+
+  private void checkViews(ClusterMetadata metadata) {
+    List<String> names =
+        metadata.keyspaces().stream()
+            .flatMap(keyspace -> keyspace.tables().values().stream())
+            .flatMap(table -> table.views().stream())
+            .filter(metadata::isCostly)
+            .map(String::valueOf)
+            .toList();
+    addIf(
+        !names.isEmpty(),
+        "view-reads",
+        SomeNames.of(names) + ": " + ViewCost.WARNING,
+        ViewCost.REMEDY);
   }
 
   private void checkRoles(ClusterMetadata metadata) {

@@ -8,6 +8,7 @@ import io.quorate.migrate.files.SnapshotSchema;
 import io.quorate.migrate.files.SourceFiles;
 import io.quorate.migrate.schema.ClusterFacts;
 import io.quorate.migrate.schema.ClusterSchema;
+import io.quorate.migrate.schema.CostlyViews;
 import io.quorate.migrate.schema.Remark;
 import io.quorate.migrate.schema.TableDefinition;
 import io.quorate.migrate.schema.TargetChanges;
@@ -181,6 +182,8 @@ final class FileTables {
               .run(schemas(view).getLast().statementsOfView(view.toString()));
       if (remarks.isEmpty()) {
         migration.say(view + " is created from its schema.cql");
+        ClusterSchema created = ClusterSchema.read(target.catalog());
+        migration.remark(CostlyViews.remarks(created, view.toString(), created.facts()));
       }
       migration.remark(remarks);
     }

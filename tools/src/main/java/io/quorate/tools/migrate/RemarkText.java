@@ -41,7 +41,7 @@ final class RemarkText {
   }
 
   private static String text(Remark remark) {
-    return remark.kind() == Kind.HIDDEN
+    return remark.kind() == Kind.HIDDEN || remark.kind() == Kind.COSTLY
         ? remark.text() + " [" + remark.acceptedAs() + "]"
         : remark.text();
   }
@@ -52,6 +52,7 @@ final class RemarkText {
       case CANNOT_MOVE -> "cannot move:";
       case DIFFERS -> "differs:";
       case HIDDEN -> "cannot be seen:";
+      case COSTLY -> "costs more:";
       case CONVERTED -> "converted:";
       case NOTE -> "note:";
     };
