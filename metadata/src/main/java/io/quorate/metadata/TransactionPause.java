@@ -16,9 +16,9 @@ import java.util.UUID;
  * @param table empty for all tables of the keyspace
  * @param stepEpoch the epoch at which the step began. Reports name it, so late ones have no effect
  * @param awaited the nodes that have not completed the step
- * @param absent the nodes that were down, could not store, or had unreadable registers. They may
- *     have intents that no other node knows, so they take no part in the Paxos registers of these
- *     tables until the pause ends
+ * @param absent the nodes that were down, unable to store, sick and late, or had unreadable
+ *     registers. They may have intents that no other node knows, so they take no part in the Paxos
+ *     registers of these tables until the pause ends
  */
 public record TransactionPause(
     long number,

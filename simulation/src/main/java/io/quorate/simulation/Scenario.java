@@ -345,7 +345,7 @@ public enum Scenario {
   }
 
   private static Recipe withHalfAliveNode(Recipe recipe) {
-    boolean isDrawn = SimulatedWorld.stream(recipe.seed(), "half alive").nextInt(100) < 20;
+    boolean isDrawn = SimulatedWorld.stream(recipe.seed(), "half alive").nextInt(100) < 10;
     List<Ingredient> all = Combinations.both(recipe.ingredients(), List.of(Fault.HALF_ALIVE));
     return isDrawn && Combinations.objection(all) == null ? recipe.with(Fault.HALF_ALIVE) : recipe;
   }

@@ -6,6 +6,7 @@ import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
+import io.quorate.metadata.TransactionPause;
 import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.node.config.VoterPolicy;
 import io.quorate.node.core.RaftMetadataRing;
@@ -198,6 +199,27 @@ class HalfAliveTest {
     story.start(cluster.addHost());
     assertThat(cluster.metadata().missed().isEmpty()).isTrue();
     assertThat(story.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void aBackupEndsBesideADiskThatIsVerySlowButDoesNotHang() {
+    victim = story.last;
+    run(
+        "BEGIN TRANSACTION INSERT INTO k.t (k) VALUES (1); INSERT INTO k.t (k) VALUES (2); COMMIT TRANSACTION");
+    victim.slowSyncs(TimeUnit.SECONDS.toNanos(4));
+    write("INSERT INTO k.t (k, v) VALUES (%d, 1)", ROWS);
+    story.runFor(10);
+    backups.begin(via(), "b");
+    int pausedSeconds = 0;
+    for (int second = 0; second < 600 && backups.state().running() != null; second++) {
+      story.runFor(1);
+      pausedSeconds +=
+          cluster.metadata().transactions().pauses().stream().anyMatch(TransactionPause::isInForce)
+              ? 1
+              : 0;
+    }
+    assertThat(backups.state().kept()).hasSize(1);
+    assertThat(pausedSeconds).isLessThan(25);
   }
 
   private void harm(Harm harm) {

@@ -9,7 +9,9 @@ import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.MetadataChange.TransactionChange;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.TransactionPause;
 import io.quorate.metadata.schema.InternalTable;
@@ -34,8 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * This node's part in each {@link TransactionPause}. It reports when it has no intent or commit
  * record of the paused tables. On the leader of the metadata ring, it also leaves out the nodes
- * that are down, or cannot store the metadata, and ends a pause that lasts too long. So a pause
- * does not depend on the node that began it.
+ * that are down, stalled, or sick and late, and ends a pause that lasts too long. So a pause does
+ * not depend on the node that began it.
  *
  * <p>Owned by the first shard. Does nothing while there is no pause.
  */
@@ -218,7 +220,16 @@ public final class PauseMember implements NodeService {
       return node.offer(new TransactionChange.LeaveOut(number, down)).then(again);
     }
     log.warn("a pause of transactions is overdue; it has waited for {}", pause.awaited());
-    return node.offer(new TransactionChange.Expire(number)).then(again);
+    boolean awaitsSick =
+        !pause.awaited().isEmpty() && pause.awaited().stream().allMatch(this::isSick);
+    if (awaitsSick && pause.step() == TransactionPause.Step.DRAINING) {
+      // The other nodes drain again, and need time for their cuts.
+      return node.offer(new TransactionChange.LeaveOut(number, pause.awaited()))
+          .then(() -> watch(number, node.clock().nanos()));
+    }
+    return (awaitsSick ? leaveOutOfBackup(metadata, pause) : NOTHING)
+        .then(node.offer(new TransactionChange.Expire(number)))
+        .then(again);
   }
 
   /**
@@ -233,5 +244,31 @@ public final class PauseMember implements NodeService {
     return metadata.mayHaveIntents(pause)
         ? Math.min((backup.attempts() - 1) / 2, MAX_DOUBLINGS)
         : MAX_DOUBLINGS;
+  }
+
+  private boolean isSick(UUID host) {
+    NodeInfo member = node.metadata().member(host);
+    return member != null && node.internode().peers().isSick(member);
+  }
+
+  /** Lets a backup go on without the nodes that its pause awaits, unless it needs them. */
+  private Procedure leaveOutOfBackup(ClusterMetadata metadata, TransactionPause pause) {
+    RunningBackup backup = metadata.backups().running();
+    if (backup == null || backup.number() != pause.backup()) {
+      return NOTHING;
+    }
+    Set<UUID> without = new TreeSet<>(backup.leftOut().keySet());
+    without.addAll(pause.awaited());
+    without.addAll(pause.absent());
+    // A backup that accepts gaps would not notice that it needs a node.
+    if (backup.request().acceptsGaps()
+        || !metadata.backupGaps(backup.request(), without).isEmpty()) {
+      return NOTHING;
+    }
+    String why = "it is sick, and has not reached the cut in time";
+    return steps()
+        .forEach(
+            pause.awaited(),
+            host -> node.offer(new BackupChange.LeaveOut(backup.number(), host, why)));
   }
 }
