@@ -194,8 +194,20 @@ final class PageCoordination implements NamedRows.Listener {
       useTails();
     } else if (stragglers == null && !isFirst() && covers(this::isUsable)) {
       List<NodeInfo> late = awaited.stream().map(coverage.nodes()::get).toList();
-      stragglers = shard.schedule(replicas.bulkOverdueAfterNanos(late), this::useTails);
+      long sinceNanos = replicas.nowNanos();
+      stragglers =
+          shard.schedule(replicas.bulkOverdueAfterNanos(late), () -> giveUp(late, sinceNanos));
     }
+  }
+
+  /** The scan of this page must not wait for the same nodes again. */
+  private void giveUp(List<NodeInfo> late, long sinceNanos) {
+    for (NodeInfo node : late) {
+      if (awaited.contains(node.hostId()) && !replicas.isLocal(node)) {
+        replicas.internode().slowScanners().overdue(node, replicas.nowNanos(), sinceNanos);
+      }
+    }
+    useTails();
   }
 
   private boolean isUsable(UUID node) {
