@@ -102,7 +102,7 @@ final class BankRestores implements Actor {
   /** Returns the backups of all keyspaces, the newest first. */
   private static List<KeptBackup> kept(Simulation run) {
     return run.cluster.metadata().backups().kept().reversed().stream()
-        .filter(backup -> backup.request().hasAllKeyspaces())
+        .filter(backup -> backup.request().hasAllKeyspaces() && !backup.request().acceptsGaps())
         .toList();
   }
 

@@ -67,14 +67,19 @@ public final class Downtime implements NodeService, Membership.Listener {
 
   @Override
   public void start() {
+    node.ring().onNodes(_ -> node.shard().execute(this::forgetRemoved));
     node.ring().whenPublished(this::followMembers);
     node.worker().every(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS), this::tick);
   }
 
-  private void followMembers() {
+  /** A backup may still await a removed node. Its question then begins the count again. */
+  private void forgetRemoved() {
     ClusterMetadata metadata = node.metadata();
     all.forEach(each -> each.sinceMillis.keySet().removeIf(id -> metadata.member(id) == null));
-    metadata.members().forEach(member -> follow(member.hostId()));
+  }
+
+  private void followMembers() {
+    node.metadata().members().forEach(member -> follow(member.hostId()));
   }
 
   private void follow(UUID hostId) {
