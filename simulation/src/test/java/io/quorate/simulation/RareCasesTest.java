@@ -27,7 +27,7 @@ class RareCasesTest {
   @SuppressWarnings("ImmutableEnumChecker") // edits are immutable
   enum Case {
     /** An absent node is up just long enough to delete a row on two of its three replicas. */
-    ABSENT_COORDINATOR(new Edit("node.repair.RoundServices", "&& hasUnreported", "&& false")),
+    ABSENT_COORDINATOR(new Edit("node.repair.RoundServices", "&& hasUnreported", "&& !ON $")),
 
     /** A node deletes a row on two of its three replicas, and fails. */
     FAILED_COORDINATOR(new Edit("metadata.RoundRules", "unreported > 0", "false")),
