@@ -59,7 +59,7 @@ public final class NodeProcess {
   private static final Duration LAST_LINES = Duration.ofSeconds(5);
 
   /** The same for a node that has failed, whose other threads go on meanwhile. */
-  private static final Duration LAST_LINES_OF_FAILURE = Duration.ofSeconds(2);
+  private static final Duration LAST_LINES_OF_FAILURE = Duration.ofSeconds(1);
 
   private static final QueuedOutput OUT =
       QueuedOutput.to(new FileOutputStream(FileDescriptor.out), "stdout");

@@ -1,6 +1,7 @@
 package io.quorate.node.admin;
 
 import io.quorate.environment.Shard;
+import io.quorate.environment.TlsMode;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.core.NodeCore;
@@ -63,10 +64,15 @@ final class HealthApi {
       throw new IllegalArgumentException("'for' must be 'clients'");
     }
     String objection = whyNotServing();
+    // No node starts with an expired certificate, so a rolling restart must stop in any case.
+    boolean needsTls = user == null || node.config().security().tls().clients() == TlsMode.REQUIRED;
+    if (objection == null && needsTls && parts.tlsKeys().hasExpired()) {
+      objection = "the certificate has expired";
+    }
     if (objection != null || user != null) {
       reply.accept(verdict("ready", objection));
-    } else if (parts.tlsKeys().hasExpired()) {
-      reply.accept(verdict("ready", "the certificate has expired"));
+    } else if (!node.storesMetadata(node.hostId())) {
+      reply.accept(verdict("ready", "this node cannot store the metadata"));
     } else {
       node.shard().execute(() -> reachability.check(why -> reply.accept(verdict("ready", why))));
     }

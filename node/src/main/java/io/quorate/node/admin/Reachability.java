@@ -13,6 +13,8 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether the other nodes can rely on this one, so that the next node may be restarted.
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>This node reaches at least half of the nodes of its data centre, itself included. If that
  *       has fewer than three nodes, the whole cluster counts.
  *   <li>Since then, each other node has answered that it sees this node as up. Nodes that are down
- *       are awaited only for a while after the start.
+ *       are awaited only for a while.
  * </ol>
  *
  * <p>The second condition has to hold once. Otherwise one node that is half alive would make all
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Nothing is sent without a probe. Owned by the first shard.
  */
 final class Reachability {
+  private static final Logger log = LoggerFactory.getLogger(Reachability.class);
+
   private static final String ROUTE = "sees-as-up";
 
   /** A node may only seem down, because DNS caches have its old address for 30 seconds. */
@@ -39,21 +43,29 @@ final class Reachability {
 
   private final NodeCore node;
   private final ClusterRoutes cluster;
-  private final long startedNanos;
+
   private final Set<UUID> confirmed = new TreeSet<>();
   private final List<Consumer<@Nullable String>> probes = new ArrayList<>();
   private boolean wasConfirmedByAll;
+
+  /** The time since which probes have found the first condition true; null while it is false. */
+  private @Nullable Long reachesHalfNanos;
+
+  /** The awaited nodes, as the log has last named them. */
+  private List<String> logged = List.of();
 
   /** Adds a route, so it must be created before the messaging starts. */
   Reachability(NodeCore node, ClusterRoutes cluster) {
     this.node = node;
     this.cluster = cluster;
-    this.startedNanos = node.clock().nanos();
+
     cluster.addForNodes(
         ROUTE,
         AdminServer.json(request -> {
-          NodeInfo asking = node.metadata().member(UUID.fromString(request.required("node")));
-          return asking != null && reaches(asking);
+          UUID hostId = UUID.fromString(request.required("node"));
+          NodeInfo asking = node.metadata().member(hostId);
+          // With a full disk, this node does not learn of new nodes. It must not hold them up.
+          return asking == null ? node.isAlive(hostId) : reaches(asking);
         }));
   }
 
@@ -66,16 +78,20 @@ final class Reachability {
    * probes need no login.
    */
   void check(Consumer<@Nullable String> probe) {
-    Collection<NodeInfo> all = node.metadata().members();
+    Collection<NodeInfo> all = node.metadata().nodes(); // only the owners of ranges
     List<NodeInfo> local =
         all.stream().filter(each -> each.datacenter().equals(node.self().datacenter())).toList();
     Collection<NodeInfo> counted = local.size() < 3 ? all : local;
     long reached = counted.stream().filter(this::reaches).count();
     if (2 * reached < counted.size()) {
       confirmed.clear();
+      reachesHalfNanos = null;
       wasConfirmedByAll = false;
       probe.accept("this node reaches only " + reached + " of " + counted.size() + " nodes");
       return;
+    }
+    if (reachesHalfNanos == null) {
+      reachesHalfNanos = node.clock().nanos();
     }
     probes.add(probe);
     List<NodeInfo> awaited = awaited();
@@ -91,8 +107,9 @@ final class Reachability {
     if (wasConfirmedByAll) {
       return List.of();
     }
-    boolean awaitsDown = node.clock().nanos() - startedNanos < DOWN_GRACE_NANOS;
-    return node.metadata().members().stream()
+    boolean awaitsDown =
+        reachesHalfNanos == null || node.clock().nanos() - reachesHalfNanos < DOWN_GRACE_NANOS;
+    return node.metadata().nodes().stream()
         .filter(each -> !each.hostId().equals(node.hostId()) && !confirmed.contains(each.hostId()))
         .filter(each -> awaitsDown || node.isAlive(each.hostId()))
         .toList();
@@ -124,12 +141,16 @@ final class Reachability {
     if (probes.isEmpty()) {
       return;
     }
-    int missing = awaited().size();
-    wasConfirmedByAll = missing == 0;
+    List<String> missing = awaited().stream().map(each -> each.internode().brief()).toList();
+    wasConfirmedByAll = missing.isEmpty();
+    if (!wasConfirmedByAll && !missing.equals(logged)) {
+      log.info("not ready until these nodes reach this node: {}", String.join(", ", missing));
+    }
+    logged = missing;
     String objection =
         wasConfirmedByAll
             ? null
-            : "waiting for " + missing + " of the other nodes to reach this node";
+            : "waiting for " + missing.size() + " of the other nodes to reach this node";
     List<Consumer<@Nullable String>> answered = List.copyOf(probes);
     probes.clear();
     answered.forEach(probe -> probe.accept(objection));

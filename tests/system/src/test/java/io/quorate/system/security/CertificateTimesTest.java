@@ -107,7 +107,7 @@ class CertificateTimesTest {
     issue(1, Duration.ofDays(365));
     issue(2, Duration.ofDays(365));
     String settings =
-        "tls_certificate_file: node.crt\ntls_key_file: node.key\ntls_ca_file: ../ca.crt";
+        "tls_certificate_file: node.crt\ntls_key_file: node.key\ntls_ca_file: ../ca.crt\nclient_tls: required";
     SessionBuilder driver =
         Clients.builder()
             .contactPoint(subnet.address(1))
@@ -127,6 +127,11 @@ class CertificateTimesTest {
       TestTimeout.await()
           .until(() -> readiness(1).equals("not ready: the certificate has expired"));
       session.execute(write); // open connections stay
+      assertThat(
+              Clients.admin(subnet.address(1))
+                  .ask("GET", "/health/ready", Map.of("for", "clients"))
+                  .isOk())
+          .isFalse();
       assertThat(cluster.tool(0, "info")).contains("expired");
       assertThatThrownBy(driver::build)
           .hasMessageContaining("its certificate is not valid at this time");

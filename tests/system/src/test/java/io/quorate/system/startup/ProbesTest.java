@@ -88,6 +88,10 @@ class ProbesTest {
       cluster.kill(3);
       cluster.start(1).start(3);
       awaitReadiness(3, "not ready: waiting for 1 of the other nodes to reach this node");
+      awaitReadiness(1, "not ready: waiting for 1 of the other nodes to reach this node");
+      TestTimeout.await()
+          .until(() ->
+              cluster.forkedNode(3).output().contains("reach this node: " + cluster.address(2)));
       cluster.running().forEach(node -> awaitReadiness(node, "ready"));
     }
   }
