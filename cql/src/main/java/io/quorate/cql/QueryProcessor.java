@@ -423,6 +423,13 @@ public final class QueryProcessor {
     return new ExecutionContext(services, client, access, parameters, answer);
   }
 
+  /** A read may find its rows on this node, but the permission for it may have been revoked. */
+  private boolean needsPresentMetadata(PlannedStatement statement) {
+    return statement.subject() != ExecutedStatement.Subject.OTHER
+        && !(statement.plan() instanceof Plan.Read
+            && coordinator.metadata().roles().all().isEmpty());
+  }
+
   private void run(
       PlannedStatement statement,
       QueryParameters given,
@@ -430,8 +437,7 @@ public final class QueryProcessor {
       ClientState client,
       ResponseReceiver answer) {
     answer.executes(statement);
-    if (!(statement.plan() instanceof Plan.Read || statement.plan() instanceof Plan.ReadVirtual)
-        && statement.subject() != ExecutedStatement.Subject.OTHER) {
+    if (coordinator.isLeftBehind() && needsPresentMetadata(statement)) {
       refuseIfLeftBehind();
     }
     BoundValues ofClient = checked(statement, given.values());

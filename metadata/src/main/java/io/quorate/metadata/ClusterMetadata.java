@@ -412,7 +412,7 @@ public final class ClusterMetadata {
   }
 
   /**
-   * Returns whether the future ranges of a newcomer take writes at a quorum while some nodes are
+   * Returns false if the join of a newcomer makes writes at a quorum fail while some nodes are
    * down.
    */
   public boolean takesWrites(Transition joining, UUID newcomer, Predicate<UUID> isDown) {

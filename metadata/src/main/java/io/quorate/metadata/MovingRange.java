@@ -153,14 +153,20 @@ record MovingRange(
     return true;
   }
 
-  /** Returns false if a node is a new replica, and these lack a QUORUM or its LOCAL_QUORUM. */
+  /**
+   * Returns false if a node is a new replica, and the new replicas lack a QUORUM or its
+   * LOCAL_QUORUM that the old ones have.
+   */
   boolean takesWrites(UUID hostId, Predicate<UUID> isDown) {
     Predicate<UUID> counts = id -> !isDown.test(id) && !lacking.contains(id);
+    Predicate<List<NodeInfo>> isQuorate =
+        some -> some.stream().map(NodeInfo::hostId).filter(counts).count() > some.size() / 2;
     return next.stream()
         .filter(node -> node.hostId().equals(hostId))
-        .flatMap(node -> Stream.of(next, in(node.datacenter(), next)))
-        .allMatch(
-            some -> some.stream().map(NodeInfo::hostId).filter(counts).count() > some.size() / 2);
+        .map(NodeInfo::datacenter)
+        .allMatch(near ->
+            (isQuorate.test(next) || !isQuorate.test(old))
+                && (isQuorate.test(in(near, next)) || !isQuorate.test(in(near, old))));
   }
 
   /** One of two replicas is enough too, because each quorum contains it. */

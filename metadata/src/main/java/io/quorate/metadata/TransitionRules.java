@@ -357,7 +357,7 @@ final class TransitionRules {
   }
 
   /**
-   * Returns whether the future ranges of a newcomer take writes at a quorum while some nodes are
+   * Returns false if the join of a newcomer makes writes at a quorum fail while some nodes are
    * down.
    */
   boolean takesWrites(Transition joining, UUID newcomer, Predicate<UUID> isDown) {

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.RestoreRequest;
@@ -62,8 +63,8 @@ class HalfAliveTest {
   static PlantedMistake mistake() {
     List<Long> seeds =
         LongStream.iterate(1, seed -> seed + 1)
-            .filter(seed -> Scenario.SWARM.recipe(seed).has(Fault.HALF_ALIVE))
-            .limit(3)
+            .filter(seed -> isSmallAndHalfAlive(Scenario.SWARM.recipe(seed)))
+            .limit(1)
             .boxed()
             .toList();
     return new PlantedMistake(
@@ -220,6 +221,55 @@ class HalfAliveTest {
     }
     assertThat(backups.state().kept()).hasSize(1);
     assertThat(pausedSeconds).isLessThan(25);
+  }
+
+  @Test
+  void aNodeThatCannotTruncateHoldsUpNoChangeOfRolesAndRefusesItsClients() {
+    run("CREATE ROLE reader");
+    write("INSERT INTO k.t (k, v) VALUES (%d, 1)", ROWS);
+    harm(Harm.NO_FLUSH);
+    assertThat(story.ask(via(), QueryParameters.of(ConsistencyLevel.ALL), "TRUNCATE k.t"))
+        .isInstanceOf(Response.Failure.class);
+    story.runFor(60);
+
+    run("DROP ROLE reader");
+
+    for (int key = 0; key < ROWS; key++) {
+      assertThat(
+              story
+                  .ask(
+                      victim,
+                      QueryParameters.of(ConsistencyLevel.ONE),
+                      "SELECT v FROM k.t WHERE k = " + key)
+                  .toString())
+          .contains("outdated metadata");
+    }
+    victim.disk().heal();
+    story.await(() -> cluster.node(victim).core().storesRows(id(victim)));
+    story.run(victim, ConsistencyLevel.QUORUM, "SELECT * FROM k.t");
+  }
+
+  @Test
+  @Tag("soak")
+  void roundsGoOnBesideAFirstNodeThatHearsNothingOfThem() {
+    RoundsCluster nodes = new RoundsCluster(3, 1, 4);
+    String deaf = nodes.cluster.hostOf(nodes.metadata().nodes().iterator().next());
+    nodes.messages.lose((from, to, message) ->
+        LostMessages.asks(message, Verb.RAFT) && (deaf.equals(from) || deaf.equals(to)));
+    long compared = nodes.metadata().repairRounds().compared();
+
+    nodes.world.runFor(TimeUnit.MINUTES.toNanos(21));
+
+    assertThat(nodes.cluster.metadata().repairRounds().compared()).isGreaterThan(compared);
+  }
+
+  /** A run that waits in vain lasts for minutes of simulated time. */
+  private static boolean isSmallAndHalfAlive(Recipe recipe) {
+    return recipe.has(Fault.HALF_ALIVE)
+        && recipe.nodes() == 3
+        && recipe.all(Workload.class).size() <= 2
+        && !recipe.has(
+            Setting.MANY_SHARDS, Setting.TWO_DATACENTERS, Setting.LONG_TIME_LIMITS, Fault.OPERATOR);
   }
 
   private void harm(Harm harm) {

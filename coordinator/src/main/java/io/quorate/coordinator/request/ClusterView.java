@@ -29,7 +29,10 @@ public interface ClusterView {
   /** Returns whether a node is considered alive. */
   boolean isAlive(UUID hostId);
 
-  /** Returns whether replicas demand newer metadata, which this node cannot store. */
+  /**
+   * Returns whether replicas or changes of roles demand newer metadata, which this node cannot
+   * store.
+   */
   boolean isLeftBehind();
 
   /** Returns whether all SSTables of a table on this node have an index. */

@@ -89,7 +89,12 @@ final class HealthApi {
       return "the disk is hanging";
     }
     String refusal = node.engine().status().writeRefusal();
-    return refusal == null ? null : "writes are refused: " + refusal;
+    if (refusal != null) {
+      return "writes are refused: " + refusal;
+    }
+    return parts.data().coordinator().isLeftBehind()
+        ? "this node cannot store the present metadata"
+        : null;
   }
 
   /**

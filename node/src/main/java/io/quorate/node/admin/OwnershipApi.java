@@ -368,6 +368,11 @@ final class OwnershipApi {
       throw new IllegalArgumentException(dead.internode() + ": no change is waiting for this node");
     }
     Transition now = named(metadata, waiting, request.parameter("change"));
+    if (now.isOf(dead.hostId()) && node.storesRows(dead.hostId())) {
+      // A node that leaves would lose its hints.
+      reply.accept(Reply.error(409, dead.internode() + " works, and this is its own change"));
+      return;
+    }
 
     change(
         new MetadataChange.LeaveOutOfTransition(now.number(), dead.hostId()),

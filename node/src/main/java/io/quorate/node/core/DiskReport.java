@@ -24,9 +24,14 @@ public final class DiskReport implements NodeService {
   /** A full disk may take one write between two failures. That must not end the downtime. */
   private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** New metadata may wait for a flush, which takes long on a slow disk. */
+  private static final long PUBLISH_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private final NodeCore node;
   private Storage reported = Storage.WORKING;
   private long seenNanos;
+  private long publishedEpoch;
+  private long publishedNanos;
 
   public DiskReport(NodeCore node) {
     this.node = node;
@@ -59,18 +64,41 @@ public final class DiskReport implements NodeService {
       node.internode().peers().report(node.hostId(), troubleOf(found));
       node.membership().updateSelf(own -> own.withStorage(found));
     }
+    if (found == Storage.STALLED && mayMissRevocations()) {
+      node.internode().refusedAsStale(publishedEpoch + 1);
+    }
+  }
+
+  /** A change of roles does not wait for a stalled node, so that node must refuse its clients. */
+  private boolean mayMissRevocations() {
+    return !node.metadata().roles().all().isEmpty()
+        && node.membership().members().stream()
+            .anyMatch(each -> each.metadataEpoch() > publishedEpoch);
+  }
+
+  /** Returns for how long this node has been unable to use newer metadata that it has stored. */
+  private long unpublishedNanos() {
+    long epoch = node.metadata().epoch();
+    long now = node.clock().nanos();
+    if (epoch != publishedEpoch
+        || epoch == node.ring().ordered().epoch()
+        || !node.life().isNormal()) {
+      publishedEpoch = epoch;
+      publishedNanos = now;
+    }
+    return now - publishedNanos;
   }
 
   private Storage examine() {
     RaftNode raft = node.ring().raft();
     EngineStatus engine = node.engine().status();
-    if (raft.status().failure() != null
+    boolean refusesRows = engine.writeRefusal() != null || engine.flushFailure() != null;
+    if (unpublishedNanos() >= PUBLISH_NANOS
+        || raft.status().failure() != null
         || raft.pendingWriteNanos() >= HANG_NANOS + 2 * raft.writeNanos()
         || engine.isDiskHanging()) {
       return Storage.STALLED;
     }
-    return engine.writeRefusal() != null || engine.flushFailure() != null
-        ? Storage.REFUSES_ROWS
-        : Storage.WORKING;
+    return refusesRows ? Storage.REFUSES_ROWS : Storage.WORKING;
   }
 }

@@ -79,6 +79,10 @@ public final class NextChange {
 
   /** Returns whether a node is down, or cannot store what changes of ownership ask of it. */
   public static boolean countsAsDown(NodeCore node, UUID hostId) {
+    if (node.metadata().newcomers().values().stream()
+        .anyMatch(each -> hostId.equals(each.replaced()))) {
+      return !node.isAlive(hostId); // its replacement waits for its end
+    }
     return hasToFetch(node.metadata(), hostId)
         ? !node.storesRows(hostId)
         : !node.storesMetadata(hostId);

@@ -373,9 +373,7 @@ public final class RoundMember implements NodeService {
         services.leaveRound();
       }
     }
-    if (closing != null && now - stepSinceNanos >= lateNanos()) {
-      services.leaveRound(); // it is stuck for a reason that its disk does not show
-    }
+
     if (newest.step() != RepairRound.Step.DONE) {
       leaveOutLate(metadata, now);
     } else if (isDue(metadata, now)) {
@@ -417,7 +415,7 @@ public final class RoundMember implements NodeService {
     isNeeded &=
         node.storesRows(node.hostId()) && !metadata.missed().nodes().contains(node.hostId());
     return rested >= (isNeeded ? Math.min(pause, intervalNanos) : intervalNanos)
-        && (isNeeded || isFirst);
+        && (isNeeded || isFirst || rested >= lateNanos());
   }
 
   /**
@@ -444,7 +442,10 @@ public final class RoundMember implements NodeService {
   private void leaveOutLate(ClusterMetadata metadata, long now) {
     RepairRound newest = metadata.repairRounds().newest();
 
-    if (!isFirst(metadata) || now - stepSinceNanos < services.graceNanos()) {
+    // A node may be stuck without knowing it, and may even be the first one.
+    boolean isStuck =
+        newest.step() == RepairRound.Step.CLOSING && now - stepSinceNanos >= lateNanos();
+    if (!(isFirst(metadata) || isStuck) || now - stepSinceNanos < services.graceNanos()) {
       return;
     }
     SortedSet<UUID> present = new TreeSet<>();
@@ -455,7 +456,7 @@ public final class RoundMember implements NodeService {
         continue;
       }
       present.add(host);
-      if (downtime.isAtLeast(host, services.graceNanos())) {
+      if (downtime.isAtLeast(host, services.graceNanos()) || (isStuck && newest.awaits(host))) {
         late.add(host);
       }
     }
