@@ -93,21 +93,24 @@ public interface Messaging {
       Endpoint listen,
       Endpoint advertised,
       TlsMode tls,
-      RivalListener rivals) {
+      Refusals refusals) {
     /** The identity of a node that never moves, in a cluster without an ID. */
     public Identity(String cluster, UUID hostId, Endpoint address, TlsMode tls) {
-      this(cluster, () -> null, hostId, 0, address, address, tls, (_, _) -> {});
+      this(cluster, () -> null, hostId, 0, address, address, tls, new Refusals() {});
     }
   }
 
-  /** Learns that a peer refuses this process, because it knows another one with its host ID. */
-  interface RivalListener {
+  /** Learns of refused connections. Called on any thread; must not block. */
+  interface Refusals {
     /**
-     * Called on any thread. Must not block.
+     * A peer refuses this process, because it knows another one with its host ID.
      *
      * @param isRunning whether the other process has answered since; otherwise it may have ended
      */
-    void reported(Endpoint peer, boolean isRunning);
+    default void hasRival(Endpoint peer, boolean isRunning) {}
+
+    /** A peer has expected another node at this address. */
+    default void mistakenBy(Endpoint peer) {}
   }
 
   /** Receives messages. */

@@ -34,7 +34,7 @@
  * retries pause by a {@link io.quorate.environment.Backoff}, and all limits of bytes a second are a
  * {@link io.quorate.environment.Throttle}. Background work gets its pauses from the {@link
  * io.quorate.environment.Pacer}, and over long distances keeps a {@link
- * io.quorate.environment.CongestionWindow} of requests in flight.
+ * io.quorate.environment.connections.CongestionWindow} of requests in flight.
  *
  * <p>There are two implementations, and the same node runs on both. {@code environment.real} uses
  * Netty and NIO. {@code environment.simulated} runs any number of hosts in one thread, on virtual

@@ -28,7 +28,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +96,7 @@ final class GossipCore {
   private final Set<Endpoint> seeds = new TreeSet<>();
 
   /** Known addresses of nodes, from a source other than gossip. */
-  private List<Endpoint> contacts = List.of();
+  private List<NodeAddress> contacts = List.of();
 
   private final SequencedMap<UUID, PeerState> peers = new LinkedHashMap<>();
 
@@ -168,8 +167,13 @@ final class GossipCore {
   }
 
   /** Replaces the known addresses of nodes that may never have sent a message. */
-  void contacts(List<Endpoint> endpoints) {
-    contacts = endpoints;
+  void contacts(List<NodeAddress> nodes) {
+    contacts = nodes;
+  }
+
+  /** Begins an exchange with whichever node has an address. */
+  void greet(Endpoint address) {
+    send(NodeAddress.anyAt(address), new Syn(sender(), digests()));
   }
 
   void roundTrips(ToLongFunction<UUID> nanos) {
@@ -320,13 +324,11 @@ final class GossipCore {
     lastRoundNanos = nowNanos;
     self.heartbeat++;
     List<NodeAddress> up = new ArrayList<>();
-    List<Member> down = new ArrayList<>();
+    List<NodeAddress> down = new ArrayList<>();
     for (PeerState peer : peers.values()) {
       Member member = peer.member();
-      if (member != null && peer.isUp()) {
-        up.add(member.address());
-      } else if (member != null) {
-        down.add(member);
+      if (member != null) {
+        (peer.isUp() ? up : down).add(member.address());
       }
     }
     Syn syn = new Syn(sender(), digests());
@@ -335,9 +337,7 @@ final class GossipCore {
     // Sometimes contact a member that is down, because it may be back. The chance rises with their
     // number.
     if (!down.isEmpty() && random.nextInt(upCount + 1) < down.size()) {
-      Member member = down.get(random.nextInt(down.size()));
-      send(member.address(), syn);
-      send(NodeAddress.anyAt(member.endpoint()), syn); // a new node there may know no seed
+      sendToSome(down, 1, syn);
     }
     // An address without a live member may lead to another partition of the cluster.
     if (upCount == 0) {
@@ -346,20 +346,20 @@ final class GossipCore {
       others.removeIf(other -> seeds.contains(other.endpoint()));
       sendToSome(others, MAX_ASKED_CONTACTS, syn);
     } else if (random.nextInt(upCount + 1) == 0) {
-      Set<Endpoint> all = new TreeSet<>(seeds);
-      all.addAll(contacts);
+      List<NodeAddress> all = new ArrayList<>(contacts);
+      all.removeIf(contact -> seeds.contains(contact.endpoint()));
+      seeds.forEach(seed -> all.add(NodeAddress.anyAt(seed)));
       sendToSome(unheard(all), 1, syn);
     }
   }
 
   /** Returns the addresses at which no member is up. */
-  private List<NodeAddress> unheard(Collection<Endpoint> addresses) {
-    List<Endpoint> unheard = new ArrayList<>(addresses);
-    unheard.remove(selfMember().endpoint());
-    unheard.removeIf(address -> peersAt(address).stream().anyMatch(PeerState::isUp));
-    return unheard.stream()
-        .map(NodeAddress::anyAt)
-        .collect(Collectors.toCollection(ArrayList::new));
+  private List<NodeAddress> unheard(List<NodeAddress> addresses) {
+    List<NodeAddress> unheard = new ArrayList<>(addresses);
+    unheard.removeIf(address ->
+        address.endpoint().equals(selfMember().endpoint())
+            || peersAt(address.endpoint()).stream().anyMatch(PeerState::isUp));
+    return unheard;
   }
 
   /** Sends a message to random candidates, and removes them from the list. */

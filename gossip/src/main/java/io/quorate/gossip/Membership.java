@@ -146,9 +146,19 @@ public final class Membership {
    * Replaces the known addresses of nodes. They are needed when all configured seeds are gone after
    * a restart.
    */
-  public void contacts(Collection<Endpoint> endpoints) {
-    List<Endpoint> known = List.copyOf(endpoints);
+  public void contacts(Collection<NodeAddress> nodes) {
+    List<NodeAddress> known = List.copyOf(nodes);
     onShard(() -> core.contacts(known));
+  }
+
+  /** Gossips once with the node at an address. */
+  public void greet(Endpoint address) {
+    onShard(() -> {
+      if (isRunning) {
+        core.greet(address);
+        flush();
+      }
+    });
   }
 
   /** Handles a message. Malformed messages are logged and dropped. */

@@ -195,7 +195,8 @@ class MembershipTest {
     Node restarted = node(nodes, 3);
     restarted.host.kill();
     restarted.reboot();
-    restarted.membership.contacts(nodes.values().stream().map(node -> node.endpoint).toList());
+    restarted.membership.contacts(
+        nodes.values().stream().map(node -> NodeAddress.anyAt(node.endpoint)).toList());
     world.runFor(50 * MILLI);
     assertThat(allSeeAll(nodes)).isTrue();
     assertThat(node(nodes, count).story).containsExactly("down n3", "up n3");

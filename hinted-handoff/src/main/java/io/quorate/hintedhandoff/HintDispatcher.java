@@ -1,9 +1,9 @@
 package io.quorate.hintedhandoff;
 
-import io.quorate.environment.CongestionWindow;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
 import io.quorate.environment.Timer;
+import io.quorate.environment.connections.CongestionWindow;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

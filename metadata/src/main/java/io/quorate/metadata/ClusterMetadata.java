@@ -343,6 +343,11 @@ public final class ClusterMetadata {
             .orElse(null);
   }
 
+  /** Returns whether a node and its replacement have one name in the metadata ring, as in 0.3.0. */
+  public boolean hasSharedRaftName() {
+    return members().stream().map(NodeInfo::raftName).distinct().count() < members.size();
+  }
+
   /** Returns the random ID of this cluster; null without {@link Feature#HOST_IDS}. */
   public @Nullable UUID clusterId() {
     return clusterId;

@@ -207,7 +207,7 @@ public record Topology(
         other -> other.hostId().equals(node.hostId()) || samePlace.contains(other.hostId()));
     // A node that keeps its Raft name may take any address. For a new node, the address of another
     // one is the sign of a lost disk.
-    NodeInfo known = nodes.get(node.hostId());
+    NodeInfo known = members().get(node.hostId());
     boolean keepsName = known != null && known.raftName().equals(node.raftName());
     for (NodeInfo other : members().values()) {
       if (!keepsName && other.internode().equals(node.internode()) && others.contains(other)) {

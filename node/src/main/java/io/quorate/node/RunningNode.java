@@ -163,7 +163,7 @@ public final class RunningNode {
 
   /** Gives gossip the addresses of the other nodes, and forgets the nodes that were removed. */
   private void followNodes(ClusterMetadata metadata) {
-    node.membership().contacts(metadata.nodes().stream().map(NodeInfo::internode).toList());
+    node.membership().contacts(metadata.nodes().stream().map(NodeInfo::address).toList());
     for (UUID gone : metadata.removed()) {
       if (!gone.equals(node.hostId()) && forgotten.add(gone)) {
         node.membership().forget(gone);

@@ -719,6 +719,9 @@ public class RaftCore {
     if (hasLedAlone()) {
       log.commitTo(log.persisted());
     }
+    if (role == RaftRole.LEARNER && leader == null) {
+      electionElapsedTicks = config.electionTicks() - 1;
+    }
   }
 
   private void becomeFollower(long newTerm, @Nullable PeerId newLeader) {

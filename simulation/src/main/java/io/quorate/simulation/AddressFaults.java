@@ -6,6 +6,7 @@ import io.quorate.environment.connections.Heartbeats;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedLinks;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.model.RandomQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ final class AddressFaults {
    */
   void move(boolean haveNames, Randomness random) {
     List<SimulatedHost> victims = new ArrayList<>(cluster.hosts());
-    victims.removeIf(host -> !cluster.serves(host) || !run.faults.nodes.isWanted(host));
+    victims.removeIf(host -> !host.isUp() || !run.faults.nodes.isWanted(host));
     int count = RandomQuery.any(List.of(1, 2, 2, 2, victims.size()), random);
     while (victims.size() > count) {
       victims.remove(random.nextInt(victims.size()));
@@ -50,7 +51,7 @@ final class AddressFaults {
       SimulatedHost host = victims.get(i);
       boolean isFresh = areAllFresh || (i == victims.size() - 1 && !isCircle);
       String address = isFresh ? cluster.freshAddress() : old.get((i + 1) % old.size());
-      run.faults.nodes.interruptPower(host, 100 + random.nextInt(1_500));
+      run.faults.nodes.reboot(host, 100 + random.nextInt(1_500));
       run.story.count("address_changes");
       run.story.tell(host.name() + " gets the address " + address);
       cluster.move(host, address, haveNames ? staleName(host, old.get(i), random) : address);

@@ -22,6 +22,7 @@ import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.cluster.SnapshotImports;
 import io.quorate.simulation.cluster.Story;
+import io.quorate.simulation.model.RandomQuery;
 import io.quorate.sstable.snapshot.Exports;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -12,6 +12,7 @@ import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.restore.RestoreSource;
 import io.quorate.simulation.cluster.LoggedBatches;
 import io.quorate.simulation.cluster.SimulatedRestore;
+import io.quorate.simulation.model.RandomQuery;
 import io.quorate.sstable.snapshot.Exports;
 import java.io.IOException;
 import java.time.Instant;

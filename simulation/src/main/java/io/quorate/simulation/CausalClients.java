@@ -9,6 +9,7 @@ import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Operation;
 import io.quorate.simulation.model.History.Outcome;
+import io.quorate.simulation.model.RandomQuery;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -25,6 +25,7 @@ import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.ElleHistory;
+import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.RecordedOperation;
 import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.ReadLimits;

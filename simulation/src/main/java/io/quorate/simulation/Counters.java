@@ -14,6 +14,7 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.model.RandomQuery;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowReader;

@@ -13,6 +13,7 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SmallRows;
 import io.quorate.simulation.cluster.Story;
 import io.quorate.simulation.cluster.TimesToLive;
+import io.quorate.simulation.model.RandomQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

@@ -4,6 +4,7 @@ import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.simulation.cluster.Operator;
 import io.quorate.simulation.cluster.SnapshotImports;
+import io.quorate.simulation.model.RandomQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -19,6 +19,7 @@ import io.quorate.simulation.FeedTable.Cell;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.CellVersions.Proof;
+import io.quorate.simulation.model.RandomQuery;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

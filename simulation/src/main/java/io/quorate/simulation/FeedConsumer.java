@@ -14,6 +14,7 @@ import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.model.CellVersions;
 import io.quorate.simulation.model.CellVersions.Proof;
+import io.quorate.simulation.model.RandomQuery;
 import io.quorate.sstable.row.TokenRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

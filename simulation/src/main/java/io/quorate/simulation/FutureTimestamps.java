@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.environment.Randomness;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.model.RandomQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

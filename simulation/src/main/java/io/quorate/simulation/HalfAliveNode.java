@@ -9,6 +9,7 @@ import io.quorate.metadata.BackupState;
 import io.quorate.metadata.Transition;
 import io.quorate.node.backup.BackupControl;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.model.RandomQuery;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;

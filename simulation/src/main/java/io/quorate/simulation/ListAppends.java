@@ -10,6 +10,7 @@ import io.quorate.simulation.model.AppendHistory;
 import io.quorate.simulation.model.AppendHistory.ListKey;
 import io.quorate.simulation.model.AppendHistory.Request;
 import io.quorate.simulation.model.ElleHistory;
+import io.quorate.simulation.model.RandomQuery;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -14,6 +14,7 @@ import io.quorate.node.RunningNode;
 import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.RecordedOperation;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,6 +12,7 @@ import io.quorate.node.RunningNode;
 import io.quorate.simulation.cluster.MessageTap;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.StalledFetches;
+import io.quorate.simulation.model.RandomQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

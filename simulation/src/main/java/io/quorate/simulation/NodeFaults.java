@@ -77,11 +77,15 @@ final class NodeFaults {
 
   void interruptPower(SimulatedHost victim, int millis) {
     if (cluster.serves(victim)) {
-      story.count("crashes");
-      story.tell(victim.name() + " loses power");
-      victim.crash();
-      run.faults.endAfter(millis, () -> restart(victim));
+      reboot(victim, millis);
     }
+  }
+
+  void reboot(SimulatedHost victim, int millis) {
+    story.count("crashes");
+    story.tell(victim.name() + " loses power");
+    victim.crash();
+    run.faults.endAfter(millis, () -> restart(victim));
   }
 
   /**

@@ -11,6 +11,7 @@ import io.quorate.simulation.cluster.Operator;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
+import io.quorate.simulation.model.RandomQuery;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -6,6 +6,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.model.ModelQuery;
+import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.TableModel;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,18 +19,11 @@ import java.util.stream.IntStream;
  * Clients that query a table, and create and drop its indexes or views. Each answer is compared
  * with a full scan of a {@link TableModel}. After the faults, all indexes must become usable.
  */
-final class QueryClients<S extends QueryClients.Searched> extends ModelClients {
+final class QueryClients<S extends ModelQuery.Searched> extends ModelClients {
   private static final int READERS = 6;
 
   /** An answer with more pages does not end. */
   private static final int MAX_PAGES = 1_000;
-
-  /** An index or a view. */
-  interface Searched {
-    String creation();
-
-    String removal();
-  }
 
   private final List<S> all;
   private final BiFunction<Randomness, List<S>, ModelQuery> queries;

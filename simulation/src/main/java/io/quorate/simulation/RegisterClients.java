@@ -6,6 +6,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Outcome;
+import io.quorate.simulation.model.RandomQuery;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

@@ -13,6 +13,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.model.RandomQuery;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.concurrent.TimeUnit;
 

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.TableModel;
 import java.util.ArrayList;
 import java.util.Comparator;

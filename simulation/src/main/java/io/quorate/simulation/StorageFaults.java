@@ -12,6 +12,7 @@ import io.quorate.simulation.availability.AllStatements;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.Story;
+import io.quorate.simulation.model.RandomQuery;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.maintenance.Maintenance;

@@ -12,6 +12,7 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.model.RandomQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

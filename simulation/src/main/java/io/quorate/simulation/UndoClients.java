@@ -10,6 +10,7 @@ import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
+import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.UndoHistory;
 import io.quorate.simulation.model.UndoHistory.Outcome;
 import io.quorate.simulation.model.UndoHistory.Phase;

@@ -4,6 +4,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.BulkRows;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.model.RandomQuery;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.row.RowSizes;
 import java.util.Collections;

@@ -151,6 +151,24 @@ class MajorityLostTest {
   }
 
   @Test
+  void aNewRingStartsFromSurvivorsWithNewAddresses() {
+    start();
+    loseTwoVoters();
+    List<SimulatedHost> moved = cluster.hosts().subList(2, 5);
+    for (SimulatedHost host : moved) {
+      host.kill();
+      String address = cluster.freshAddress();
+      cluster.move(host, address, address);
+    }
+    moved.forEach(cluster::start);
+    world.runFor(TimeUnit.SECONDS.toNanos(30));
+
+    assertThat(recoverAt(survivor())).isEqualTo("done");
+    world.runFor(TimeUnit.SECONDS.toNanos(30));
+    moved.forEach(host -> assertThat(change(host, anything())).isEqualTo(Outcome.OK));
+  }
+
+  @Test
   void aNewRingStartsOnSlowDisks() {
     start();
     loseTwoVoters();

@@ -2,17 +2,20 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.Messaging;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.state.NodeState;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
-import io.quorate.simulation.Mutant.Edit;
+import io.quorate.raft.PeerId;
 import io.quorate.simulation.cluster.MessageTap;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,21 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** If this breaks, nodes that get other addresses are counted twice, or are cut off. */
 class MovedNodesTest {
   private static final int ROWS = 30;
-  private static final String BOOK = "environment.connections.AddressBook";
-
-  static List<PlantedMistake> mistakes() {
-    return List.of(
-        new PlantedMistake(
-            "addresses.A_COPY_IS_ACCEPTED",
-            PlantedMistake.Trial.ofTest(() -> new MovedNodesTest().aCopyOfARunningNodeIsRefused()),
-            new Edit(
-                BOOK, "outcome == Outcome.CONTESTED || outcome == Outcome.DUPLICATE", "false")),
-        new PlantedMistake(
-            "addresses.A_VOTE_BELONGS_TO_AN_ADDRESS",
-            PlantedMistake.Trial.ofTest(() -> new MovedNodesTest().allNodesGetNewAddresses(3)),
-            new Edit(
-                "node.core.RaftNames", "metadata.features().contains(Feature.HOST_IDS)", "false")));
-  }
 
   private static StoryCluster start(int count) {
     return new StoryCluster(count, _ -> {}).withTable(Math.min(3, count), "");
@@ -132,6 +120,16 @@ class MovedNodesTest {
   }
 
   @Test
+  void halfDeadConnectionsAreReplaced() {
+    StoryCluster nodes = start(3);
+    nodes.world.links().forgetConnections(nodes.first, nodes.last, Messaging.Traffic.REQUESTS);
+    nodes.failure(ConsistencyLevel.ALL, "SELECT * FROM k.t");
+    nodes.runFor(22);
+
+    assertThat(nodes.values()).isZero();
+  }
+
+  @Test
   void aLearnerAtTheAddressOfAVoterDoesNotGetItsVote() {
     StoryCluster nodes = start(4);
     List<SimulatedHost> hosts = nodes.cluster.hosts();
@@ -219,7 +217,54 @@ class MovedNodesTest {
     nodes.runFor(30);
 
     assertThat(nodes.cluster.state(nodes.last)).isEqualTo(NodeState.STOPPED);
+    copy.kill();
+    nodes.runFor(10);
+    nodes.start(copy); // the stopped process has not taken over meanwhile
     assertReadsSeeWrites(nodes, copy, nodes.first);
+  }
+
+  @Test
+  void theFirstNodeFormsNoSecondClusterRightAfterItHasLostItsDisk() {
+    StoryCluster nodes = start(1);
+    nodes.start(nodes.cluster.addHost());
+    nodes.start(nodes.cluster.addHost());
+    nodes.runFor(10);
+    nodes.first.kill();
+    nodes.first.disk().exchange();
+    nodes.cluster.mayFail(nodes.first);
+    nodes.cluster.start(nodes.first);
+    nodes.runFor(30);
+
+    assertThat(nodes.cluster.failure(nodes.first)).contains("replace_node");
+  }
+
+  /** Returns the metadata in the middle of a replacement at the same address, which cannot end. */
+  private static ClusterMetadata stallReplacement(StoryCluster nodes) {
+    nodes.last.kill();
+    nodes.cluster.replaceDisk(nodes.last);
+    nodes.cluster.filterMessaging(
+        (_, real) -> new MessageTap(real, (_, bytes) -> bytes.getByte(0) == MessageTap.REQUEST));
+    nodes.cluster.start(nodes.last);
+    nodes.await(() -> nodes.cluster.metadata().isChanging());
+    nodes.runFor(10);
+    assertThat(nodes.cluster.serves(nodes.last)).isFalse();
+    return nodes.cluster.metadata();
+  }
+
+  @Test
+  void aReplacementVotesBeforeItHasItsRows() {
+    StoryCluster nodes = start(3);
+    UUID replacement = stallReplacement(nodes).newcomers().firstKey();
+
+    assertThat(nodes.cluster.node(nodes.first).raft().status().voters())
+        .hasSize(3)
+        .contains(new PeerId(replacement.toString()));
+  }
+
+  @Test
+  void onlyDuringAnUpgradeAReplacementSharesARaftName() {
+    assertThat(stallReplacement(startDuringUpgrade(3)).hasSharedRaftName()).isTrue();
+    assertThat(stallReplacement(start(3)).hasSharedRaftName()).isFalse();
   }
 
   @Test

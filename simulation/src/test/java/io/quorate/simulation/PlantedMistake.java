@@ -81,7 +81,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             AvailabilityMistakes.ALL,
             RareCasesTest.mistakes(),
             LostFilesTest.mistakes(),
-            MovedNodesTest.mistakes(),
+            AddressMistakes.ALL,
             BackdatedWritesTest.mistakes(),
             WrongClockTest.mistakes(),
             EncryptedClusterTest.mistakes(),

@@ -6,6 +6,7 @@ import io.quorate.environment.NodeAddress;
 import io.quorate.environment.connections.Hello.Outcome;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,9 @@ public final class AddressBook {
     final Endpoint address;
     boolean isProbed;
 
+    /** Null until the process has connected to this node. */
+    @Nullable String source;
+
     /** A process that ran before the last probe began, and has not been told its result. */
     @Nullable Long duplicate;
 
@@ -66,18 +70,27 @@ public final class AddressBook {
   /**
    * Decides on a connection that a peer has opened.
    *
-   * @param address at which the peer listens
+   * @param address at which the peer says that it listens
+   * @param source the IP address from which it has connected
    */
-  public synchronized Outcome answer(Hello hello, Endpoint address) {
+  public synchronized Outcome answer(Hello hello, Endpoint address, String source) {
     if (isOfOtherCluster(hello)) {
       return Outcome.OTHER_CLUSTER;
     } else if (hello.addressee() != null && !hello.addressee().equals(self.hostId())) {
+      self.refusals().mistakenBy(address);
       return Outcome.OTHER_NODE;
     } else if (hello.sender().equals(self.hostId())) {
       return Outcome.OTHER_NODE; // the peers decide between two processes
     }
-    Entry entry = enter(hello, address);
-    return entry.process == hello.process() ? Outcome.ACCEPTED : contest(entry, hello);
+    // A clone of a machine may claim the address of its original.
+    Entry known = entries.get(hello.sender());
+    boolean isFromElsewhere = known != null && known.source != null && !known.source.equals(source);
+    Entry entry = isFromElsewhere ? Objects.requireNonNull(known) : enter(hello, address);
+    if (entry.process != hello.process()) {
+      return contest(entry, hello);
+    }
+    entry.source = source;
+    return Outcome.ACCEPTED;
   }
 
   /** Two processes cannot listen at one address, so the later one replaces the other at once. */
@@ -120,7 +133,7 @@ public final class AddressBook {
   public synchronized boolean answered(
       NodeAddress to, Hello peer, Outcome outcome, Endpoint address) {
     if (outcome == Outcome.CONTESTED || outcome == Outcome.DUPLICATE) {
-      self.rivals().reported(address, outcome == Outcome.DUPLICATE);
+      self.refusals().hasRival(address, outcome == Outcome.DUPLICATE);
     }
     if (outcome != Outcome.ACCEPTED || isOfOtherCluster(peer)) {
       return false;

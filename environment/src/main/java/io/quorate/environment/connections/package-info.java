@@ -6,6 +6,8 @@
  *   <li>{@link io.quorate.environment.connections.AddressBook}: accepts or refuses a hello, and
  *       remembers where each node was found.
  *   <li>{@link io.quorate.environment.connections.Heartbeats}: decides when a connection is dead.
+ *   <li>{@link io.quorate.environment.connections.CongestionWindow}: limits the requests of
+ *       background work on a long link.
  * </ul>
  */
 @NullMarked

@@ -507,7 +507,8 @@ final class OutboundConnection {
         broken(
             "no acknowledgement for %d s; if that node runs, check firewalls and the MTU"
                 .formatted(Heartbeats.limitTicks(traffic)));
-      } else if (to.hostId() == null
+      } else if (traffic == Traffic.CONTROL
+          && to.hostId() == null
           && ++ticks > Heartbeats.IDLE_TICKS
           && HostNames.isName(address)) {
         disconnect(); // any node accepts this hello, so the name may have been stale
@@ -520,9 +521,6 @@ final class OutboundConnection {
       if (messaging.logLimit.permits()) {
         log.info("connecting to {} again: {}", to, why);
       }
-      if (traffic == Traffic.CONTROL && (peer != null || identity.clusterId().get() == null)) {
-        messaging.disconnect(to);
-      }
       failed();
     }
 
@@ -532,12 +530,18 @@ final class OutboundConnection {
       int missing = MessageFrames.ANSWER_BYTES - answer.writerIndex();
       answer.writeBytes(bytes, Math.min(missing, bytes.readableBytes()));
       bytes.release();
-      if (attempt == this && answer.writerIndex() == MessageFrames.ANSWER_BYTES) {
-        acknowledged(MessageFrames.Answer.read(answer.slice()), context.channel());
+      if (attempt != this || answer.writerIndex() < MessageFrames.ANSWER_BYTES) {
+        return;
+      }
+      // The control connection keeps the peer in the address book.
+      if (peer == null || traffic == Traffic.CONTROL) {
+        answered(MessageFrames.Answer.read(answer.slice()), context.channel());
+      } else {
+        heartbeats.acknowledged();
       }
     }
 
-    private void acknowledged(MessageFrames.Answer first, Channel open) {
+    private void answered(MessageFrames.Answer first, Channel open) {
       // The IP address stays right while the name leads to another one, or to none.
       Endpoint reached =
           HostNames.isName(address) && probeEnded == null
@@ -580,6 +584,9 @@ final class OutboundConnection {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       if (attempt == this && channel != null) {
+        if (traffic == Traffic.CONTROL && (peer != null || identity.clusterId().get() == null)) {
+          messaging.disconnect(to);
+        }
         broken(String.valueOf(cause.getMessage()));
       }
       context.close();

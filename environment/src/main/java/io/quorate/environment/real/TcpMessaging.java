@@ -357,8 +357,8 @@ final class TcpMessaging implements Messaging {
   }
 
   /**
-   * Closes the other connections to a peer whose control connection has failed. They would take
-   * longer to notice a failure of the network.
+   * Closes the other connections to a peer whose control connection the kernel has given up. They
+   * would take longer to notice a failure of the network.
    */
   void disconnect(NodeAddress peer) {
     onEachShard(shard ->
@@ -524,10 +524,11 @@ final class TcpMessaging implements Messaging {
     /** A refused peer closes the connection itself. A reset could destroy the answer. */
     private boolean accepts(Endpoint advertised, @Nullable Hello hello, String ip) {
       if (hello != null) {
+        String source = HostNames.ipOf(channel.remoteAddress());
         // Behind NAT, the peer's own IP address leads elsewhere.
-        boolean isDirect = !ip.isEmpty() && ip.equals(HostNames.ipOf(channel.remoteAddress()));
+        boolean isDirect = !ip.isEmpty() && ip.equals(source);
         Hello.Outcome outcome =
-            book.answer(hello, isDirect ? new Endpoint(ip, advertised.port()) : advertised);
+            book.answer(hello, isDirect ? new Endpoint(ip, advertised.port()) : advertised, source);
         write(new MessageFrames.Answer(outcome, Hello.of(identity, hello.sender())).encode());
         if (outcome != Hello.Outcome.ACCEPTED) {
           return false;

@@ -173,7 +173,8 @@ final class SimulatedMessaging implements Messaging {
       return false;
     }
     Endpoint source = new Endpoint(ownAddress, own.identity.advertised().port());
-    Hello.Outcome outcome = target.book.answer(Hello.of(own.identity, to.hostId()), source);
+    Hello.Outcome outcome =
+        target.book.answer(Hello.of(own.identity, to.hostId()), source, ownAddress);
     return own.book.answered(to, Hello.of(target.identity, null), outcome, address);
   }
 

@@ -3,6 +3,7 @@ package io.quorate.environment.connections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.Messaging;
 import io.quorate.environment.Messaging.Identity;
 import io.quorate.environment.NodeAddress;
 import io.quorate.environment.TlsMode;
@@ -28,7 +29,9 @@ class AddressBookTest implements AddressBook.Listener {
   private final Endpoint own = new Endpoint("10.0.0.1", 7000);
   private final AddressBook book =
       new AddressBook(
-          new Identity("c", clusterId::get, SELF, 0, own, own, TlsMode.OFF, (_, _) -> {}), this);
+          new Identity(
+              "c", clusterId::get, SELF, 0, own, own, TlsMode.OFF, new Messaging.Refusals() {}),
+          this);
 
   @Override
   public void found(UUID hostId) {}
@@ -39,15 +42,19 @@ class AddressBookTest implements AddressBook.Listener {
     probes.add(ended);
   }
 
+  private Outcome answer(Hello hello, Endpoint address) {
+    return book.answer(hello, address, address.host());
+  }
+
   private static Hello of(long process) {
     return new Hello(CLUSTER, PEER, process, SELF);
   }
 
   @Test
   void aWrongHelloIsRefusedAndTeachesNothing() {
-    assertThat(book.answer(new Hello(PEER, PEER, 1, SELF), OLD)).isEqualTo(Outcome.OTHER_CLUSTER);
-    assertThat(book.answer(new Hello(CLUSTER, PEER, 1, PEER), OLD)).isEqualTo(Outcome.OTHER_NODE);
-    assertThat(book.answer(new Hello(CLUSTER, SELF, 0, null), own)).isEqualTo(Outcome.OTHER_NODE);
+    assertThat(answer(new Hello(PEER, PEER, 1, SELF), OLD)).isEqualTo(Outcome.OTHER_CLUSTER);
+    assertThat(answer(new Hello(CLUSTER, PEER, 1, PEER), OLD)).isEqualTo(Outcome.OTHER_NODE);
+    assertThat(answer(new Hello(CLUSTER, SELF, 0, null), own)).isEqualTo(Outcome.OTHER_NODE);
     assertThat(book.addressOf(BY_NAME)).isEqualTo(BY_NAME.endpoint());
   }
 
@@ -55,7 +62,7 @@ class AddressBookTest implements AddressBook.Listener {
   void aNewNodeDropsOtherClustersOnceItKnowsItsOwn() {
     Hello foreign = new Hello(new UUID(8, 8), PEER, 1, null);
     clusterId.set(null);
-    assertThat(book.answer(foreign, OLD)).isEqualTo(Outcome.ACCEPTED);
+    assertThat(answer(foreign, OLD)).isEqualTo(Outcome.ACCEPTED);
 
     clusterId.set(CLUSTER);
     assertThat(book.isCurrent(foreign)).isFalse();
@@ -63,26 +70,34 @@ class AddressBookTest implements AddressBook.Listener {
 
   @Test
   void aRestartAtTheSameAddressNeedsNoProbe() {
-    book.answer(of(1), OLD);
+    answer(of(1), OLD);
 
-    assertThat(book.answer(of(2), OLD)).isEqualTo(Outcome.ACCEPTED);
+    assertThat(answer(of(2), OLD)).isEqualTo(Outcome.ACCEPTED);
     assertThat(book.isCurrent(of(1))).isFalse();
   }
 
   @Test
+  void aCloneThatClaimsTheAddressOfItsOriginalIsProbed() {
+    answer(of(1), OLD);
+
+    assertThat(book.answer(of(2), OLD, NEW.host())).isEqualTo(Outcome.CONTESTED);
+    assertThat(book.isCurrent(of(1))).isTrue();
+  }
+
+  @Test
   void aSecondProcessIsAcceptedOnlyWhenTheFirstIsGone() {
-    book.answer(of(1), OLD);
-    assertThat(book.answer(of(2), NEW)).isEqualTo(Outcome.CONTESTED);
-    assertThat(book.answer(of(2), NEW)).isEqualTo(Outcome.CONTESTED);
+    answer(of(1), OLD);
+    assertThat(answer(of(2), NEW)).isEqualTo(Outcome.CONTESTED);
+    assertThat(answer(of(2), NEW)).isEqualTo(Outcome.CONTESTED);
     assertThat(probes).hasSize(1);
     probes.removeFirst().run();
-    assertThat(book.answer(of(2), NEW)).isEqualTo(Outcome.DUPLICATE);
+    assertThat(answer(of(2), NEW)).isEqualTo(Outcome.DUPLICATE);
     assertThat(book.addressOf(BY_NAME)).isEqualTo(OLD);
 
-    assertThat(book.answer(of(3), NEW)).isEqualTo(Outcome.CONTESTED);
+    assertThat(answer(of(3), NEW)).isEqualTo(Outcome.CONTESTED);
     book.failed(BY_NAME, OLD);
     probes.removeFirst().run();
-    assertThat(book.answer(of(3), NEW)).isEqualTo(Outcome.ACCEPTED);
+    assertThat(answer(of(3), NEW)).isEqualTo(Outcome.ACCEPTED);
     book.failed(BY_NAME, OLD); // an attempt of another shard ends late
     assertThat(book.addressOf(BY_NAME)).isEqualTo(NEW);
   }

@@ -20,12 +20,15 @@ import io.quorate.environment.NodeAddress;
 import io.quorate.environment.ProcessLimits;
 import io.quorate.environment.Shards;
 import io.quorate.environment.TlsMode;
+import io.quorate.environment.connections.Heartbeats;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -37,6 +40,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -297,6 +301,40 @@ class TcpMessagingTest {
             () -> sender.messaging().send(NodeAddress.anyAt(to), message.retainedDuplicate()),
             sender.shards().get(shard)::execute)
         .join();
+  }
+
+  @Test
+  void aMessageForAnotherHostIdDoesNotArrive() throws Exception {
+    BlockingQueue<byte[]> arrived = new LinkedBlockingQueue<>();
+    Endpoint to = start("c", arrived);
+    Environment sender = start("c", freeEndpoint(), new LinkedBlockingQueue<>());
+    NodeAddress other = new NodeAddress(UUID.randomUUID(), to);
+    for (int attempt = 0; sender.messaging().dropped() == 0; attempt++) {
+      assertThat(attempt).as("the sender learns of the refusal").isLessThan(3_000);
+      sender.shards().get(0).execute(() -> sender.messaging().send(other, Unpooled.copyInt(1)));
+      Thread.sleep(10);
+    }
+    send(sender, 0, to, Unpooled.wrappedBuffer(pattern(5)));
+
+    assertThat(arrived.poll(30, TimeUnit.SECONDS)).isEqualTo(pattern(5));
+  }
+
+  /** Release 0.3.0 never answers, and would close a connection at its first heartbeat. */
+  @Test
+  @Tag("soak")
+  void aPeerOfTheLastReleaseKeepsItsConnectionWithoutHeartbeats() throws Exception {
+    Environment sender = start("c", freeEndpoint(), new LinkedBlockingQueue<>());
+    try (ServerSocket old = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      send(sender, 0, here(old.getLocalPort()), Unpooled.wrappedBuffer(pattern(5)));
+      try (Socket accepted = old.accept()) {
+        accepted.setSoTimeout((Heartbeats.IDLE_TICKS + 3) * 1_000);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+        assertThatThrownBy(() -> accepted.getInputStream().transferTo(bytes))
+            .isInstanceOf(SocketTimeoutException.class);
+        assertThat(bytes.toByteArray()).endsWith(pattern(5));
+      }
+    }
   }
 
   @Test

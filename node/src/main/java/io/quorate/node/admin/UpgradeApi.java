@@ -78,6 +78,9 @@ final class UpgradeApi {
                   + String.join(", ", before.versions().keySet())
                   + "): upgrade the others first, or remove those that are lost"));
       return NOTHING;
+    } else if (node.metadata().hasSharedRaftName()) { // both could vote from other addresses
+      reply.accept(Reply.error(409, "a node is being replaced: wait until that has ended"));
+      return NOTHING;
     }
     return node.propose(
         new MetadataChange.EnableFeatures(new TreeSet<>(before.pendingFeatures())),

@@ -2,6 +2,7 @@ package io.quorate.node.core;
 
 import io.quorate.coordinator.internode.Peers;
 import io.quorate.gossip.Member.Storage;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.node.state.NodeService;
 import io.quorate.raft.RaftNode;
 import io.quorate.sstable.EngineStatus;
@@ -71,9 +72,11 @@ public final class DiskReport implements NodeService {
 
   /** A change of roles does not wait for a stalled node, so that node must refuse its clients. */
   private boolean mayMissRevocations() {
+    ClusterMetadata stored = node.ring().ordered();
     return !node.metadata().roles().all().isEmpty()
-        && node.membership().members().stream()
-            .anyMatch(each -> each.metadataEpoch() > publishedEpoch);
+        && (stored.roles().epoch() != node.metadata().roles().epoch()
+            || node.membership().members().stream()
+                .anyMatch(each -> each.metadataEpoch() > stored.epoch()));
   }
 
   /** Returns for how long this node has been unable to use newer metadata that it has stored. */

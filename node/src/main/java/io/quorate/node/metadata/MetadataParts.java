@@ -53,8 +53,9 @@ public record MetadataParts(
 
   private static void createRaft(NodeCore node, Environment files, RingEvents events) {
     int snapshotEntries = node.config().metadataSnapshotEntries();
+    // The address may be the name of another voter. The log has the name of this node.
     RaftConfig raftConfig =
-        RaftConfig.of(RaftMetadataRing.peer(node.self()), firstVoters(node))
+        RaftConfig.of(new PeerId(node.hostId().toString()), firstVoters(node))
             .withSnapshots(snapshotEntries, snapshotEntries / 10);
     RaftNode raft =
         new RaftNode(

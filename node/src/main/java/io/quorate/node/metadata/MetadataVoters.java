@@ -3,6 +3,7 @@ package io.quorate.node.metadata;
 import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.node.config.VoterPolicy;
@@ -115,7 +116,8 @@ public final class MetadataVoters implements NodeService {
     }
     List<NodeInfo> staying = new ArrayList<>();
     for (NodeInfo node : metadata.members()) {
-      boolean isOfTheCluster = metadata.node(node.hostId()) != null;
+      boolean isOfTheCluster =
+          metadata.node(node.hostId()) != null || takesAVote(metadata, node, current);
       if (isOfTheCluster && !leaving.contains(RaftMetadataRing.peer(node))) {
         staying.add(node);
       }
@@ -127,6 +129,19 @@ public final class MetadataVoters implements NodeService {
     } else {
       consider(wanted, wanted.size() < current.size() ? STABLE_NANOS_FOR_FEWER : STABLE_NANOS);
     }
+  }
+
+  /**
+   * Returns whether a newcomer replaces a voter. It gets the vote before the rows, which take long.
+   */
+  private static boolean takesAVote(ClusterMetadata metadata, NodeInfo node, Set<PeerId> voters) {
+    Newcomer newcomer = metadata.newcomers().get(node.hostId());
+    NodeInfo replaced =
+        newcomer == null || newcomer.replaced() == null ? null : metadata.node(newcomer.replaced());
+    return replaced != null
+        && metadata.transitionOf(node.hostId()) != null
+        && (voters.contains(RaftMetadataRing.peer(replaced))
+            || voters.contains(RaftMetadataRing.peer(node)));
   }
 
   /**

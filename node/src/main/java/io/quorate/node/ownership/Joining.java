@@ -477,7 +477,7 @@ public final class Joining {
     if (hasHostIds()) {
       retry();
     } else {
-      listener.refused(RivalProcesses.describe("at " + registered.internode()));
+      rivals.giveWay("at " + registered.internode());
     }
   }
 

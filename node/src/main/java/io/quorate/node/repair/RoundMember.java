@@ -444,7 +444,9 @@ public final class RoundMember implements NodeService {
 
     // A node may be stuck without knowing it, and may even be the first one.
     boolean isStuck =
-        newest.step() == RepairRound.Step.CLOSING && now - stepSinceNanos >= lateNanos();
+        newest.step() == RepairRound.Step.CLOSING
+            && now - stepSinceNanos >= lateNanos()
+            && node.storesMetadata(node.hostId());
     if (!(isFirst(metadata) || isStuck) || now - stepSinceNanos < services.graceNanos()) {
       return;
     }

@@ -20,4 +20,11 @@ public interface ModelQuery {
 
   /** Returns the names under which a checked answer is counted. */
   List<String> kinds();
+
+  /** An index or a view. */
+  interface Searched {
+    String creation();
+
+    String removal();
+  }
 }

@@ -1,9 +1,7 @@
-package io.quorate.simulation;
+package io.quorate.simulation.model;
 
 import io.quorate.environment.Randomness;
 import io.quorate.protocol.Murmur3;
-import io.quorate.simulation.model.ModelQuery;
-import io.quorate.simulation.model.TableModel;
 import io.quorate.simulation.model.TableModel.Row;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -23,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * A random SELECT of a materialized view of the {@link TableModel}. It computes its answer by
  * filtering and sorting a full scan of the table.
  */
-final class ViewQuery implements ModelQuery {
-  static final String KEYSPACE = "views";
+public final class ViewQuery implements ModelQuery {
+  public static final String KEYSPACE = "views";
   private static final String TABLE = KEYSPACE + ".t";
 
   private static final int NO_LIMIT = Integer.MAX_VALUE;
@@ -84,7 +82,7 @@ final class ViewQuery implements ModelQuery {
 
   /** The views that the table can have. The first column of a key is the partition key. */
   @SuppressWarnings("ImmutableEnumChecker") // the list is immutable
-  enum View implements QueryClients.Searched {
+  public enum View implements Searched {
     BY_V(Column.C, Column.V, Column.C, Column.K, Column.D),
     BY_W(Column.D, Column.W, Column.K, Column.D, Column.C),
     /** Each partition is in one partition of the table. */
@@ -138,7 +136,7 @@ final class ViewQuery implements ModelQuery {
   /**
    * @param views the views that probably exist, oldest first
    */
-  ViewQuery(Randomness random, List<View> views) {
+  public ViewQuery(Randomness random, List<View> views) {
     // The newest view is preferred, because it may still be built.
     view =
         views.isEmpty()

@@ -1,9 +1,7 @@
-package io.quorate.simulation;
+package io.quorate.simulation.model;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.environment.Randomness;
-import io.quorate.simulation.model.ModelQuery;
-import io.quorate.simulation.model.TableModel;
 import io.quorate.simulation.model.TableModel.Row;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A random SELECT of the table of {@link TableModel}. It computes its answer from a full scan. */
-final class RandomQuery implements ModelQuery {
-  static final String KEYSPACE = "queries";
+public final class RandomQuery implements ModelQuery {
+  public static final String KEYSPACE = "queries";
   private static final String TABLE = KEYSPACE + ".t";
 
   private static final int NO_LIMIT = Integer.MAX_VALUE;
@@ -36,7 +34,7 @@ final class RandomQuery implements ModelQuery {
   private final boolean allowsFiltering;
 
   /** The indexes that the table can have, with the end of their CREATE statements. */
-  enum Index implements QueryClients.Searched {
+  public enum Index implements Searched {
     V("(v) USING 'sai'"),
     W("(w) USING 'org.apache.cassandra.index.sasi.SASIIndex'"),
     S("(s)"),
@@ -94,7 +92,7 @@ final class RandomQuery implements ModelQuery {
    * @param indexes the indexes that probably exist, oldest first. If one of them is enough for the
    *     query, it has no ALLOW FILTERING, so that an answer is known to come from the index
    */
-  RandomQuery(Randomness random, List<Index> indexes) {
+  public RandomQuery(Randomness random, List<Index> indexes) {
     shape = any(List.of(Shape.values()), random);
     List<Index> columns = new ArrayList<>(List.of(Index.values()));
     for (int count = any(List.of(0, 1, 1, 1, 2), random); count > 0; count--) {
@@ -119,7 +117,7 @@ final class RandomQuery implements ModelQuery {
     limit = random.nextInt(3) == 0 ? 1 + random.nextInt(8) : NO_LIMIT;
   }
 
-  static <T> T any(List<T> choices, Randomness random) {
+  public static <T> T any(List<T> choices, Randomness random) {
     return choices.get(random.nextInt(choices.size()));
   }
 
@@ -212,7 +210,7 @@ final class RandomQuery implements ModelQuery {
   }
 
   /** Returns the rows of an answer that are not in some partitions. */
-  static List<String> outside(Set<Integer> partitions, List<String> answer) {
+  public static List<String> outside(Set<Integer> partitions, List<String> answer) {
     return answer.stream().filter(line -> !partitions.contains(key(line))).toList();
   }
 

@@ -1,4 +1,4 @@
-package io.quorate.environment;
+package io.quorate.environment.connections;
 
 import java.util.concurrent.TimeUnit;
 
