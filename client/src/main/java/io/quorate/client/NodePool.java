@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -73,8 +73,8 @@ final class NodePool {
 
   private final CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
 
-  /** The time of the last warning that the node has no connection; null if it has had one since. */
-  private final AtomicReference<@Nullable Long> warnedNanos = new AtomicReference<>();
+  /** The time of the last warning that the node has no connection; 0 if it has had one since. */
+  private final AtomicLong warnedNanos = new AtomicLong();
 
   private final NodeHealth health = new NodeHealth();
 
@@ -270,7 +270,7 @@ final class NodePool {
           add(connection);
           observer.opened(connection);
           firstAttempt.complete(true);
-          if (warnedNanos.getAndSet(null) != null) {
+          if (warnedNanos.getAndSet(0) != 0) {
             DriverLog.nodeChange(address, "is connected again");
           }
           if (done != null) {
@@ -284,10 +284,9 @@ final class NodePool {
    * The warning is repeated, because its reason may change, and a single line is soon overlooked.
    */
   private boolean isWarningDue() {
-    Long last = warnedNanos.get();
+    long last = warnedNanos.get();
     long now = System.nanoTime();
-    return (last == null || now - last > WARNING_PAUSE_NANOS)
-        && warnedNanos.compareAndSet(last, now);
+    return (last == 0 || now - last > WARNING_PAUSE_NANOS) && warnedNanos.compareAndSet(last, now);
   }
 
   /** Returns the number of connections that this pool should have. */
