@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a node reports rows as restored although no replica had a readable copy. */
@@ -31,8 +30,18 @@ class DamagedReplicasTest {
   private final SimulatedCluster cluster = new SimulatedCluster(world, 3);
   private final SmallRows rows = new SmallRows(cluster, TABLE, "app", "t", TableOptions.DEFAULT);
 
-  @BeforeEach
-  void writeOneRow() {
+  static PlantedMistake mistake() {
+    return new PlantedMistake(
+        "repair.A_REFILL_NEEDS_A_STILL_HORIZON",
+        PlantedMistake.Trial.ofTest(
+            () -> new DamagedReplicasTest().aRefillMayTakeLongerThanARound()),
+        new Mutant.Edit(
+            "node.repair.DamagedRows",
+            "beforeMicros >= earlier.beforeMicros",
+            "beforeMicros == earlier.beforeMicros"));
+  }
+
+  private void writeOneRow() {
     cluster.startAll();
     Registers schema = new Registers(cluster, new History());
     schema.change(
@@ -66,6 +75,7 @@ class DamagedReplicasTest {
 
   @Test
   void oneUndamagedReplicaIsEnough() throws IOException {
+    writeOneRow();
     assertThat(refillsAfterDamageOf(cluster.hosts().subList(0, 2)))
         .extracting(StorageTask::state)
         .containsExactly(StorageTask.State.DONE, StorageTask.State.DONE);
@@ -73,7 +83,21 @@ class DamagedReplicasTest {
   }
 
   @Test
+  void aRefillMayTakeLongerThanARound() throws IOException {
+    cluster.setRepairInterval(1_000);
+    writeOneRow();
+    SimulatedHost victim = cluster.hosts().getLast();
+    victim.slowSyncs(TimeUnit.SECONDS.toNanos(1));
+
+    assertThat(refillsAfterDamageOf(List.of(victim)))
+        .extracting(StorageTask::state)
+        .containsExactly(StorageTask.State.DONE);
+    assertThat(rows.stored(1).values()).containsExactly(7L, 7L, 7L);
+  }
+
+  @Test
   void theLossOfAllCopiesIsReported() throws IOException {
+    writeOneRow();
     assertThat(refillsAfterDamageOf(cluster.hosts()))
         .filteredOn(refill -> refill.state() == StorageTask.State.FAILED)
         .anySatisfy(refill -> assertThat(refill.outcome()).contains("rows may be lost"));

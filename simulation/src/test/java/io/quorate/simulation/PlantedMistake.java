@@ -92,7 +92,8 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             SharedRegistersTest.mistakes(),
             FlushRulesTest.mistakes(),
             UnequalReplicasTest.mistakes(),
-            List.of(ReplicaScansTest.mistake(), HalfAliveTest.mistake()),
+            List.of(
+                ReplicaScansTest.mistake(), DamagedReplicasTest.mistake(), HalfAliveTest.mistake()),
             QueryMistakes.ALL)
         .flatMap(List::stream)
         .toList();

@@ -138,7 +138,13 @@ public final class DamagedRows implements NodeService {
    * @param beforeMicros the replicas may have purged tombstones with lower timestamps; {@link
    *     Long#MIN_VALUE} if no old data is to be removed
    */
-  record Piece(TokenRange tokens, List<NodeInfo> sources, long beforeMicros) {}
+  record Piece(TokenRange tokens, List<NodeInfo> sources, long beforeMicros) {
+    boolean continues(Piece earlier) {
+      return tokens.equals(earlier.tokens)
+          && sources.equals(earlier.sources)
+          && beforeMicros >= earlier.beforeMicros;
+    }
+  }
 
   /**
    * Returns the damaged tokens that this node holds. They include those that it is gaining or
@@ -220,10 +226,13 @@ public final class DamagedRows implements NodeService {
           .then(this::plan)
           .then(() -> fetch(pieces, this::fetchReadable))
           .io(answer -> engine.flush(table.id(), answer))
-          .then(this::replaceOldRows)
-          // Other nodes may know newer metadata, and may have purged more tombstones.
+          // The fetch has brought each tombstone that was not purged by now. Other nodes may know a
+          // later horizon.
           .then(node.catchUp())
-          .then(this::checkPlan)
+          .then(this::updatePlan)
+          .then(this::replaceOldRows)
+          .then(node.catchUp())
+          .then(this::updatePlan)
           .io(answer -> engine.flush(table.id(), answer))
           .io(this::answerReads)
           .run(this::end)
@@ -304,10 +313,17 @@ public final class DamagedRows implements NodeService {
               node.engine().maintenance().removeOld(table.id(), tokens, beforeMicros, answer));
     }
 
-    private Procedure checkPlan() {
-      return damagedPieces().containsAll(pieces)
+    /** The horizon may rise, or a refill that takes longer than a round would never end. */
+    private Procedure updatePlan() {
+      List<Piece> planned = pieces;
+      pieces =
+          damagedPieces().stream()
+              .filter(now -> planned.stream().anyMatch(now::continues))
+              .toList();
+      return planned.stream()
+              .allMatch(earlier -> pieces.stream().anyMatch(now -> now.continues(earlier)))
           ? NOTHING
-          : fail("the replicas of the rows have changed, or have purged tombstones");
+          : fail("the replicas of the rows have changed, or their purge horizon has fallen");
     }
 
     private void answerReads(Callback<Done, IOException> answer) {
