@@ -91,7 +91,7 @@ final class AddressFaults {
             + kinds);
     for (Traffic traffic : kinds) {
       links.forgetConnections(victim, other, traffic);
-      long ticks = Heartbeats.IDLE_TICKS + Heartbeats.limitTicks(traffic) + 1;
+      int ticks = Heartbeats.IDLE_TICKS + Heartbeats.limitTicks(traffic) + 1;
       run.faults.nodes.noteLongPause((int) (ticks * Heartbeats.TICK_NANOS / 1_000_000));
       if (traffic != Traffic.BULK) { // no request needs these
         noteOutage(victim.name(), other.name(), ticks * Heartbeats.TICK_NANOS);
