@@ -232,7 +232,11 @@ class HalfAliveTest {
         .isInstanceOf(Response.Failure.class);
     story.runFor(60);
 
+    assertThat(cluster.node(victim).coordinator().isLeftBehind())
+        .as("no role has changed")
+        .isFalse();
     run("DROP ROLE reader");
+    story.runFor(1);
 
     for (int key = 0; key < ROWS; key++) {
       assertThat(
