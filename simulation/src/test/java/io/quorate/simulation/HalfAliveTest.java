@@ -62,7 +62,7 @@ class HalfAliveTest {
 
   static PlantedMistake mistake() {
     List<Long> seeds =
-        LongStream.iterate(1, seed -> seed + 1)
+        LongStream.iterate(3471, seed -> seed + 1)
             .filter(seed -> isSmallAndHalfAlive(Scenario.SWARM.recipe(seed)))
             .limit(1)
             .boxed()
