@@ -28,7 +28,7 @@ public final class SlowReplicas {
   /** Without a new read for so long, a replica does not count as slow any more. */
   private static final long VALID_NANOS = 5_000_000_000L;
 
-  /** A replica that has not answered for so long is forgotten. */
+  /** A replica that has had no read for so long is forgotten. */
   private static final long FORGOTTEN_AFTER_NANOS = 60_000_000_000L;
 
   /** A smaller difference shows nothing. Scans differ more in their work than reads by key. */
@@ -133,7 +133,7 @@ public final class SlowReplicas {
 
   private void endInterval(long now) {
     intervalBeganNanos = now;
-    known.values().removeIf(times -> now - times.heardNanos > FORGOTTEN_AFTER_NANOS);
+    known.values().removeIf(times -> now - times.checkedNanos > FORGOTTEN_AFTER_NANOS);
     Map<String, Long> fastest = new HashMap<>();
     Map<String, Integer> measured = new HashMap<>();
     for (Times times : known.values()) {

@@ -40,6 +40,16 @@ class SlowReplicasTest {
   }
 
   @Test
+  void aSilentReplicaIsAvoidedHoweverOldItsLastAnswerIs() {
+    answered(first, 1);
+    now += TimeUnit.MINUTES.toNanos(2);
+    slow.overdue(first, now, now - 1);
+    answered(second, 1);
+
+    assertThat(isSlow(first)).isTrue();
+  }
+
+  @Test
   void aLateReplicaIsSlowWithinASecond() {
     answers(100, 1, 1);
     assertThat(isSlow(first)).isFalse();
