@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedNetwork;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -167,8 +167,8 @@ final class FuzzedNodes {
     Environment peer = environments.get(1);
     peer.shards()
         .get(0)
-        .execute(() ->
-            peer.messaging().send(first().self().internode(), Unpooled.wrappedBuffer(message)));
+        .execute(
+            () -> peer.messaging().send(first().self().address(), Unpooled.wrappedBuffer(message)));
   }
 
   static byte[] frame(Request request) {
@@ -215,7 +215,7 @@ final class FuzzedNodes {
     }
 
     @Override
-    public void send(Endpoint to, Traffic traffic, ByteBuf message) {
+    public void send(NodeAddress to, Traffic traffic, ByteBuf message) {
       byte[] bytes = ByteBufUtil.getBytes(message);
       message.release();
       real.send(to, traffic, Unpooled.wrappedBuffer(tap.apply(bytes)));
