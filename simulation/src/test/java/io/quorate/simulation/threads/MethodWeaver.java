@@ -63,6 +63,10 @@ final class MethodWeaver implements CodeTransform {
           ".*\\.(values|iterator|stream|forEach|removeIf|merge|drain|\\w+Map)",
           ".*\\.(keySet|entrySet|compute\\w*|\\w*[uU]pdate\\w*|\\w*[aA]ccumulate\\w*)");
 
+  /** Calls that give up the monitor of their method, and take it again. */
+  private static final Predicate<String> WAITS =
+      anyOf("java/lang/Object\\.wait", ".*/TimeUnit\\.timedWait");
+
   private static final Predicate<String> UNORDERED = anyOf(".*/atomic/.*(Plain|Opaque)");
   private static final Predicate<String> REPLACED =
       anyOf("java/lang/ThreadLocal\\.(get|remove)", ".*/ReentrantLock\\.(lock|tryLock|unlock)");
@@ -226,6 +230,8 @@ final class MethodWeaver implements CodeTransform {
       code.with(call);
     } else if (REPLACED.test(target) && parameters.isEmpty()) {
       hook(code, name);
+    } else if (WAITS.test(target) && isSynchronized) {
+      hook(loadMonitor(leave(code).with(call)), "entered");
     } else if (READ_ONLY_VIEWS.test(target)) {
       code.nop(); // the collection stands for its view, so that the uses of both meet
     } else if (HANDOVERS.test(target)) {
