@@ -568,6 +568,7 @@ final class OutboundConnection {
             other.clusterId());
       } else if (refusal.outcome() == Hello.Outcome.OTHER_NODE
           && to.hostId() != null
+          && !to.hostId().equals(identity.hostId())
           && messaging.logLimit.permits()) {
         log.info(
             "node {} is not at {}, where node {} answers", to.hostId(), address, other.sender());
