@@ -111,6 +111,27 @@ public interface FileSystem {
    */
   Object identity(Path path) throws IOException;
 
+  /**
+   * The properties by which a file differs from its copies. They stay the same when its disk moves
+   * to another machine.
+   *
+   * @param created the time at which the file was created; empty if unknown
+   * @param disk the serial numbers of the disks that hold the file; empty if unknown
+   */
+  record Origin(String created, String disk) {
+    /** Compares the properties that both know. */
+    public boolean differsFrom(Origin other) {
+      return differ(created, other.created) || differ(disk, other.disk);
+    }
+
+    private static boolean differ(String one, String other) {
+      return !one.isEmpty() && !other.isEmpty() && !one.equals(other);
+    }
+  }
+
+  /** Returns the origin of a file that is never written, such as that of {@link #lock}. */
+  Origin origin(Path file) throws IOException;
+
   /** The size of a file in bytes. */
   long size(Path path) throws IOException;
 

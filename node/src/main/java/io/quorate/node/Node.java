@@ -129,7 +129,10 @@ public final class Node {
               environment,
               data,
               List.of(data.resolve("storage"), data.resolve("metadata")),
-              config.clusterName());
+              config.clusterName(),
+              new NodeIdentity.Place(
+                  config.isAlone() ? "" : config.internode().toString(),
+                  environment.files().origin(data.resolve("lock"))));
       LostFiles.atStart(environment.files(), data, inventory.findLosses(lastGeneration));
       identity.store(environment.files(), data);
       inventory.open(identity.generation());

@@ -2,6 +2,7 @@ package io.quorate.node;
 
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.FileSystem.Origin;
 import io.quorate.node.config.StartupException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,19 +23,34 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *   file `identity` := text lines `version 7`, `host_id UUID`, `cluster_name NAME`, `generation N`,
- *                      `state new`, `state member` or `state left`, `crc32c HEX` over the bytes
- *                      of the lines before
+ *                      `state new`, `state member` or `state left`, `address HOST:PORT`,
+ *                      `created TIME`, `disk SERIALS`, `crc32c HEX` over the bytes of the lines
+ *                      before
  * </pre>
  *
  * <p>The version is that of the whole data directory. The file is written after the directories of
  * all other data were created. An identity without these directories, or directories without an
  * identity, show that a disk is not mounted.
+ *
+ * @param place of the last start. Release 0.3.0 ignores its three lines, and does not write them
  */
-public record NodeIdentity(UUID hostId, String clusterName, long generation, State state) {
+public record NodeIdentity(
+    UUID hostId, String clusterName, long generation, State state, Place place) {
   private static final String FILE = "identity";
+
+  /** An operator creates this file to let a copy of a data directory start once. */
+  public static final String CONSENT_FILE = "original-is-off";
+
   private static final int VERSION = 7;
   private static final Pattern FIRST_LINE = Pattern.compile("version ([0-9]{1,4})\n");
   private static final String CRC = "crc32c ";
+
+  /**
+   * The address and the disk with which a node runs.
+   *
+   * @param address empty for a node that has no peers
+   */
+  public record Place(String address, Origin origin) {}
 
   /** The membership of the node, as far as it knows. */
   public enum State {
@@ -64,10 +80,10 @@ public record NodeIdentity(UUID hostId, String clusterName, long generation, Sta
    *
    * @param parts directories of the node's other data
    * @throws StartupException when the directory belongs to another cluster, or to a node that has
-   *     left this one, or is damaged or incomplete
+   *     left this one, or is a copy, damaged or incomplete
    */
   static NodeIdentity next(
-      Environment environment, Path directory, List<Path> parts, String clusterName)
+      Environment environment, Path directory, List<Path> parts, String clusterName, Place place)
       throws IOException {
     FileSystem files = environment.files();
     Path file = directory.resolve(FILE);
@@ -102,9 +118,10 @@ public record NodeIdentity(UUID hostId, String clusterName, long generation, Sta
       if (last.state == State.LEFT) {
         throw new StartupException(removed(last.hostId));
       }
+      last.refuseCopy(files, directory, place);
       identity =
           new NodeIdentity(
-              last.hostId, clusterName, Math.max(now, last.generation + 1), last.state);
+              last.hostId, clusterName, Math.max(now, last.generation + 1), last.state, place);
     } else {
       for (Path part : parts) {
         if (!files.list(part).isEmpty()) {
@@ -112,12 +129,35 @@ public record NodeIdentity(UUID hostId, String clusterName, long generation, Sta
         }
         files.createDirectories(part);
       }
-      identity = new NodeIdentity(environment.random().nextUuid(), clusterName, now, State.NEW);
+      identity =
+          new NodeIdentity(environment.random().nextUuid(), clusterName, now, State.NEW, place);
     }
     return identity;
   }
 
+  /**
+   * Refuses a start with both another disk and another address. The original may still run behind a
+   * partition, where no peer can find it. Each side could then have a quorum.
+   */
+  private void refuseCopy(FileSystem files, Path directory, Place now) {
+    Path consent = directory.resolve(CONSENT_FILE);
+    boolean hasMoved = !place.address.isEmpty() && !place.address.equals(now.address);
+    if (hasMoved && place.origin.differsFrom(now.origin) && !files.exists(consent)) {
+      throw new StartupException(
+          directory
+              + " is a copy of the data directory of the node at "
+              + place.address
+              + ", and only one of the two may ever run. If that node is off for good, create the"
+              + " file "
+              + consent
+              + " and start again. To add a node, use an empty directory");
+    }
+  }
+
   NodeIdentity store(FileSystem files, Path directory) throws IOException {
+    if (files.exists(directory.resolve(CONSENT_FILE))) {
+      files.delete(directory.resolve(CONSENT_FILE)); // or the next copy would have it too
+    }
     note(state, files, directory);
     return this;
   }
@@ -141,7 +181,7 @@ public record NodeIdentity(UUID hostId, String clusterName, long generation, Sta
   }
 
   private void note(State next, FileSystem files, Path directory) throws IOException {
-    NodeIdentity changed = new NodeIdentity(hostId, clusterName, generation, next);
+    NodeIdentity changed = new NodeIdentity(hostId, clusterName, generation, next, place);
     files.replace(directory.resolve(FILE), changed.bytes());
   }
 
@@ -157,6 +197,12 @@ public record NodeIdentity(UUID hostId, String clusterName, long generation, Sta
             + generation
             + "\nstate "
             + state.name().toLowerCase(Locale.ROOT)
+            + "\naddress "
+            + place.address
+            + "\ncreated "
+            + place.origin.created()
+            + "\ndisk "
+            + place.origin.disk()
             + "\n";
     int crc = crc(text.getBytes(StandardCharsets.UTF_8));
     return (text + CRC + HexFormat.of().toHexDigits(crc) + "\n").getBytes(StandardCharsets.UTF_8);
@@ -195,7 +241,10 @@ public record NodeIdentity(UUID hostId, String clusterName, long generation, Sta
           UUID.fromString(fields.getOrDefault("host_id", "")),
           fields.getOrDefault("cluster_name", ""),
           Long.parseLong(fields.getOrDefault("generation", "")),
-          State.valueOf(fields.getOrDefault("state", "").toUpperCase(Locale.ROOT)));
+          State.valueOf(fields.getOrDefault("state", "").toUpperCase(Locale.ROOT)),
+          new Place(
+              fields.getOrDefault("address", ""),
+              new Origin(fields.getOrDefault("created", ""), fields.getOrDefault("disk", ""))));
     } catch (IllegalArgumentException e) {
       throw new StartupException(file + " is damaged: " + e.getMessage());
     }

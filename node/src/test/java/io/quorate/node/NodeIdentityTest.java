@@ -5,17 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem.Mode;
+import io.quorate.environment.FileSystem.Origin;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.simulated.PowerLoss;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.node.NodeIdentity.Place;
 import io.quorate.node.config.StartupException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,10 +34,12 @@ class NodeIdentityTest {
   private final SimulatedHost host = new SimulatedWorld(1).addHost("n1", 1);
   private final SimulatedFileSystem disk = host.disk();
   private Environment environment = host.boot();
+  private Place place = new Place("a", new Origin("1", "x"));
 
   private NodeIdentity begin() throws IOException {
     disk.createDirectories(DATA);
-    return NodeIdentity.next(environment, DATA, PARTS, "ring").store(environment.files(), DATA);
+    return NodeIdentity.next(environment, DATA, PARTS, "ring", place)
+        .store(environment.files(), DATA);
   }
 
   private void write(Path path, String text) throws IOException {
@@ -49,6 +54,31 @@ class NodeIdentityTest {
     NodeIdentity second = begin();
     assertThat(second.hostId()).isEqualTo(first.hostId());
     assertThat(second.generation()).isGreaterThan(first.generation());
+  }
+
+  @Test
+  void aNodeMayChangeEitherItsAddressOrItsDisk() throws IOException {
+    UUID hostId = begin().hostId();
+    for (Place next :
+        List.of(
+            new Place("b", new Origin("1", "x")),
+            new Place("b", new Origin("2", "y")),
+            new Place("c", new Origin("2", "")))) {
+      place = next;
+      assertThat(begin().hostId()).isEqualTo(hostId);
+    }
+  }
+
+  @Test
+  void eachCopyAtAnotherAddressNeedsConsent() throws IOException {
+    UUID hostId = begin().hostId();
+    for (Place next :
+        List.of(new Place("b", new Origin("2", "x")), new Place("c", new Origin("2", "y")))) {
+      place = next;
+      assertThatThrownBy(this::begin).hasMessageContaining("create the file /data/original-is-off");
+      write(DATA.resolve("original-is-off"), "");
+      assertThat(begin().hostId()).isEqualTo(hostId);
+    }
   }
 
   @Test
@@ -163,14 +193,14 @@ class NodeIdentityTest {
       other.disk().losePowerAt(operation);
       try {
         other.disk().createDirectories(DATA);
-        NodeIdentity.next(environment, DATA, PARTS, "ring").store(environment.files(), DATA);
+        NodeIdentity.next(environment, DATA, PARTS, "ring", place).store(environment.files(), DATA);
         other.disk().losePower();
       } catch (PowerLoss lost) {
         environment = other.boot();
       }
       other.disk().createDirectories(DATA);
       assertThat(
-              NodeIdentity.next(environment, DATA, PARTS, "ring")
+              NodeIdentity.next(environment, DATA, PARTS, "ring", place)
                   .store(environment.files(), DATA)
                   .clusterName())
           .isEqualTo("ring");

@@ -1,17 +1,20 @@
 package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.quorate.environment.Messaging;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.node.NodeIdentity;
 import io.quorate.node.state.NodeState;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.raft.PeerId;
 import io.quorate.simulation.cluster.MessageTap;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -173,9 +176,36 @@ class MovedNodesTest {
     assertAllAreRegistered(nodes);
   }
 
+  /** Without the refusal, both sides have a quorum, and the metadata log forks. */
+  @Test
+  void aCopyIsRefusedWhileItsOriginalRunsBehindAPartition() {
+    StoryCluster nodes = start(3);
+    nodes.world.links().partition(List.of("10.0.0.2", "10.0.0.3"), List.of("10.0.0.1", "10.0.0.4"));
+    SimulatedHost copy = nodes.cluster.addHost();
+    copy.disk().copy(nodes.last.disk());
+    nodes.cluster.mayFail(copy);
+    nodes.cluster.start(copy);
+    nodes.runFor(20);
+
+    nodes.failure(ConsistencyLevel.QUORUM, "INSERT INTO k.t (k, v) VALUES (1, 1)");
+    assertThat(nodes.cluster.failure(copy)).contains("is a copy", "10.0.0.3:7000");
+    nodes.world.links().heal();
+    nodes.runFor(20);
+    nodes.run("CREATE TABLE k.later (k int PRIMARY KEY)");
+    assertThat(nodes.cluster.node(nodes.first).problems()).isEmpty();
+  }
+
+  /** Copies a disk, and claims that its original is off. */
+  static void copyWithConsent(SimulatedHost original, SimulatedHost copy) {
+    copy.disk().copy(original.disk());
+    assertThatNoException()
+        .isThrownBy(
+            () -> copy.disk().replace(Path.of("/data", NodeIdentity.CONSENT_FILE), new byte[0]));
+  }
+
   private static SimulatedHost startCopy(StoryCluster nodes, SimulatedHost original) {
     SimulatedHost copy = nodes.cluster.addHost();
-    copy.disk().copy(original.disk());
+    copyWithConsent(original, copy);
     nodes.cluster.mayFail(copy);
     nodes.cluster.start(copy);
     nodes.await(() -> nodes.cluster.serves(copy) || nodes.cluster.failure(copy) != null);

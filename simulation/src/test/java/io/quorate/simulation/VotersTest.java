@@ -80,7 +80,7 @@ class VotersTest {
   private static Stream<RaftStatus> statuses(SimulatedCluster cluster) {
     return cluster.hosts().stream()
         .filter(cluster::serves)
-        .map(host -> cluster.node(host).raft().status());
+        .map(host -> cluster.node(host).core().raftNames().labelledStatus());
   }
 
   private static PeerId peer(SimulatedHost host) {
@@ -225,7 +225,7 @@ class VotersTest {
     createPrecious(leader);
     leader.crash();
     dead.crash();
-    dead.disk().copy(member.disk());
+    MovedNodesTest.copyWithConsent(member, dead);
     cluster.start(behind);
     cluster.start(dead);
     world.runFor(TimeUnit.SECONDS.toNanos(60));
@@ -235,29 +235,6 @@ class VotersTest {
     await(
         "what was acknowledged is there",
         () -> cluster.node(behind).coordinator().metadata().keyspace("precious") != null);
-  }
-
-  /** Two nodes with one identity would count as one replica, and each would miss writes. */
-  @Test
-  void aNodeStopsWhenACopyOfItRegistersAtAnotherAddress() {
-    start();
-    SimulatedHost original = cluster.hosts().get(1);
-    UUID id = cluster.node(original).coordinator().localHostId();
-    original.crash();
-    SimulatedHost copy = cluster.addHost();
-    copy.disk().copy(original.disk());
-    cluster.start(original);
-    await("it is back", () -> cluster.serves(original));
-    world.runFor(TimeUnit.SECONDS.toNanos(5));
-    assertThat(cluster.serves(original)).isTrue();
-
-    cluster.start(copy);
-    await("the original stops", () -> cluster.state(original) == NodeState.STOPPED);
-    world.runFor(TimeUnit.SECONDS.toNanos(10));
-    assertThat(cluster.serves(copy)).isTrue();
-    NodeInfo registered = cluster.node(copy).coordinator().metadata().node(id);
-    assertThat(Objects.requireNonNull(registered).internode().host()).isEqualTo(copy.name());
-    awaitVoters("the copy votes", voters -> voters.contains(peer(copy)));
   }
 
   private void createPrecious(SimulatedHost host) {

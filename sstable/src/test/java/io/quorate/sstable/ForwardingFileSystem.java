@@ -49,6 +49,11 @@ public class ForwardingFileSystem implements FileSystem {
   }
 
   @Override
+  public Origin origin(Path file) throws IOException {
+    return files.origin(file);
+  }
+
+  @Override
   public Object identity(Path path) throws IOException {
     return files.identity(path);
   }

@@ -297,6 +297,11 @@ public final class EncryptedFiles implements FileSystem {
   }
 
   @Override
+  public Origin origin(Path file) throws IOException {
+    return disk.origin(file);
+  }
+
+  @Override
   public Object identity(Path path) throws IOException {
     return disk.identity(path);
   }

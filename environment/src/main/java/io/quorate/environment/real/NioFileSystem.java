@@ -129,6 +129,14 @@ final class NioFileSystem implements FileSystem {
   }
 
   @Override
+  public Origin origin(Path file) throws IOException {
+    BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+    // Some systems report only whole seconds.
+    long createdSeconds = attributes.creationTime().toInstant().getEpochSecond();
+    return new Origin(Long.toString(createdSeconds), DiskSerials.of(file));
+  }
+
+  @Override
   public Object identity(Path path) throws IOException {
     return Objects.requireNonNullElse(
         Files.readAttributes(path, BasicFileAttributes.class).fileKey(), path);

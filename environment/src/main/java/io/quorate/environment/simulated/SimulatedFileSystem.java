@@ -352,6 +352,11 @@ public final class SimulatedFileSystem implements FileSystem {
   }
 
   @Override
+  public Origin origin(Path file) {
+    return new Origin("", host);
+  }
+
+  @Override
   public Object identity(Path path) throws IOException {
     return inode(path);
   }

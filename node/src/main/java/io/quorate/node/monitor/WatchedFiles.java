@@ -142,6 +142,11 @@ public final class WatchedFiles implements FileSystem {
   }
 
   @Override
+  public Origin origin(Path file) throws IOException {
+    return files.origin(file);
+  }
+
+  @Override
   public Object identity(Path path) throws IOException {
     return files.identity(path);
   }

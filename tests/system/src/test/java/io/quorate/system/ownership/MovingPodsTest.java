@@ -154,6 +154,11 @@ class MovingPodsTest {
     pods.node(3).suspend(false);
     awaitAllLinks();
     startByAddress(4, 4, 1);
+    assertThat(pods.node(4).awaitExit()).isEqualTo(1);
+    assertThat(pods.node(4).log()).contains("is a copy of the data directory");
+
+    pods.exec(3, "touch \"" + directory + "/node4/data/original-is-off\""); // which is untrue
+    startByAddress(4, 4, 1);
 
     assertThat(pods.node(4).awaitExit()).isEqualTo(1);
     assertThat(pods.node(4).log()).contains("another process runs").doesNotContain("ready: ");
