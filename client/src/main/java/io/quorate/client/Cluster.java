@@ -425,10 +425,23 @@ final class Cluster {
         });
   }
 
+  /** A node that keeps refusing statements may have outdated metadata, and report no changes. */
+  void refusedBy(NodePool node) {
+    Connection used = control;
+    if (used != null
+        && used.address().equals(node.address())
+        && node.isAvoided()
+        && pools.values().stream().anyMatch(each -> each.isConnected() && !each.isAvoided())) {
+      moveControl();
+    }
+  }
+
   /** Prefers a local node, because another data centre may be cut off from the local changes. */
   private void moveControl() {
     Set<NodePool> candidates = new LinkedHashSet<>(routes.localNodes());
     candidates.addAll(pools.values());
+    candidates.removeIf(NodePool::isAvoided);
+    candidates.addAll(pools.values()); // the avoided nodes come last
     for (NodePool pool : candidates) {
       Connection connection = pool.connection();
       if (connection != null && connection != control && !pool.isDown()) {

@@ -349,6 +349,9 @@ final class Execution implements Connection.Callback {
 
   private void refused(Response.Failure failure) {
     health().refused(failure);
+    if (failure.code() == ErrorCode.IS_BOOTSTRAPPING) {
+      session.cluster().refusedBy(Objects.requireNonNull(node));
+    }
     if (future.isDone()) {
       return; // the second node had the result
     }

@@ -470,6 +470,16 @@ class RetryTest {
     }
   }
 
+  @Test
+  @Timeout(60)
+  void theNodesAreNoLongerReadFromANodeThatRefusesAllStatements() {
+    cluster.node(0).answers(request -> new Response.Failure(ErrorCode.IS_BOOTSTRAPPING, "stalled"));
+    while (Stream.of(cluster.node(1), cluster.node(2))
+        .noneMatch(node -> node.ownRequests().toString().contains("system.peers"))) {
+      session.execute("INSERT");
+    }
+  }
+
   /** All containers of a cluster may have other addresses after a restart. */
   @Test
   void whenAllNodesAreGoneTheContactPointsAreLookedUpAgain() throws Exception {

@@ -410,10 +410,11 @@ public final class QueryProcessor {
 
   /**
    * A write that the replicas have refused has an unknown outcome, so no driver would repeat it.
+   * After OVERLOADED, the drivers of Apache would repeat only idempotent statements.
    */
   private void refuseIfLeftBehind() {
     if (coordinator.isLeftBehind()) {
-      throw new RequestException(ErrorCode.OVERLOADED, Coordinator.LEFT_BEHIND);
+      throw new RequestException(ErrorCode.IS_BOOTSTRAPPING, Coordinator.LEFT_BEHIND);
     }
   }
 

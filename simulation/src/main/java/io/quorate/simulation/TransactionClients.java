@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import io.quorate.coordinator.request.ClusterView;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -181,7 +182,9 @@ final class TransactionClients {
         isOfFault(failure)
             || switch (failure.code()) {
               case SYNTAX_ERROR -> false;
-              case IS_BOOTSTRAPPING -> failure.message().contains("ahead of the other");
+              case IS_BOOTSTRAPPING ->
+                  failure.message().contains("ahead of the other")
+                      || failure.message().equals(ClusterView.LEFT_BEHIND);
               case SERVER_ERROR -> isChangeOfSchema(cql);
               default ->
                   isChangeOfSchema(cql)
