@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.KeptBackup;
@@ -17,8 +18,7 @@ class PartialScheduleTest {
   private final BackupCluster backups = new BackupCluster(1, 5, 3, _ -> {});
   private final List<SimulatedHost> down = List.copyOf(backups.cluster.hosts().subList(3, 5));
 
-  /** Returns the complete backup from before the outage. */
-  private KeptBackup makePartialBackup(int everySeconds) {
+  private void schedule(int everySeconds) {
     backups.writeFile(0, 30);
     BackupSchedule schedule = new BackupSchedule(everySeconds, 0, 1, 0);
     assertThat(
@@ -27,6 +27,11 @@ class PartialScheduleTest {
                 (control, answer) -> control.schedule(schedule, true, answer)))
         .isEmpty();
     backups.await(() -> backups.state().newestWhole() != null);
+  }
+
+  /** Returns the complete backup from before the outage. */
+  private KeptBackup makePartialBackup(int everySeconds) {
+    schedule(everySeconds);
     backups.writeFile(30, 30);
     down.forEach(SimulatedHost::crash);
     backups.await(() -> backups.state().failure() != null);
@@ -47,6 +52,15 @@ class PartialScheduleTest {
             backups.missingAfterRestore(
                 backups.state().kept().getLast().name(), IntStream.range(0, 60).boxed().toList()))
         .isEmpty();
+  }
+
+  @Test
+  void nodesThatCannotFlushCostNoMoreThanDeadOnes() {
+    schedule(30);
+    down.forEach(host -> host.disk().fail(Operation.WRITE, "/tables/"));
+    backups.writeFile(30, 30);
+
+    backups.await(() -> !backups.state().kept().getLast().isWhole());
   }
 
   @Test

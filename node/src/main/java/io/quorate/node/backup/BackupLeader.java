@@ -61,8 +61,7 @@ public final class BackupLeader implements NodeService {
    */
   static BackupChange.Begin begin(NodeCore node, BackupRequest request) {
     ClusterMetadata metadata = node.metadata();
-    SortedSet<UUID> down = metadata.readingNodes();
-    down.removeIf(node::storesRows);
+    SortedSet<UUID> down = withoutRows(node);
     if (hasGaps(metadata, request, down)) {
       down.removeIf(node::storesMetadata);
     }
@@ -72,6 +71,12 @@ public final class BackupLeader implements NodeService {
         node.checkedClock().wallMillis(),
         node.environment().random().nextUuid(),
         down);
+  }
+
+  private static SortedSet<UUID> withoutRows(NodeCore node) {
+    SortedSet<UUID> nodes = node.metadata().readingNodes();
+    nodes.removeIf(node::storesRows);
+    return nodes;
   }
 
   @Override
@@ -95,7 +100,9 @@ public final class BackupLeader implements NodeService {
     if (dueSeconds > 0 && upSeconds > WARM_UP_SECONDS) {
       String name = SCHEDULED + NAME.format(Instant.ofEpochMilli(node.checkedClock().wallMillis()));
       BackupChange.Begin begin = begin(node, new BackupRequest(name, "", "", true, false));
-      if (!hasGaps(metadata, begin.request(), begin.down())) {
+      // A node that refuses rows has had its chance if the last attempt has failed.
+      Set<UUID> absent = metadata.backups().failure() == null ? begin.down() : withoutRows(node);
+      if (!hasGaps(metadata, begin.request(), absent)) {
         propose(begin);
       } else if (dueSeconds > DUE_SECONDS) {
         // The further attempts of a period fail at once, until a complete backup is possible.
