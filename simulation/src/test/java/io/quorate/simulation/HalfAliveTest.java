@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -168,9 +169,10 @@ class HalfAliveTest {
         .doesNotContain(RaftMetadataRing.peer(cluster.metadata().node(hostId)));
     long beginNanos = story.world.nowNanos();
     assertThat(code(via(), "TRUNCATE k.t")).isEqualTo(ErrorCode.UNAVAILABLE);
-    // Drivers send these to another node.
     assertThat(code(victim, "SELECT * FROM k.t WHERE k = 1")).isEqualTo(ErrorCode.OVERLOADED);
-    assertThat(code(victim, "INSERT INTO k.t (k) VALUES (1)")).isEqualTo(ErrorCode.OVERLOADED);
+    // The node now knows that it is behind. All drivers send such a statement to another node.
+    assertThat(code(victim, "INSERT INTO k.t (k) VALUES (1)"))
+        .isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
     assertThat(story.world.nowNanos() - beginNanos).isLessThan(TimeUnit.MILLISECONDS.toNanos(100));
     cluster.mayFail(victim);
     assertThat(admin(via(), "removenode?node=" + hostId)).doesNotContain("error");
@@ -265,6 +267,26 @@ class HalfAliveTest {
     nodes.world.runFor(TimeUnit.MINUTES.toNanos(21));
 
     assertThat(nodes.cluster.metadata().repairRounds().compared()).isGreaterThan(compared);
+  }
+
+  @Test
+  void aBrokenLinkToAnotherDataCentreHoldsUpARolloutOnlyForAWhile() {
+    StoryCluster nodes =
+        new StoryCluster(4, all -> all.setDatacenter(all.hosts().getLast(), "far"));
+    nodes.world.links().cut(nodes.first.name(), nodes.last.name());
+    Supplier<String> probe =
+        () -> AdminRequests.send(nodes.world, nodes.first, "GET /health/ready", 1);
+
+    assertThat(probe.get()).contains("waiting for 1 of the other nodes");
+    nodes.runFor(45);
+    assertThat(
+            nodes
+                .cluster
+                .node(nodes.first)
+                .core()
+                .isAlive(nodes.cluster.node(nodes.last).core().hostId()))
+        .isTrue();
+    assertThat(probe.get()).contains("ready").doesNotContain("not ready");
   }
 
   /** A run that waits in vain lasts for minutes of simulated time. */

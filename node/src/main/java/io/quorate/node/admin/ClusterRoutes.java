@@ -255,7 +255,7 @@ final class ClusterRoutes {
   private void answer(Question question, Callback<String, String> answer) {
     Route route = routes.get(question.route());
     if (route == null) {
-      answer.failed("route " + question.route() + " is unknown to this version");
+      answer.failed(unknown(question.route()));
       return;
     }
     Map<String, List<String>> parameters = new TreeMap<>();
@@ -273,6 +273,11 @@ final class ClusterRoutes {
     } catch (IllegalArgumentException e) {
       answer.failed(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Returns the refusal of a node that lacks a route. All releases use this text. */
+  static String unknown(String route) {
+    return "route " + route + " is unknown to this version";
   }
 
   private static void send(Internode.Reply reply, String body) {

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>This node reaches at least half of the nodes of its data centre, itself included. If that
  *       has fewer than three nodes, the whole cluster counts.
- *   <li>Since then, each other node has answered that it sees this node as up. Nodes that are down
- *       are awaited only for a while.
+ *   <li>Since then, each other node has answered that it sees this node as up. Nodes that are down,
+ *       or in another data centre, are awaited only for a while.
  * </ol>
  *
  * <p>The second condition has to hold once. Otherwise one node that is half alive would make all
@@ -69,6 +69,10 @@ final class Reachability {
         }));
   }
 
+  private boolean isLocal(NodeInfo other) {
+    return other.datacenter().equals(node.self().datacenter());
+  }
+
   private boolean reaches(NodeInfo other) {
     return node.isAlive(other.hostId()) && !node.internode().peers().isCutOff(other);
   }
@@ -79,8 +83,7 @@ final class Reachability {
    */
   void check(Consumer<@Nullable String> probe) {
     Collection<NodeInfo> all = node.metadata().nodes(); // only the owners of ranges
-    List<NodeInfo> local =
-        all.stream().filter(each -> each.datacenter().equals(node.self().datacenter())).toList();
+    List<NodeInfo> local = all.stream().filter(this::isLocal).toList();
     Collection<NodeInfo> counted = local.size() < 3 ? all : local;
     long reached = counted.stream().filter(this::reaches).count();
     if (2 * reached < counted.size()) {
@@ -107,11 +110,11 @@ final class Reachability {
     if (wasConfirmedByAll) {
       return List.of();
     }
-    boolean awaitsDown =
+    boolean awaitsAll =
         reachesHalfNanos == null || node.clock().nanos() - reachesHalfNanos < DOWN_GRACE_NANOS;
     return node.metadata().nodes().stream()
         .filter(each -> !each.hostId().equals(node.hostId()) && !confirmed.contains(each.hostId()))
-        .filter(each -> awaitsDown || node.isAlive(each.hostId()))
+        .filter(each -> awaitsAll || (isLocal(each) && node.isAlive(each.hostId())))
         .toList();
   }
 
@@ -127,7 +130,11 @@ final class Reachability {
               }
             },
             // Release 0.3.0 lacks the route, but its refusal has made the round trip.
-            refusal -> confirm(other)));
+            refusal -> {
+              if (refusal.endsWith(ClusterRoutes.unknown(ROUTE))) {
+                confirm(other);
+              }
+            }));
   }
 
   private void confirm(NodeInfo other) {
