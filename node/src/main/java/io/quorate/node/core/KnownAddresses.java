@@ -32,8 +32,8 @@ final class KnownAddresses implements Predicate<NodeAddress> {
   /** For senders of release 0.3.0, which name no host ID. */
   private volatile Set<Endpoint> nodes = Set.of();
 
-  /** Addresses known by gossip, oldest first. Guarded by itself. */
-  private final Set<NodeAddress> introduced = new LinkedHashSet<>();
+  /** The {@linkplain #key keys} of nodes known by gossip, oldest first. Guarded by itself. */
+  private final Set<Object> introduced = new LinkedHashSet<>();
 
   KnownAddresses(NodeConfig config) {
     Set<Endpoint> all = new TreeSet<>(config.seeds());
@@ -59,12 +59,9 @@ final class KnownAddresses implements Predicate<NodeAddress> {
    * is removed while it is down, it will ask for the reason when it is back, and needs an answer.
    */
   void addIntroduced(NodeAddress from) {
-    if (configured.contains(from.endpoint())) {
-      return;
-    }
     synchronized (introduced) {
-      if (introduced.add(from) && introduced.size() > MAX_INTRODUCED) {
-        Iterator<NodeAddress> oldest = introduced.iterator();
+      if (introduced.add(key(from)) && introduced.size() > MAX_INTRODUCED) {
+        Iterator<Object> oldest = introduced.iterator();
         oldest.next();
         oldest.remove();
       }
@@ -80,7 +77,13 @@ final class KnownAddresses implements Predicate<NodeAddress> {
       return true;
     }
     synchronized (introduced) {
-      return introduced.contains(address);
+      return introduced.contains(key(address));
     }
+  }
+
+  /** A relayed request names only the host ID of its coordinator. */
+  private static Object key(NodeAddress node) {
+    UUID hostId = node.hostId();
+    return hostId == null ? node.endpoint() : hostId;
   }
 }
