@@ -74,8 +74,9 @@ class OwnershipTest {
           () ->
               run.cluster
                   .node(newNode)
-                  .raft()
-                  .status()
+                  .core()
+                  .raftNames()
+                  .labelledStatus()
                   .voters()
                   .contains(new PeerId(newNode.name() + ":7000")));
       run.cluster.hosts().stream().filter(run.cluster::serves).findFirst().orElseThrow().crash();
@@ -107,8 +108,9 @@ class OwnershipTest {
           () ->
               run.cluster
                   .node(host)
-                  .raft()
-                  .status()
+                  .core()
+                  .raftNames()
+                  .labelledStatus()
                   .voters()
                   .contains(new PeerId(host.name() + ":7000")));
       run.cluster.hosts().stream()

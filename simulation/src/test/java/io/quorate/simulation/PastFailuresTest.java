@@ -58,7 +58,9 @@ class PastFailuresTest {
     SimulatedHost learner = nodes.cluster.hosts().getLast();
     RaftNode raft = nodes.cluster.node(nodes.first).raft();
     List<PeerId> before = raft.status().voters();
-    assertThat(before).hasSize(5).doesNotContain(new PeerId(learner.name() + ":7000"));
+    assertThat(before)
+        .hasSize(5)
+        .doesNotContain(nodes.cluster.node(learner).raft().status().self());
     learner.pause(SECONDS.toNanos(5));
     nodes.world.runFor(SECONDS.toNanos(3));
 
