@@ -374,7 +374,10 @@ final class TransitionRules {
       return null;
     }
     NodeInfo node = topology.members().get(hostId);
-    String waits = "waits for " + (node == null ? hostId : node.internode()) + ", which is down";
+    String waits =
+        "waits for "
+            + (node == null ? hostId : node.internode())
+            + ", which is down or cannot store";
     if (now.isOf(hostId)) {
       return waits + "; start it, or cancel the change";
     }

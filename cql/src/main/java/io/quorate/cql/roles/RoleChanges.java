@@ -214,7 +214,7 @@ public final class RoleChanges {
       List<String> warnings = new ArrayList<>(ofPlan);
       if (!down.isEmpty()) {
         warnings.add(
-            "These nodes are down or cut off, and get the change when they are back: "
+            "These nodes are down, stalled or cut off, and get the change when they are back: "
                 + down.stream().map(NodeInfo::internode).limit(20).toList());
       }
       return new Response.VoidResult(warnings);

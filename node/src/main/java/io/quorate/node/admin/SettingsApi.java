@@ -132,7 +132,7 @@ final class SettingsApi {
   }
 
   private static String later(List<NodeInfo> down) {
-    return "These nodes are down, and follow when they are back: "
+    return "These nodes are down or stalled, and follow when they are back: "
         + down.stream().map(each -> each.internode().brief()).collect(Collectors.joining(", "));
   }
 

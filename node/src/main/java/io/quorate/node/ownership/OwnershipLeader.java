@@ -170,7 +170,8 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
           leave.transition(),
           address(metadata, leave.hostId()));
     } else if (change instanceof MetadataChange.DropNewcomer drop) {
-      log.warn("{} is down; its join is cancelled", address(metadata, drop.hostId()));
+      log.warn(
+          "{} is down or cannot store; its join is cancelled", address(metadata, drop.hostId()));
     } else if (change instanceof MetadataChange.BeginTransition begin
         && begin.kind() == Transition.Kind.REMOVE) {
       begin

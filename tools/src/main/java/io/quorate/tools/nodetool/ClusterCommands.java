@@ -34,7 +34,7 @@ final class ClusterCommands extends CommandGroup {
             "cancelled; the nodes remove the fetched rows automatically");
   }
 
-  @Command(description = "Stops waiting for a dead node.")
+  @Command(description = "Stops waiting for a dead or stuck node.")
   int skip(
       @Parameters(paramLabel = "HOST_ID|ADDRESS") String dead,
       @Option(

@@ -47,7 +47,7 @@ final class StatusReport {
         .append(
             nodes.stream().allMatch(node -> node.trouble() == null)
                 ? ""
-                : "! is much slower than the other nodes, or its clock is far ahead\n");
+                : "! cannot store, is much slower than the others, or its clock is far ahead\n");
     nodes.forEach(node -> out.append(disagreement(node, cluster.answers())));
     cluster.answers().forEach(answer -> out.append(condition(answer)));
     return out.toString();
