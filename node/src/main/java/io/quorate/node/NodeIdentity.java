@@ -32,7 +32,8 @@ import java.util.zip.CRC32C;
  * all other data were created. An identity without these directories, or directories without an
  * identity, show that a disk is not mounted.
  *
- * @param place of the last start. Release 0.3.0 ignores its three lines, and does not write them
+ * @param place tells this directory from its copies. Release 0.3.0 ignores its three lines, and
+ *     does not write them
  */
 public record NodeIdentity(
     UUID hostId, String clusterName, long generation, State state, Place place) {
@@ -118,10 +119,13 @@ public record NodeIdentity(
       if (last.state == State.LEFT) {
         throw new StartupException(removed(last.hostId));
       }
-      last.refuseCopy(files, directory, place);
       identity =
           new NodeIdentity(
-              last.hostId, clusterName, Math.max(now, last.generation + 1), last.state, place);
+              last.hostId,
+              clusterName,
+              Math.max(now, last.generation + 1),
+              last.state,
+              last.moveTo(place, files, directory));
     } else {
       for (Path part : parts) {
         if (!files.list(part).isEmpty()) {
@@ -136,22 +140,28 @@ public record NodeIdentity(
   }
 
   /**
-   * Refuses a start with both another disk and another address. The original may still run behind a
-   * partition, where no peer can find it. Each side could then have a quorum.
+   * Returns the place to record, or refuses a copy at another address. Its original may still run
+   * behind a partition, where no peer can find it. Each side could then have a quorum.
    */
-  private void refuseCopy(FileSystem files, Path directory, Place now) {
+  private Place moveTo(Place now, FileSystem files, Path directory) {
     Path consent = directory.resolve(CONSENT_FILE);
-    boolean hasMoved = !place.address.isEmpty() && !place.address.equals(now.address);
-    if (hasMoved && place.origin.differsFrom(now.origin) && !files.exists(consent)) {
-      throw new StartupException(
-          directory
-              + " is a copy of the data directory of the node at "
-              + place.address
-              + ", and only one of the two may ever run. If that node is off for good, create the"
-              + " file "
-              + consent
-              + " and start again. To add a node, use an empty directory");
+    if (now.address.isEmpty()) {
+      return place;
+    } else if (place.address.isEmpty()
+        || !place.origin.differsFrom(now.origin)
+        || files.exists(consent)) {
+      return now;
+    } else if (place.address.equals(now.address)) {
+      return place; // it stays a copy: a clone often makes its first start with the old settings
     }
+    throw new StartupException(
+        directory
+            + " is a copy of the data directory of the node at "
+            + place.address
+            + ", and only one of the two may ever run. If that node is off for good, create the"
+            + " file "
+            + consent
+            + " and start again. To add a node, use an empty directory");
   }
 
   NodeIdentity store(FileSystem files, Path directory) throws IOException {

@@ -62,8 +62,8 @@ class NodeIdentityTest {
     for (Place next :
         List.of(
             new Place("b", new Origin("1", "x")),
-            new Place("b", new Origin("2", "y")),
-            new Place("c", new Origin("2", "")))) {
+            new Place("c", new Origin("1", "")),
+            new Place("c", new Origin("2", "y")))) {
       place = next;
       assertThat(begin().hostId()).isEqualTo(hostId);
     }
@@ -79,6 +79,17 @@ class NodeIdentityTest {
       write(DATA.resolve("original-is-off"), "");
       assertThat(begin().hostId()).isEqualTo(hostId);
     }
+  }
+
+  @Test
+  void aCopyStaysOneAfterStartsWithTheOldAddressOrWithoutSeeds() throws IOException {
+    begin();
+    for (String address : List.of("a", "")) {
+      place = new Place(address, new Origin("1", "y"));
+      begin();
+    }
+    place = new Place("b", new Origin("1", "y"));
+    assertThatThrownBy(this::begin).hasMessageContaining("is a copy");
   }
 
   @Test
