@@ -90,12 +90,19 @@ final class AddressFaults {
             + " are half dead: "
             + kinds);
     for (Traffic traffic : kinds) {
-      links.forgetConnections(victim, other, traffic);
       int ticks = Heartbeats.IDLE_TICKS + Heartbeats.limitTicks(traffic) + 1;
       run.faults.nodes.noteLongPause((int) (ticks * Heartbeats.TICK_NANOS / 1_000_000));
-      if (traffic != Traffic.BULK) { // no request needs these
-        noteOutage(victim.name(), other.name(), ticks * Heartbeats.TICK_NANOS);
-      }
+      long replacedNanos = run.world.nowNanos() + ticks * Heartbeats.TICK_NANOS;
+      links.forgetConnections(
+          victim,
+          other,
+          traffic,
+          () -> {
+            // No request needs a connection for bulk traffic.
+            if (traffic != Traffic.BULK && run.world.nowNanos() <= replacedNanos) {
+              noteOutage(victim.name(), other.name(), 0);
+            }
+          });
     }
   }
 

@@ -74,9 +74,7 @@ public final class Simulation {
     liveness = new Liveness(this);
     availability =
         new AvailabilityChecker(
-            cluster,
-            host -> faults.disks.lacksRows(host) || faults.halfAlive.is(host),
-            faults.network::isRaftSilent);
+            cluster, faults.disks::lacksRows, faults.halfAlive::is, faults.network::isRaftSilent);
   }
 
   /**

@@ -125,7 +125,10 @@ class MovedNodesTest {
   @Test
   void halfDeadConnectionsAreReplaced() {
     StoryCluster nodes = start(3);
-    nodes.world.links().forgetConnections(nodes.first, nodes.last, Messaging.Traffic.REQUESTS);
+    nodes
+        .world
+        .links()
+        .forgetConnections(nodes.first, nodes.last, Messaging.Traffic.REQUESTS, () -> {});
     nodes.failure(ConsistencyLevel.ALL, "SELECT * FROM k.t");
     nodes.runFor(22);
 

@@ -191,11 +191,14 @@ public final class SimulatedLinks {
   /**
    * Lets the open connections from one host to another lose all bytes, as after a firewall has
    * forgotten them. New connections work.
+   *
+   * @param lost runs for each message that is lost
    */
-  public void forgetConnections(SimulatedHost from, SimulatedHost to, Messaging.Traffic traffic) {
+  public void forgetConnections(
+      SimulatedHost from, SimulatedHost to, Messaging.Traffic traffic, Runnable lost) {
     SimulatedMessaging sender = from.messaging();
     if (sender != null) {
-      sender.forgetConnections(to.name(), traffic);
+      sender.forgetConnections(to.name(), traffic, lost);
     }
   }
 

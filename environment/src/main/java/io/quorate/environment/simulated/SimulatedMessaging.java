@@ -34,6 +34,8 @@ final class SimulatedMessaging implements Messaging {
 
   private record Connection(String from, int shard, String to, Traffic traffic) {}
 
+  private record HalfDead(Heartbeats heartbeats, Runnable lost) {}
+
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Message(
       Started from, NodeAddress to, Endpoint address, String toHost, int lane, byte[] bytes) {}
@@ -43,7 +45,7 @@ final class SimulatedMessaging implements Messaging {
   private final Shards shards;
   private final String ownAddress;
   private final Map<NodeAddress, Accepted> accepted = new HashMap<>(); // never iterated
-  private final Map<Connection, Heartbeats> halfDead = new HashMap<>(); // never iterated
+  private final Map<Connection, HalfDead> halfDead = new HashMap<>(); // never iterated
   private @Nullable Started started;
 
   SimulatedMessaging(SimulatedHost host, Shards shards) {
@@ -98,10 +100,11 @@ final class SimulatedMessaging implements Messaging {
 
   private void transmit(Message message, Traffic traffic) {
     Connection connection = new Connection(host.name(), message.lane, message.toHost, traffic);
-    Heartbeats dead = halfDead.isEmpty() ? null : halfDead.get(connection);
+    HalfDead dead = halfDead.isEmpty() ? null : halfDead.get(connection);
     SimulatedPipe pipe = links.pipeBetween(host.name(), message.toHost);
     if (dead != null) {
-      dead.sent();
+      dead.heartbeats.sent();
+      dead.lost.run();
     } else if (links.loses(host.name(), message.toHost)) {
       links.noteTrouble(host.name(), message.toHost, 0);
     } else if (pipe == null) {
@@ -178,11 +181,11 @@ final class SimulatedMessaging implements Messaging {
     return own.book.answered(to, Hello.of(target.identity, null), outcome, address);
   }
 
-  void forgetConnections(String toHost, Traffic traffic) {
+  void forgetConnections(String toHost, Traffic traffic, Runnable lost) {
     for (int shard = 0; shard < shards.count(); shard++) {
       Connection connection = new Connection(host.name(), shard, toHost, traffic);
       Heartbeats heartbeats = new Heartbeats(traffic);
-      if (halfDead.putIfAbsent(connection, heartbeats) == null) {
+      if (halfDead.putIfAbsent(connection, new HalfDead(heartbeats, lost)) == null) {
         tickLater(connection, heartbeats);
       }
     }

@@ -83,11 +83,14 @@ public final class AvailabilityChecker implements RequestWatch {
    * @param isRaftSilent tells whether a fault keeps nodes from exchanging their metadata
    */
   public AvailabilityChecker(
-      SimulatedCluster cluster, Predicate<SimulatedHost> isDamaged, BooleanSupplier isRaftSilent) {
+      SimulatedCluster cluster,
+      Predicate<SimulatedHost> isDamaged,
+      Predicate<SimulatedHost> isHalfAlive,
+      BooleanSupplier isRaftSilent) {
     this.cluster = cluster;
     this.world = cluster.world();
     this.story = cluster.story();
-    this.health = new TrueHealth(cluster, isDamaged, isRaftSilent);
+    this.health = new TrueHealth(cluster, isDamaged, isHalfAlive, isRaftSilent);
   }
 
   @Override

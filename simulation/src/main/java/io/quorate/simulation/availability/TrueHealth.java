@@ -7,6 +7,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.RunningNode;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.sstable.EngineStatus;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -46,6 +47,7 @@ final class TrueHealth {
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
   private final Predicate<SimulatedHost> isDamaged;
+  private final Predicate<SimulatedHost> isHalfAlive;
   private final BooleanSupplier isRaftSilent;
   private final Map<String, HostState> states = new LinkedHashMap<>();
 
@@ -76,6 +78,7 @@ final class TrueHealth {
   private static final class HostState {
     final SimulatedHost host;
     final Outage outage = new Outage();
+    final Outage halfAlive = new Outage();
     final Map<String, Outage> cuts = new HashMap<>();
 
     /** The last moment at which a step took a certain time, by that time. */
@@ -95,17 +98,26 @@ final class TrueHealth {
       this.host = host;
     }
 
+    boolean isKnownOutAt(long nanos) {
+      return outage.isKnownAt(nanos)
+          || halfAlive.isKnownAt(nanos - TimeUnit.SECONDS.toNanos(EngineStatus.HANG_SECONDS));
+    }
+
     Outage cut(String other) {
       return cuts.computeIfAbsent(other, _ -> new Outage());
     }
   }
 
   TrueHealth(
-      SimulatedCluster cluster, Predicate<SimulatedHost> isDamaged, BooleanSupplier isRaftSilent) {
+      SimulatedCluster cluster,
+      Predicate<SimulatedHost> isDamaged,
+      Predicate<SimulatedHost> isHalfAlive,
+      BooleanSupplier isRaftSilent) {
     this.isRaftSilent = isRaftSilent;
     this.cluster = cluster;
     this.world = cluster.world();
     this.isDamaged = isDamaged;
+    this.isHalfAlive = isHalfAlive;
   }
 
   void start() {
@@ -124,8 +136,12 @@ final class TrueHealth {
         state.outage.forgottenNanos = now + RETURN_NANOS;
       }
       state.outage.note(process == null || host.pausedUntilNanos() > now, now);
+      state.halfAlive.note(isHalfAlive.test(host), now);
       state.stepNanos.put(
-          isDamaged.test(host) ? NEVER : processorNanos(host) + 2 * host.longestWriteNanos(), now);
+          isDamaged.test(host) || state.halfAlive.lasts
+              ? NEVER
+              : processorNanos(host) + 2 * host.longestWriteNanos(),
+          now);
       if (process != null && process.engine().writePacer().isPacing()) {
         state.behindAtNanos = now;
       }
@@ -224,13 +240,13 @@ final class TrueHealth {
     return isFaulty ? NEVER : Math.min(NEVER, nanos + roundTripNanos);
   }
 
-  /** Returns whether a node has had the time to notice that another one is unreachable. */
+  /** Returns whether a node has had the time to notice that another one is of no use. */
   boolean isKnownGone(SimulatedHost from, SimulatedHost to, long sinceNanos) {
     long nanos =
         sinceNanos
             - RETURN_ROUND_TRIPS * world.links().longestRoundTripNanos(from.name(), to.name());
     return state(from).outage.lastNanos + DETECTION_NANOS < nanos
-        && (state(to).outage.isKnownAt(nanos) || state(from).cut(to.name()).isKnownAt(nanos));
+        && (state(to).isKnownOutAt(nanos) || state(from).cut(to.name()).isKnownAt(nanos));
   }
 
   /** Returns whether a node has had the time to fetch the metadata of another one, and has not. */
@@ -258,10 +274,12 @@ final class TrueHealth {
     return state(host).behindAtNanos + RETURN_NANOS >= sinceNanos;
   }
 
-  /** Returns whether all nodes have been healthy and connected, except one that is long dead. */
+  /**
+   * Returns whether all nodes have been healthy and connected, except one that has long been out.
+   */
   boolean isCalm(long sinceNanos) {
     List<SimulatedHost> live =
-        cluster.hosts().stream().filter(host -> !state(host).outage.isKnownAt(sinceNanos)).toList();
+        cluster.hosts().stream().filter(host -> !state(host).isKnownOutAt(sinceNanos)).toList();
     return live.size() >= cluster.hosts().size() - 1
         && live.stream()
             .allMatch(
