@@ -352,4 +352,18 @@ class FeedGapsTest {
     nodes.execute(nodes.a, "ALTER TABLE ks.t ALTER k MASKED WITH mask_default()");
     assertThat(nodes.page(nodes.a)).contains("has no UNMASK permission");
   }
+
+  @Test
+  void aPageDoesNotWaitForAChangeOfAnotherTable() {
+    FeedCluster story = new FeedCluster();
+    SimulatedHost behind = story.cluster.node(story.c).core().ring().isLeader() ? story.b : story.c;
+    story.cluster.shard(behind, 0).execute(story.cluster.node(behind).raft()::stop);
+    story.execute(story.a, "CREATE TABLE ks.other (k int PRIMARY KEY)");
+    story.catchUp(story.a);
+    story.execute(story.a, "UPDATE ks.t SET v = 1 WHERE k = 1");
+
+    assertThat(story.page(behind)).isEqualTo(FeedCluster.COMPLETE);
+    assertThat(story.copy).containsEntry(1, 1);
+    assertThat(story.cluster.metadata(behind).table("ks", "other")).isNull();
+  }
 }

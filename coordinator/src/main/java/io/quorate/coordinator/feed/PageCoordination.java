@@ -56,6 +56,10 @@ final class PageCoordination implements NamedRows.Listener {
   private final Replicas replicas;
   private final Shard shard;
   private final long epoch;
+
+  /** The last epoch that has concerned the table. The next coordinator waits for no later one. */
+  private final long tableEpoch;
+
   private final Coverage coverage;
   private final ChangeRead read;
   private final FeedCursor cursor;
@@ -87,6 +91,8 @@ final class PageCoordination implements NamedRows.Listener {
     this.replicas = feed.replicas;
     this.shard = feed.shards.currentOrFirst();
     this.epoch = metadata.epoch();
+    this.tableEpoch =
+        epoch - replicas.internode().tableEpochs().allowedLag(read.table().id(), epoch);
     this.coverage = new Coverage(metadata, read.table().keyspace(), cursor.origin());
     this.read = read;
     this.cursor = cursor;
@@ -297,7 +303,7 @@ final class PageCoordination implements NamedRows.Listener {
     FeedCursor first =
         new FeedCursor(
             cursor.origin(),
-            epoch,
+            tableEpoch,
             cursor.covered(),
             cursor.pace(),
             positions,
@@ -393,7 +399,7 @@ final class PageCoordination implements NamedRows.Listener {
     FeedCursor next =
         new FeedCursor(
             cursor.origin(),
-            epoch,
+            tableEpoch,
             covers ? coverage.owners() : cursor.covered(),
             pace,
             positions,
