@@ -2,6 +2,9 @@ package io.quorate.coordinator.lock;
 
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.types.ByteSink;
+import io.quorate.protocol.types.InvalidValueException;
+import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.FragmentReader;
@@ -66,14 +69,32 @@ public final class SerialRows {
     if (reached == null || wanted.slices().isEmpty()) {
       return true;
     }
-    if (table != null && table.clustering().isEmpty() && hasRow(read.fragment(), reached)) {
+    boolean isRow = hasRow(read.fragment(), reached) || (table != null && isRowKey(table, reached));
+    if (isRow && table != null && table.clustering().isEmpty()) {
       return true; // the slice has the whole partition, but no further row can follow
     }
     byte[] behind = RowKeys.after(reached);
-    if (hasRow(read.fragment(), reached)) {
+    if (isRow) {
       behind[reached.length] = (byte) 0xFF; // no other row begins with the key of a row
     }
     return Arrays.compareUnsigned(wanted.slices().getLast().end(), behind) <= 0;
+  }
+
+  /** An answer may end at a prefix of keys, and at a row that it lacks because it is deleted. */
+  private static boolean isRowKey(TableMetadata table, byte[] key) {
+    if (table.clustering().isEmpty()) {
+      return Arrays.equals(key, RowKey.onlyRow());
+    }
+    List<RowKey.Column> columns =
+        table.clustering().stream()
+            .map(each -> new RowKey.Column(each.type(), each.descending()))
+            .toList();
+    try {
+      RowKey.decode(columns, key, 0, key.length, new ByteSink(), new int[columns.size()]);
+      return true;
+    } catch (InvalidValueException prefix) {
+      return false;
+    }
   }
 
   private static boolean hasRow(byte[] fragment, byte[] key) {
