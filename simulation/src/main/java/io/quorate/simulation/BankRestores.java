@@ -117,7 +117,9 @@ final class BankRestores implements Actor {
       checkBatches(run, batches, folder, backup, "of_" + backup.number());
     }
     if (run.has(Setting.LOG_ARCHIVE)) {
-      List<RestoreSource.Span> spans = new ArrayList<>(RestoreSource.spans(folder, copy("any")));
+      List<RestoreSource.Span> spans =
+          new ArrayList<>(
+              RestoreSource.spans(folder, copy("any"), run.cluster.metadata().backups()));
       spans.removeIf(span -> span.last().isBefore(span.first()));
       for (int i = 0; i < 2 && !spans.isEmpty(); i++) {
         restoreTime(run, folder, spans.remove(world.random().nextInt(spans.size())));

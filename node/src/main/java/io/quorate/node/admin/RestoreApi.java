@@ -77,7 +77,7 @@ final class RestoreApi {
         });
     server.post(
         "/v1/archive", (request, reply) -> archiver.uploadNow(() -> reply.accept(Reply.EMPTY)));
-    server.get("/v1/restore/times", reading(RestoreApi::times));
+    server.get("/v1/restore/times", reading(this::times));
     server.get("/v1/restore", reading(this::plan));
     server.get("/v1/backup", reading(this::describe));
     server.get(
@@ -152,9 +152,10 @@ final class RestoreApi {
     return RestoreSource.named(folder, backup(request), time(request), scope(request));
   }
 
-  private static RestorableTimes times(Exports folder, Request request) throws IOException {
+  private RestorableTimes times(Exports folder, Request request) throws IOException {
     List<RestorableSpan> spans = new ArrayList<>();
-    for (RestoreSource.Span span : RestoreSource.spans(folder, scope(request))) {
+    for (RestoreSource.Span span :
+        RestoreSource.spans(folder, scope(request), node.metadata().backups())) {
       String last = span.last().isBefore(span.first()) ? null : span.last().toString();
       spans.add(new RestorableSpan(span.backup(), span.first().toString(), last, span.end()));
     }

@@ -4,6 +4,7 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.BackupSchedule;
+import io.quorate.metadata.BackupState;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RestoreRequest;
@@ -195,6 +196,21 @@ public final class RestoreSource {
     RestoreSource all = at(folder, END_OF_TIME, scope);
     Instant last = ArchivedLogs.instant(Objects.requireNonNull(all.history).archivedUntilMicros());
     return last.isAfter(all.firstTime) ? last : all.firstTime;
+  }
+
+  /** As {@link #spans(Exports, RestoreScope)}, without the logs that a sweep may delete. */
+  public static List<Span> spans(Exports folder, RestoreScope scope, BackupState state)
+      throws IOException {
+    BackupFolder backups = new BackupFolder(folder.store(), folder.folder());
+    List<Span> spans = new ArrayList<>();
+    for (Span span : spans(folder, scope)) {
+      boolean hasTimes = !span.last.isBefore(span.first);
+      spans.add(
+          hasTimes && backups.isAboutToLoseLogs(span.backup, state)
+              ? new Span(span.backup, span.first, Instant.EPOCH, "the archived logs have expired")
+              : span);
+    }
+    return spans;
   }
 
   /** Returns the times that can be restored, in their order. */
