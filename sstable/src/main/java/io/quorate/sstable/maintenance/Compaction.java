@@ -464,7 +464,8 @@ public final class Compaction {
 
   /**
    * Begins or continues a merge of a table on a busy thread, if it is at most half as large as each
-   * merge that has a thread. Returns false if there is no such merge.
+   * merge that has a thread of its own. The last place is kept for a merge that is also that much
+   * smaller than the other guests. Returns false if there is no such merge.
    */
   private boolean beginGuest(Table table, List<CompactionPlan> waiting) {
     // While a request waits for the stage of a large merge, only smaller merges may begin.
@@ -479,9 +480,11 @@ public final class Compaction {
         || !options.isAutomatic()) {
       return false;
     }
+    boolean isLastGuest = guests.size() == mostGuests() - 1;
     long mostBytes =
         running.stream()
             .filter(each -> isNeeded(each) && hasThread(each))
+            .filter(each -> isLastGuest || isAwaited || !guests.contains(each))
             .mapToLong(each -> each.job.inputBytes() / 2)
             .min()
             .orElse(Long.MAX_VALUE);
