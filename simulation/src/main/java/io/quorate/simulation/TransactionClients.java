@@ -182,9 +182,7 @@ final class TransactionClients {
         isOfFault(failure)
             || switch (failure.code()) {
               case SYNTAX_ERROR -> false;
-              case IS_BOOTSTRAPPING ->
-                  failure.message().contains("ahead of the other")
-                      || failure.message().equals(ClusterView.LEFT_BEHIND);
+              case IS_BOOTSTRAPPING -> failure.message().contains("ahead of the other");
               case SERVER_ERROR -> isChangeOfSchema(cql);
               default ->
                   isChangeOfSchema(cql)
@@ -203,6 +201,7 @@ final class TransactionClients {
   static boolean isOfFault(Response.Failure failure) {
     return switch (failure.code()) {
       case UNAVAILABLE, OVERLOADED, READ_TIMEOUT, WRITE_TIMEOUT, CAS_WRITE_UNKNOWN -> true;
+      case IS_BOOTSTRAPPING -> failure.message().equals(ClusterView.LEFT_BEHIND);
       case READ_FAILURE, WRITE_FAILURE -> true;
       default -> false;
     };
