@@ -156,8 +156,9 @@ class MovingPodsTest {
     startByAddress(4, 4, 1);
     assertThat(pods.node(4).awaitExit()).isEqualTo(1);
     assertThat(pods.node(4).log()).contains("is a copy of the data directory");
+    pods.delete(4);
 
-    pods.exec(3, "touch \"" + directory + "/node4/data/original-is-off\""); // which is untrue
+    pods.exec(3, "touch \"" + directory + "/node4/original-is-off\""); // which is untrue
     startByAddress(4, 4, 1);
 
     assertThat(pods.node(4).awaitExit()).isEqualTo(1);
