@@ -3,7 +3,6 @@ package io.quorate.testing;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -63,7 +62,7 @@ final class LinkProxy implements AutoCloseable {
     try (sender;
         Socket receiver = new Socket(EmbeddedNode.HOST, targetPort)) {
       receiver.setTcpNoDelay(true);
-      inBackground(() -> closeAfter(receiver, sender));
+      inBackground(() -> forwardAcknowledgements(receiver, sender));
       DataInputStream in = new DataInputStream(new BufferedInputStream(sender.getInputStream()));
       int senderPort = peekSenderPort(in);
       byte[] buffer = new byte[BUFFER_BYTES];
@@ -88,9 +87,10 @@ final class LinkProxy implements AutoCloseable {
     return port;
   }
 
-  private static void closeAfter(Socket receiver, Socket sender) {
+  /** Without them, the sender takes the connection for dead. */
+  private static void forwardAcknowledgements(Socket receiver, Socket sender) {
     try (sender) {
-      receiver.getInputStream().transferTo(OutputStream.nullOutputStream());
+      receiver.getInputStream().transferTo(sender.getOutputStream());
     } catch (IOException ended) {
       // A reset ends the connection, too.
     }
