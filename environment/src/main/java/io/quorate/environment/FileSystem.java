@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
@@ -116,16 +117,18 @@ public interface FileSystem {
    * to another machine.
    *
    * @param created the time at which the file was created; empty if unknown
-   * @param disk the serial numbers of the disks that hold the file; empty if unknown
+   * @param disk the serial numbers of the disks that hold the file, with commas; empty if unknown
    */
   record Origin(String created, String disk) {
-    /** Compares the properties that both know. */
+    /** Compares the properties that both know. An array of disks may gain or replace members. */
     public boolean differsFrom(Origin other) {
       return differ(created, other.created) || differ(disk, other.disk);
     }
 
     private static boolean differ(String one, String other) {
-      return !one.isEmpty() && !other.isEmpty() && !one.equals(other);
+      return !one.isEmpty()
+          && !other.isEmpty()
+          && Collections.disjoint(List.of(one.split(",")), List.of(other.split(",")));
     }
   }
 

@@ -1,8 +1,10 @@
 package io.quorate.node;
 
+import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.Origin;
+import io.quorate.node.config.AccessConfig;
 import io.quorate.node.config.StartupException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -140,8 +142,9 @@ public record NodeIdentity(
   }
 
   /**
-   * Returns the place to record, or refuses a copy at another address. Its original may still run
-   * behind a partition, where no peer can find it. Each side could then have a quorum.
+   * Returns the place to record, or refuses a copy. Its original may still run behind a partition,
+   * where no peer can find it. Each side could then have a quorum. Only a loopback address proves
+   * that the original does not use it in the same cluster.
    */
   private Place moveTo(Place now, FileSystem files, Path directory) {
     Path consent = directory.resolve(CONSENT_FILE);
@@ -151,14 +154,15 @@ public record NodeIdentity(
         || !place.origin.differsFrom(now.origin)
         || files.exists(consent)) {
       return now;
-    } else if (place.address.equals(now.address)) {
-      return place; // it stays a copy: a clone often makes its first start with the old settings
+    } else if (place.address.equals(now.address)
+        && AccessConfig.isLoopback(Endpoint.parse(now.address, 1).host())) {
+      return place; // it stays a copy
     }
     throw new StartupException(
         directory
             + " is a copy of the data directory of the node at "
             + place.address
-            + ", and only one of the two may ever run. If that node is off for good, create the"
+            + ", and only one of the two may ever run. If the original is off for good, create the"
             + " file "
             + consent
             + " and start again. To add a node, use an empty directory");

@@ -57,23 +57,27 @@ class NodeIdentityTest {
   }
 
   @Test
-  void aNodeMayChangeEitherItsAddressOrItsDisk() throws IOException {
+  void aNodeMayChangeItsAddressAndTheMembersOfItsDiskArray() throws IOException {
     UUID hostId = begin().hostId();
     for (Place next :
         List.of(
             new Place("b", new Origin("1", "x")),
-            new Place("c", new Origin("1", "")),
-            new Place("c", new Origin("2", "y")))) {
+            new Place("c", new Origin("1", "x,y")),
+            new Place("d", new Origin("1", "y,z")),
+            new Place("e", new Origin("1", "")))) {
       place = next;
       assertThat(begin().hostId()).isEqualTo(hostId);
     }
   }
 
   @Test
-  void eachCopyAtAnotherAddressNeedsConsent() throws IOException {
+  void eachCopyNeedsConsent() throws IOException {
     UUID hostId = begin().hostId();
     for (Place next :
-        List.of(new Place("b", new Origin("2", "x")), new Place("c", new Origin("2", "y")))) {
+        List.of(
+            new Place("b", new Origin("2", "x")),
+            new Place("c", new Origin("2", "y")),
+            new Place("c", new Origin("2", "z")))) {
       place = next;
       assertThatThrownBy(this::begin).hasMessageContaining("create the file /data/original-is-off");
       write(DATA.resolve("original-is-off"), "");
@@ -82,9 +86,10 @@ class NodeIdentityTest {
   }
 
   @Test
-  void aCopyStaysOneAfterStartsWithTheOldAddressOrWithoutSeeds() throws IOException {
+  void aCopyStaysOneAfterStartsAtItsLoopbackAddressOrWithoutSeeds() throws IOException {
+    place = new Place("127.0.0.2:7000", place.origin());
     begin();
-    for (String address : List.of("a", "")) {
+    for (String address : List.of(place.address(), "")) {
       place = new Place(address, new Origin("1", "y"));
       begin();
     }
