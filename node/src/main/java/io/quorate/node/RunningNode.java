@@ -68,6 +68,7 @@ public final class RunningNode {
   /** Time limit for handing over the hints and batches that arrived while this node was leaving. */
   private static final long LAST_HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long LOAD_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Environment environment;
@@ -268,10 +269,13 @@ public final class RunningNode {
   // ---------------------------------------------------------------------------------------------
   // End
 
-  /** Stops accepting requests and flushes. The node keeps running for administration. */
+  /**
+   * Stops accepting requests and flushes, or waits for the drain that is under way. The node keeps
+   * running for administration.
+   */
   private Procedure drain() {
     if (life.isDraining()) {
-      return NOTHING;
+      return steps().until(() -> life.state() != NodeState.DRAINING, DRAIN_POLL_NANOS);
     }
     life.enter(NodeState.DRAINING);
     raft().handOver();
@@ -413,10 +417,9 @@ public final class RunningNode {
       return NOTHING;
     }
     log.info("node {} has left the cluster and no longer serves requests", hostId);
-    Runnable gone = () -> life.enter(NodeState.DECOMMISSIONED);
     boolean isOfThisRing = node.metadata().isRemoved(hostId);
     if (!life.isNormal() || !isOfThisRing || config.isWitness()) {
-      return drain().run(gone);
+      return drain().run(life::left);
     }
     life.enter(NodeState.DRAINING);
     raft().handOver();
@@ -428,7 +431,7 @@ public final class RunningNode {
         .run(node.membership()::stop)
         .await(this::drainEngine)
         .await(parts.backup().archiver()::beforeLeaving)
-        .run(gone);
+        .run(life::left);
   }
 
   // ---------------------------------------------------------------------------------------------

@@ -87,6 +87,15 @@ class LeavingHintsTest {
     assertThat(missingAtTheTarget()).isEmpty();
   }
 
+  @Test
+  void aStopWaitsForTheLastHandOver() {
+    leave();
+    run.await("it drains", () -> run.cluster.state(leaving) == NodeState.DRAINING);
+    run.cluster.stop(leaving, () -> {});
+    run.await("the drain ends", () -> run.cluster.state(leaving) != NodeState.DRAINING);
+    assertThat(run.cluster.state(leaving)).isEqualTo(NodeState.DECOMMISSIONED);
+  }
+
   /** Only the leaving node knows that another one lacks writes. So all replicas are compared. */
   @Test
   void writesWithoutHintsAreRepairedAlsoWhenTheirCoordinatorHasLeft() {

@@ -62,6 +62,11 @@ public final class Lifecycle {
     state.compareAndSet(NodeState.DRAINING, NodeState.DRAINED);
   }
 
+  /** The node has left its cluster, and is drained. It may have stopped meanwhile. */
+  public void left() {
+    state.updateAndGet(now -> now == NodeState.STOPPED ? now : NodeState.DECOMMISSIONED);
+  }
+
   /** The start is complete. */
   public void started() {
     state.set(NodeState.NORMAL);

@@ -124,8 +124,10 @@ final class TransitionWatch {
         if (state.equals("NORMAL") && !isDone) {
           throw new CommandFailed("the change was cancelled; ownership is as before");
         }
-        if (!state.equals("NORMAL") && !state.equals("DECOMMISSIONED")) {
-          Pause.millis(PAUSE_MILLIS, INTERRUPTED); // the node is still draining
+        // A node that has left is still NORMAL while it records that on its disk.
+        boolean stays = state.equals("NORMAL") && !transition.kind().equals("LEAVE");
+        if (!stays && !state.equals("DECOMMISSIONED")) {
+          Pause.millis(PAUSE_MILLIS, INTERRUPTED);
           continue;
         }
         if (state.equals("DECOMMISSIONED")) {

@@ -17,23 +17,28 @@ import java.io.Writer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a script wipes a node whose commit log is not archived yet. */
 class TransitionWatchTest {
   @Test
-  void aDecommissionFailsWhileTheArchiveIsLate() throws IOException {
+  void aDecommissionAwaitsTheDrainAndFailsWhileTheArchiveIsLate() throws IOException {
     assertThat(decommissionWith(Alert.DISK_SPACE_LOW).state()).isEqualTo("DECOMMISSIONED");
     assertThatThrownBy(() -> decommissionWith(Alert.ARCHIVE_LATE))
         .hasMessageContainingAll("the cause", "keep it running");
   }
 
   private static Changes decommissionWith(Alert problem) throws IOException {
+    Queue<Changes> states = new ArrayDeque<>();
+    for (String state : List.of("NORMAL", "DRAINING", "DECOMMISSIONED")) {
+      states.add(PartialAnswer.of(Changes.class, "{\"state\": \"" + state + "\"}"));
+    }
     Map<String, Object> answers =
         Map.of(
-            "/v1/transition", PartialAnswer.of(Changes.class, "{\"state\": \"DECOMMISSIONED\"}"),
             "/v1/status", PartialAnswer.of(Status.class, "{}"),
             "/v1/problems", List.of(SeenProblem.of(problem.because("the cause"), null, null)));
     HttpServer server =
@@ -41,7 +46,8 @@ class TransitionWatchTest {
     server.createContext(
         "/",
         exchange -> {
-          Object answer = answers.get(exchange.getRequestURI().getPath());
+          String path = exchange.getRequestURI().getPath();
+          Object answer = path.equals("/v1/transition") ? states.remove() : answers.get(path);
           byte[] body = Json.write(answer).getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(200, body.length);
           exchange.getResponseBody().write(body);
@@ -51,7 +57,8 @@ class TransitionWatchTest {
     try {
       AdminClient node = new AdminClient("127.0.0.1", server.getAddress().getPort(), 10_000);
       return new TransitionWatch(node, new PrintWriter(Writer.nullWriter()))
-          .awaitEnd(PartialAnswer.of(Begun.class, "{\"begun\": {\"nodes\": [{}]}}"));
+          .awaitEnd(
+              PartialAnswer.of(Begun.class, "{\"begun\": {\"kind\": \"LEAVE\", \"nodes\": [{}]}}"));
     } finally {
       server.stop(0);
     }
