@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The round trips and the bytes that requests cost between two regions, from either side. */
 @Tag("soak")
@@ -110,11 +111,20 @@ class RoundTripsTest {
     }
   }
 
-  @Test
-  void withManyClientsTheThroughputStaysLevelAndTheOthersAreToldThatNothingWasApplied() {
+  /**
+   * The throughput also depends on whether the two proposers are on one side. So both runs get the
+   * same sides, which the race of their first requests would choose otherwise. With proposers on
+   * both sides the bound is tight: a transfer takes three or four round trips with two clients, and
+   * four in a queue, where it takes its locks one after the other.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void withManyClientsTheThroughputStaysLevelAndTheOthersAreToldThatNothingWasApplied(int side) {
     prepare();
     List<Long> applied = new ArrayList<>();
     for (int count : List.of(2, 16)) {
+      placeProposer(count, 0);
+      placeProposer(count + 1, side);
       List<Result> results =
           contend(count, QUORUM, 0, transfer(count, count + 1)).stream()
               .flatMap(client -> client.results.stream())
@@ -133,6 +143,11 @@ class RoundTripsTest {
           .isBetween(succeeded, succeeded + unknown);
     }
     assertThat(applied.getLast()).isGreaterThan(applied.getFirst() * 8 / 10);
+  }
+
+  private void placeProposer(int key, int side) {
+    String update = "UPDATE ks.t SET v = 0 WHERE k = " + key + " IF v = 0";
+    assertThat(regions.execute(regions.host(side, 0), update, QUORUM).isFailure()).isFalse();
   }
 
   @Test
