@@ -515,9 +515,12 @@ final class EngineShard {
     }
   }
 
+  /** Leaves out the tables that are far behind: no pace of writes would limit these runs. */
   private void flushAged() {
     long now = clock.nanos();
-    flushWhere(table -> now - table.dirtySinceNanos >= memtableMaxAgeNanos);
+    flushWhere(table ->
+        now - table.dirtySinceNanos >= memtableMaxAgeNanos
+            && !table.table.backlogOfWrites().isFarBehind());
     if (tables.values().stream().anyMatch(TableShard::isDirty)) {
       planAging();
     }

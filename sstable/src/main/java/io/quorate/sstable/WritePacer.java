@@ -44,6 +44,7 @@ public final class WritePacer {
    */
   private static final double HARMLESS_SECONDS = 1_000;
 
+  /** This rate fills small memtables much sooner, so it ends at the largest backlog. */
   private static final double HARMLESS_BYTES_PER_SECOND = 32 << 10;
 
   /** Coordinators refuse at half of this wait, so a replica refuses only if it is the odd one. */
@@ -91,12 +92,12 @@ public final class WritePacer {
     return compaction.pacedTables() > 0 || log.lagNanos() > 0;
   }
 
-  /** Returns whether a backlog has grown beyond that of the least rate. */
+  /** Returns whether any table {@linkplain Backlog#isFarBehind is far behind}. */
   public boolean isFarBehind() {
     return compaction.pacedTables() > 0
         && files.tables().values().stream()
             .map(Table::backlogOfWrites)
-            .anyMatch(backlog -> backlog.pacesWrites() && backlog.runs() > Backlog.SLOWEST);
+            .anyMatch(Backlog::isFarBehind);
   }
 
   private long mergedBytesPerSecond() {
@@ -135,7 +136,10 @@ public final class WritePacer {
   }
 
   private double rateOfMerges(Backlog backlog) {
-    double harmless = Math.max(HARMLESS_BYTES_PER_SECOND, memory.limitBytes() / HARMLESS_SECONDS);
+    double harmless = memory.limitBytes() / HARMLESS_SECONDS;
+    if (backlog.runs() <= Backlog.SHARED_REFUSED) {
+      harmless = Math.max(harmless, HARMLESS_BYTES_PER_SECOND);
+    }
     return Math.max(harmless, mergedBytesPerSecond() * backlog.rateFactor())
         / Math.max(1, compaction.pacedTables());
   }

@@ -39,6 +39,11 @@ public record Backlog(int runs, boolean isOfGarbage, boolean pacesWrites) {
     return Math.pow(0.5, (counted + Math.max(0, counted - USUAL)) / 8.0);
   }
 
+  /** Returns whether the backlog has grown beyond that of the least rate. */
+  public boolean isFarBehind() {
+    return pacesWrites && runs > SLOWEST;
+  }
+
   /** Returns 0 if merges keep up, and at least 1 if they must not pause. */
   public double urgency() {
     return pacesWrites ? 1 : (double) runs / PACED;
