@@ -143,8 +143,8 @@ public record NodeIdentity(
 
   /**
    * Returns the place to record, or refuses a copy. Its original may still run behind a partition,
-   * where no peer can find it. Each side could then have a quorum. Only a loopback address proves
-   * that the original does not use it in the same cluster.
+   * where no peer can find it. Each side could then have a quorum. A copy may keep a loopback
+   * address, which two members of one cluster cannot share.
    */
   private Place moveTo(Place now, FileSystem files, Path directory) {
     Path consent = directory.resolve(CONSENT_FILE);
@@ -162,6 +162,9 @@ public record NodeIdentity(
         directory
             + " is a copy of the data directory of the node at "
             + place.address
+            + (place.origin.created().equals(now.origin.created())
+                ? " (it is on another disk)"
+                : " (its file 'lock' is new)")
             + ", and only one of the two may ever run. If the original is off for good, create the"
             + " file "
             + consent
