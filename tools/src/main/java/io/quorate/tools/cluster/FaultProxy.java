@@ -136,7 +136,7 @@ public final class FaultProxy implements AutoCloseable {
       }
       byte[] buffer = new byte[bottleneck == null ? BUFFER_BYTES : Bottleneck.PACKET_BYTES];
       for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-        while (isEitherEnd(Link.CUT, senderName)) {
+        while (isEitherEnd(Link.CUT, senderName) && !sender.isClosed()) {
           Thread.sleep(CUT_POLL);
         }
         if (isEitherEnd(Link.SLOW, senderName)) {
