@@ -515,7 +515,9 @@ final class EngineShard {
     }
   }
 
-  /** Leaves out the tables that are far behind: no pace of writes would limit these runs. */
+  /**
+   * Leaves out the tables that are far behind: each flush adds a run, however slow the writes are.
+   */
   private void flushAged() {
     long now = clock.nanos();
     flushWhere(table ->

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Release 0.3.0 neither writes nor reads the last entries.
  *
- * @param epoch the last one that had concerned the table at the last page
+ * @param epoch the epoch of the table's last change, as of the last page
  * @param covered the ownership at the last covering page
  * @param pace the most names that the next page takes. It falls if their rows do not fit
  * @param lost the nodes whose entries had a gap since the last covering page

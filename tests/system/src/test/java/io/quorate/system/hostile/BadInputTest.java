@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.RawClient;
 import io.quorate.node.RawClient.Answer;
+import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.system.ForkedNode;
 import io.quorate.system.Subnet;
@@ -616,9 +617,11 @@ class BadInputTest {
       peer.send(new byte[] {0x7F, -1, -1, -1, 0, 0, 0, 0});
       assertThat(peer.readToEnd()).isEmpty();
     }
-    assertThat(server.output())
-        .contains("belongs to cluster 'another', this node to 'bad-input'")
-        .contains("invalid length of 2147483647 bytes");
+    TestTimeout.await()
+        .untilAsserted(() ->
+            assertThat(server.output())
+                .contains("belongs to cluster 'another', this node to 'bad-input'")
+                .contains("invalid length of 2147483647 bytes"));
   }
 
   private static byte[] hello(String cluster) throws IOException {
