@@ -92,6 +92,9 @@ public final class TableRepair {
   /** The number of attempts while a replica is busy with the repairs of other nodes. */
   private static final int MAX_BUSY = 1_000;
 
+  /** Reading so many equal bytes costs less than the round trips and the sync of another read. */
+  private static final long GAP_BYTES = 64 << 10;
+
   private static final int PAGE_ROWS = 10_000;
 
   /** A shard merges a page in one task, for which clients wait. */
@@ -546,7 +549,7 @@ public final class TableRepair {
     }
 
     /**
-     * Reads the parts that differ. Adjacent parts are read together.
+     * Reads the parts that differ. Parts that are close to each other are read together.
      *
      * @param from the first part to look at
      */
@@ -556,12 +559,21 @@ public final class TableRepair {
         done(tokens, bytes);
         return;
       }
-      int end = parts.nextClearBit(part);
+      int end = endOfRead(parts, part, GAP_BYTES * RangeSums.PARTS / Math.max(1, bytes));
       RangeSums division = new RangeSums(tokens, Purge.NONE);
       read(
           RangePosition.startOf(division.tokens(part).first()),
           division.tokens(end - 1).last(),
           () -> repair(parts, end, bytes));
+    }
+
+    /** Returns the first part of the next gap that has more than {@code gapParts} equal parts. */
+    private static int endOfRead(BitSet parts, int first, long gapParts) {
+      int end = parts.nextClearBit(first);
+      while (end < parts.length() && parts.nextSetBit(end) - end <= gapParts) {
+        end = parts.nextClearBit(parts.nextSetBit(end));
+      }
+      return end;
     }
 
     /**

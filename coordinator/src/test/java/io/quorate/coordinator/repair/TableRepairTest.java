@@ -90,6 +90,18 @@ class TableRepairTest {
     assertThat(repair(second).differences()).isZero();
   }
 
+  @Test
+  void scatteredRowsOfASmallTableShareTheirReads() {
+    for (int key = 0; key < 200; key++) {
+      nodes.put(key, first, second);
+    }
+    nodes.world.links().delay(third.host.name(), TimeUnit.MILLISECONDS.toNanos(100));
+    long beganNanos = nodes.world.nowNanos();
+    assertThat(repair(first).differences()).isGreaterThan(100);
+    assertThat(nodes.world.nowNanos() - beganNanos).isLessThan(TimeUnit.SECONDS.toNanos(20));
+    assertThat(repair(first).differences()).isZero();
+  }
+
   /** One replica has everything in memory, another one in files, so their pages end elsewhere. */
   @Test
   void pagesDoNotMakeEqualPartitionsDifferent() throws IOException {
