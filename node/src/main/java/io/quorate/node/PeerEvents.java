@@ -53,6 +53,7 @@ final class PeerEvents implements Membership.Listener {
   public void onDown(Member member) {
     hints.targetDown(member.hostId());
     clock.nodeDown(member.hostId());
+    node.internode().nodeDown(member.hostId());
     peers.report(member.hostId(), null);
     // Drivers coalesce the events of a second and keep the last one, which must not be a removed
     // node's.

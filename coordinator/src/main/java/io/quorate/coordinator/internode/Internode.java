@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -238,8 +239,11 @@ public final class Internode {
     /** The memory that is left for requests which wait for a turn. */
     private long roomBytes;
 
-    /** For each node, by verb: first for the requests of clients, then for background work. */
-    private final Map<NodeAddress, @Nullable RequestTimes[]> times = new HashMap<>();
+    /** For each node, by verb. */
+    private final Map<NodeAddress, @Nullable RequestTimes[]> clientTimes = new HashMap<>();
+
+    /** The same for background work. Any shard may remove a node. */
+    final Map<NodeAddress, @Nullable RequestTimes[]> backgroundTimes = new ConcurrentHashMap<>();
 
     /** Begins at random, so that no late response to an earlier life of this node fits. */
     long nextId;
@@ -274,15 +278,17 @@ public final class Internode {
 
     @SuppressWarnings("EnumOrdinal")
     RequestTimes times(NodeAddress node, Verb verb, boolean isBackground) {
+      Map<NodeAddress, @Nullable RequestTimes[]> times =
+          isBackground ? backgroundTimes : clientTimes;
       @Nullable RequestTimes[] ofNode = times.get(node);
       if (ofNode == null) {
         if (times.size() >= MAX_TIMED_NODES) {
           times.clear(); // most of them have left the cluster
         }
-        ofNode = new RequestTimes[2 * VERBS];
+        ofNode = new RequestTimes[VERBS];
         times.put(node, ofNode);
       }
-      int index = verb.ordinal() + (isBackground ? VERBS : 0);
+      int index = verb.ordinal();
       RequestTimes found = ofNode[index];
       if (found == null) {
         found = new RequestTimes();
@@ -392,6 +398,15 @@ public final class Internode {
         .times(node.address(), verb, isBackground)
         .timeout()
         .nanos(Math.max(leastNanos, 2 * peers.writeNanos(node)));
+  }
+
+  /**
+   * Forgets the times of the background work at a node that is down or has restarted. A disk that
+   * hung has raised the timeouts to minutes, and each lost request would hold its job up that long.
+   */
+  public void nodeDown(UUID hostId) {
+    lanes.forEach(
+        lane -> lane.backgroundTimes.keySet().removeIf(node -> hostId.equals(node.hostId())));
   }
 
   /** Returns the usual response time of a node for the current shard; 0 while it is unknown. */

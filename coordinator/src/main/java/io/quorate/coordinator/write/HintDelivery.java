@@ -20,16 +20,19 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Mutation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -42,7 +45,7 @@ import java.util.function.Predicate;
  *   <li>While the target is giving up the range, the mutation also goes to the new owners, which
  *       may have fetched the range already.
  *   <li>If the target no longer owns the range or has left the cluster, the mutation goes to all
- *       current owners. A write at ANY may exist only as a hint.
+ *       owners that may have taken its place. A write at ANY may exist only as a hint.
  *   <li>When this node leaves the cluster, it hands the hints for nodes that are down over to
  *       another replica, which stores them from then on.
  *   <li>A hint crosses to another data centre once for all its targets there: see {@link
@@ -67,6 +70,9 @@ public final class HintDelivery {
   private final LocalReplica local;
   private final Predicate<UUID> alive;
   private final SharedHints shared = new SharedHints();
+
+  /** Of all nodes that this process has known. The metadata keep only the ID of a removed node. */
+  private final Map<UUID, String> datacenters = new ConcurrentHashMap<>();
 
   /** True while this node leaves the cluster. */
   private volatile boolean isLeaving;
@@ -93,6 +99,12 @@ public final class HintDelivery {
     this.ring = ring;
     this.internode = internode;
     this.local = local;
+    noteDatacenters(ring.metadata());
+    ring.onMetadata(this::noteDatacenters);
+  }
+
+  private void noteDatacenters(ClusterMetadata metadata) {
+    metadata.nodes().forEach(node -> datacenters.put(node.hostId(), node.datacenter()));
   }
 
   /**
@@ -292,7 +304,7 @@ public final class HintDelivery {
   /**
    * Returns the nodes that a hint has to be sent to; none while the target is unknown to this node.
    */
-  private static List<NodeInfo> recipients(
+  private List<NodeInfo> recipients(
       ClusterMetadata metadata, UUID target, String keyspace, long token) {
     if (metadata.member(target) == null && !metadata.isRemoved(target)) {
       return List.of();
@@ -303,7 +315,10 @@ public final class HintDelivery {
     all.putAll(others);
     NodeInfo owner = all.get(target);
     if (owner == null) {
-      return List.copyOf(all.values());
+      return successors(
+          target,
+          Objects.requireNonNull(metadata.keyspace(keyspace)).replication(),
+          List.copyOf(all.values()));
     }
     boolean stays = others.isEmpty() || (reading.containsKey(target) && others.containsKey(target));
     if (stays) {
@@ -312,6 +327,16 @@ public final class HintDelivery {
     return all.values().stream()
         .filter(node -> !reading.containsKey(node.hostId()) || !others.containsKey(node.hostId()))
         .toList();
+  }
+
+  /**
+   * Returns the owners that may have taken the place of a former one. Those of other data centres
+   * have got the write or hints of their own, and a slow one there would hold up the delivery.
+   */
+  private List<NodeInfo> successors(UUID former, Replication replication, List<NodeInfo> owners) {
+    List<NodeInfo> near =
+        owners.stream().filter(node -> node.datacenter().equals(datacenters.get(former))).toList();
+    return replication instanceof Replication.NetworkTopology && !near.isEmpty() ? near : owners;
   }
 
   private static Map<UUID, NodeInfo> byId(List<NodeInfo> nodes) {

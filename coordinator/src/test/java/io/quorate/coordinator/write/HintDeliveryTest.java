@@ -6,8 +6,11 @@ import io.quorate.coordinator.LeavingOwner;
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.schema.Replication;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +72,29 @@ class HintDeliveryTest {
     assertThat(row.third.has(KEY)).isTrue();
     assertThat(row.coming.has(KEY)).isTrue();
     assertThat(row.leaving.has(KEY)).isFalse();
+  }
+
+  @Test
+  void aHintForAFormerOwnerNeedsNoOtherDataCentre() throws IOException {
+    Replication each = new Replication.NetworkTopology(new TreeMap<>(Map.of("a", 1, "b", 1)));
+    SimulatedReplicas sites = new SimulatedReplicas(1, 3, each, node -> node < 3 ? "a" : "b");
+    boolean isFirstOwner =
+        sites.metadata().replicas("ks", SimulatedReplicas.token(KEY)).contains(sites.peer(1).info);
+    Peer owner = sites.peer(isFirstOwner ? 1 : 2);
+    sites.peer(3).host.pause(2 * TIMEOUT_NANOS);
+    List<Boolean> acknowledged = owner.deliver(KEY, sites.peer(isFirstOwner ? 2 : 1));
+    sites.run(TIMEOUT_NANOS);
+    assertThat(acknowledged).containsExactly(true);
+    assertThat(owner.has(KEY)).isTrue();
+  }
+
+  @Test
+  void theTimeoutOfAHangingTargetEndsWithItsProcess() {
+    row.third.host.pause(10 * TIMEOUT_NANOS);
+    assertThat(deliver(row.third)).containsExactly(false);
+    assertThat(deliver(row.third)).as("the timeout has doubled").isEmpty();
+    row.second.internode.nodeDown(row.third.info.hostId());
+    assertThat(deliver(row.third)).containsExactly(false);
   }
 
   @Test
