@@ -95,6 +95,9 @@ public final class TableRepair {
   /** Reading so many equal bytes costs less than the round trips and the sync of another read. */
   private static final long GAP_BYTES = 64 << 10;
 
+  /** A gap can be larger than it seems, because the checksums leave out old tombstones. */
+  private static final int MAX_GAP_PARTS = 32;
+
   private static final int PAGE_ROWS = 10_000;
 
   /** A shard merges a page in one task, for which clients wait. */
@@ -559,7 +562,8 @@ public final class TableRepair {
         done(tokens, bytes);
         return;
       }
-      int end = endOfRead(parts, part, GAP_BYTES * RangeSums.PARTS / Math.max(1, bytes));
+      long gapParts = Math.min(MAX_GAP_PARTS, GAP_BYTES * RangeSums.PARTS / Math.max(1, bytes));
+      int end = endOfRead(parts, part, gapParts);
       RangeSums division = new RangeSums(tokens, Purge.NONE);
       read(
           RangePosition.startOf(division.tokens(part).first()),
