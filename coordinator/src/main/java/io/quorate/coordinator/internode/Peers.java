@@ -3,11 +3,13 @@ package io.quorate.coordinator.internode;
 import io.quorate.environment.NodeAddress;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.sstable.EngineStatus;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ public final class Peers {
 
   /** About the time that the JIT compiler and the caches of a node need under load. */
   private static final long SLOW_START_NANOS = 30_000_000_000L;
+
+  /** A longer sync is a hang, which says nothing about the next sync. */
+  private static final long HANG_NANOS = TimeUnit.SECONDS.toNanos(EngineStatus.HANG_SECONDS);
 
   /** The reasons for which requests avoid a node that is up. */
   public enum Trouble {
@@ -221,7 +226,7 @@ public final class Peers {
    */
   public long writeNanos(NodeInfo node) {
     Link link = link(node);
-    return link == null ? 0 : link.roundTripNanos() + 2 * link.syncNanos();
+    return link == null ? 0 : link.roundTripNanos() + 2 * Math.min(link.syncNanos(), HANG_NANOS);
   }
 
   /** Returns the longest {@link #writeNanos} of the nodes that are not sick, this one included. */

@@ -19,10 +19,13 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -217,5 +220,14 @@ class InternodeTest {
     assertThat(sent).extracting(each -> each.message().readableBytes()).containsExactly(26, 30);
     sent.forEach(each -> receive(MEMBER, each.message()));
     assertThat(served).containsExactly(WorkloadId.NODE, batch);
+  }
+
+  @Test
+  void aDiskThatHasHungForAnHourCausesNoTimeoutOfHours() {
+    Endpoint at = MEMBER.endpoint();
+    NodeInfo node = new NodeInfo(new UUID(2, 2), at, at, "dc", "r", "v", List.of(0L));
+    long hour = TimeUnit.HOURS.toNanos(1);
+    internode.peers().publish(Map.of(node.hostId(), new Peers.Link(node, 0, hour, null, 0)));
+    assertThat(internode.backgroundTimeoutNanos(node, Verb.MUTATION, 0)).isLessThan(hour / 60);
   }
 }
