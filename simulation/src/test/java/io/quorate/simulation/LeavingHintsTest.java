@@ -88,6 +88,24 @@ class LeavingHintsTest {
   }
 
   @Test
+  void aNodeThatIsBeingRemovedGetsNoHints() {
+    NodeInfo dead = run.metadata().node(run.cluster.node(leaving).coordinator().localHostId());
+    run.cluster.hosts().forEach(host -> run.world.links().delay(host.name(), 50_000_000));
+    leaving.crash();
+    run.world.runFor(TimeUnit.SECONDS.toNanos(15));
+    run.registers.attempt(
+        target, MetadataChange.BeginTransition.removal(List.of(dead), false, false), _ -> {});
+    run.await("the removal begins", () -> run.cluster.metadata(target).isChanging());
+    for (int i = 0; i < 20; i++) {
+      run.writeAt(target);
+    }
+    run.await("the removal ends", () -> run.cluster.metadata(target).isRemoved(dead.hostId()));
+    assertThat(run.cluster.node(target).parts().data().hints().stats().stored()).isZero();
+    assertThat(run.acknowledged).hasSize(20);
+    assertThat(missingAtTheTarget()).isEmpty();
+  }
+
+  @Test
   void aStopWaitsForTheLastHandOver() {
     leave();
     run.await("it drains", () -> run.cluster.state(leaving) == NodeState.DRAINING);

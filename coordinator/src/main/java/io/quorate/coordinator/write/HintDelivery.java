@@ -20,6 +20,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Digest;
@@ -45,7 +46,8 @@ import java.util.function.Predicate;
  *   <li>While the target is giving up the range, the mutation also goes to the new owners, which
  *       may have fetched the range already.
  *   <li>If the target no longer owns the range or has left the cluster, the mutation goes to all
- *       owners that may have taken its place. A write at ANY may exist only as a hint.
+ *       owners that may have taken its place. A write at ANY may exist only as a hint, and goes to
+ *       all owners.
  *   <li>When this node leaves the cluster, it hands the hints for nodes that are down over to
  *       another replica, which stores them from then on.
  *   <li>A hint crosses to another data centre once for all its targets there: see {@link
@@ -104,7 +106,7 @@ public final class HintDelivery {
   }
 
   private void noteDatacenters(ClusterMetadata metadata) {
-    metadata.nodes().forEach(node -> datacenters.put(node.hostId(), node.datacenter()));
+    metadata.members().forEach(node -> datacenters.put(node.hostId(), node.datacenter()));
   }
 
   /**
@@ -136,6 +138,19 @@ public final class HintDelivery {
    */
   public void handOver() {
     isLeaving = true;
+  }
+
+  /**
+   * Returns whether a hint is for a dead node whose successors get the write too. Such hints would
+   * repeat all writes of a removal when it ends.
+   */
+  public boolean isNeedless(UUID target, byte[] hint) {
+    for (Transition transition : ring.metadata().transitions()) {
+      if (transition.dead().contains(target)) {
+        return HintedMutation.decode(hint).epoch() >= transition.number();
+      }
+    }
+    return false;
   }
 
   /** Records that this node delivers the hints of a target, until {@link #ended}. */
@@ -191,7 +206,7 @@ public final class HintDelivery {
       handOver(metadata, table, target, hint, acknowledged);
       return;
     }
-    List<NodeInfo> recipients = recipients(metadata, target, table.keyspace(), mutation.token());
+    List<NodeInfo> recipients = recipients(metadata, target, table.keyspace(), hint);
     AllOf all =
         new AllOf(
             recipients.size(),
@@ -305,7 +320,8 @@ public final class HintDelivery {
    * Returns the nodes that a hint has to be sent to; none while the target is unknown to this node.
    */
   private List<NodeInfo> recipients(
-      ClusterMetadata metadata, UUID target, String keyspace, long token) {
+      ClusterMetadata metadata, UUID target, String keyspace, HintedMutation hint) {
+    long token = hint.mutation().token();
     if (metadata.member(target) == null && !metadata.isRemoved(target)) {
       return List.of();
     }
@@ -315,10 +331,9 @@ public final class HintDelivery {
     all.putAll(others);
     NodeInfo owner = all.get(target);
     if (owner == null) {
-      return successors(
-          target,
-          Objects.requireNonNull(metadata.keyspace(keyspace)).replication(),
-          List.copyOf(all.values()));
+      List<NodeInfo> owners = List.copyOf(all.values());
+      Replication replication = Objects.requireNonNull(metadata.keyspace(keyspace)).replication();
+      return hint.isAcknowledgement() ? owners : successors(target, replication, owners);
     }
     boolean stays = others.isEmpty() || (reading.containsKey(target) && others.containsKey(target));
     if (stays) {
@@ -331,7 +346,7 @@ public final class HintDelivery {
 
   /**
    * Returns the owners that may have taken the place of a former one. Those of other data centres
-   * have got the write or hints of their own, and a slow one there would hold up the delivery.
+   * get the write, their own hints or a repair, and a slow one there would hold up the delivery.
    */
   private List<NodeInfo> successors(UUID former, Replication replication, List<NodeInfo> owners) {
     List<NodeInfo> near =

@@ -34,6 +34,7 @@ public final class HintedHandoff implements Hints {
   private final HintStore store;
   private final HintDispatcher dispatcher;
   private final HintDelivery delivery;
+  private final Consumer<UUID> lost;
 
   /**
    * @param lost receives a node that may lack a write, because its hint is lost. Called on any
@@ -47,6 +48,7 @@ public final class HintedHandoff implements Hints {
       HintDelivery delivery,
       Consumer<UUID> lost) {
     this.delivery = delivery;
+    this.lost = lost;
     this.store = new HintStore(environment, directory, config, lost);
     this.dispatcher = new HintDispatcher(shard, store, config, new Sender(delivery));
   }
@@ -106,6 +108,10 @@ public final class HintedHandoff implements Hints {
 
   @Override
   public void keep(UUID target, byte[] hint, @Nullable Runnable stored) {
+    if (stored == null && delivery.isNeedless(target, hint)) {
+      lost.accept(target); // it may come back if the change is cancelled
+      return;
+    }
     store.write(
         target,
         hint,
