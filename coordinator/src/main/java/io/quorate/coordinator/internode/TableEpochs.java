@@ -6,6 +6,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last epoch that has concerned the requests of each table. A replica with that epoch can serve
@@ -57,8 +58,8 @@ public final class TableEpochs {
     KeyspaceMetadata before = known.keyspace(keyspace.name());
     for (TableMetadata table : keyspace.tables().values()) {
       if (before == null
-          || before.table(table.name()) != table
-          || before.replication() != keyspace.replication()
+          || hasChanged(before.table(table.name()), table, next)
+          || hasChanged(before.replication(), keyspace.replication(), next)
           || before.durableWrites() != keyspace.durableWrites()
           || before.commitLogSync() != keyspace.commitLogSync()
           || before.types() != keyspace.types()
@@ -67,6 +68,11 @@ public final class TableEpochs {
         ofTables.put(table.id(), next.epoch());
       }
     }
+  }
+
+  /** An ALTER may repeat the present values. To undo a change takes two epochs. */
+  private boolean hasChanged(@Nullable Object before, Object after, ClusterMetadata next) {
+    return before != after && (next.epoch() != known.epoch() + 1 || !after.equals(before));
   }
 
   /** Returns the number of epochs, up to the planned one, that a replica may lack. */
