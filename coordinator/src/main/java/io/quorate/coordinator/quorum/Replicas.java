@@ -63,6 +63,9 @@ public final class Replicas {
 
   private static final long MAX_OVERDUE_NANOS = 500_000_000;
 
+  /** A scan or a lookup may take this many times as long as a read by key. */
+  public static final int BULK_FACTOR = 4;
+
   private final UUID hostId;
   private final String datacenter;
   private final CheckedClock clock;
@@ -197,7 +200,8 @@ public final class Replicas {
 
   /** The same for a scan or a lookup, which is much more work than the measured reads. */
   public long bulkOverdueAfterNanos(List<NodeInfo> asked) {
-    return 3 * overdueAfterNanos(MIN_OVERDUE_NANOS) + overdueAfterNanos(MIN_OVERDUE_NANOS, asked);
+    return (BULK_FACTOR - 1) * overdueAfterNanos(MIN_OVERDUE_NANOS)
+        + overdueAfterNanos(MIN_OVERDUE_NANOS, asked);
   }
 
   /**

@@ -37,6 +37,9 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
   /** The least wait of a read that may ask early. The timer is not exact enough for less. */
   private static final long MIN_EARLY_NANOS = 5_000_000;
 
+  /** The longest such wait. Recent answers may have been slow only because they awaited locks. */
+  private static final long MAX_EARLY_NANOS = 100_000_000;
+
   final Replicas replicas;
   final RequestContext context;
   final CoordinationTrace trace;
@@ -264,6 +267,9 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
     private long beganNanos;
     private long waitNanos;
 
+    /** The wait that the recent answers suggest. A shorter one needs a permit. */
+    private long usualNanos;
+
     void restart() {
       leaveWheel();
       beganNanos = replicas.nowNanos();
@@ -274,7 +280,9 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
         }
       }
       if (longestNanos > 0) {
-        waitFor(longestNanos);
+        usualNanos = longestNanos;
+        long excessNanos = replicas.overdueAfterNanos(MAX_EARLY_NANOS) - MAX_EARLY_NANOS;
+        waitFor(longestNanos - (isScan ? Replicas.BULK_FACTOR : 1) * excessNanos);
       }
     }
 
@@ -309,7 +317,8 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
           slowReplicas().overdue(replica, now, beganNanos);
         }
       }
-      long limitNanos = replicas.overdueAfterNanos(Replicas.MIN_OVERDUE_NANOS);
+      long limitNanos =
+          Math.max(usualNanos, replicas.overdueAfterNanos(Replicas.MIN_OVERDUE_NANOS));
       if (waitNanos >= limitNanos || replicas.internode().readTimes().takePermit()) {
         late.values()
             .forEach(each -> trace.add("%s is late: another replica may answer instead", each));

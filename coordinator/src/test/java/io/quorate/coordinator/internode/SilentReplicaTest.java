@@ -112,6 +112,21 @@ class SilentReplicaTest {
     assertThat(usedPermits(reader)).isZero();
   }
 
+  @Test
+  void slowAnswersOfThePastDoNotProlongTheWaitForASilentReplica() throws IOException {
+    for (int silent = 2; silent <= 3; silent++) {
+      SimulatedReplicas three = inOneDatacenter(3);
+      Peer coordinator = three.peer(1);
+      for (int i = 0; i < 64; i++) {
+        coordinator.internode.readTimes().add(three.world.nowNanos(), TimeUnit.SECONDS.toNanos(1));
+      }
+      three.peer(silent).host.pause(SimulatedReplicas.TIMEOUT_NANOS);
+      RecordingCallback<?, ?> read = coordinator.read(1, ConsistencyLevel.QUORUM);
+      three.run(TimeUnit.MILLISECONDS.toNanos(120));
+      assertThat(read.value()).isNotNull();
+    }
+  }
+
   private static SimulatedReplicas inOneDatacenter(int nodes) throws IOException {
     return new SimulatedReplicas(1, nodes, new Replication.Simple(nodes), node -> "dc1");
   }
