@@ -78,7 +78,8 @@ final class UndoMistakes {
           story(
               "HINTS_AT_ANY_ARE_DISCARDED",
               test -> test.aWriteThatOnlyAHintHasIsRestored("DROP TABLE k.t"),
-              new Edit("coordinator.write.HintDelivery", "hint.isAcknowledgement()", "false")),
+              new Edit(
+                  "coordinator.write.HintDelivery", "if (hint.isAcknowledgement()", "if (false")),
           story(
               "READS_SEE_TRUNCATED_FILES",
               UndoTest::aTruncationShowsNoDeletedRow,

@@ -95,9 +95,6 @@ public final class TableRepair {
   /** Reading so many equal bytes costs less than the round trips and the sync of another read. */
   private static final long GAP_BYTES = 64 << 10;
 
-  /** A gap can be larger than it seems, because the checksums leave out old tombstones. */
-  private static final int MAX_GAP_PARTS = 32;
-
   private static final int PAGE_ROWS = 10_000;
 
   /** A shard merges a page in one task, for which clients wait. */
@@ -199,6 +196,11 @@ public final class TableRepair {
   private long comparedBytes;
   private int attempts;
   private int timesBusy;
+
+  /**
+   * True if the last rechecks have confirmed a difference. One then suffices for the next piece.
+   */
+  private boolean hasConfirmed;
 
   TableRepair(
       Environment environment,
@@ -364,6 +366,9 @@ public final class TableRepair {
     /** The parts whose recent data differs; null before it was compared. */
     private @Nullable BitSet recent;
 
+    /** The parts that differ among those that are being read; empty if all tokens are needed. */
+    private List<TokenRange> wanted = List.of();
+
     private int open;
     private long askedNanos;
 
@@ -482,7 +487,7 @@ public final class TableRepair {
         old.andNot(recent);
         oldDifferences += old.cardinality();
       } else if (!found.isEmpty() && !scope.onlyLacking()) {
-        recheck(found, 0, bytes);
+        recheck(found, hasConfirmed && pacer.isYielding() ? MAX_RECHECKS - 1 : 0, bytes);
         return;
       }
       differences += found.cardinality();
@@ -495,9 +500,10 @@ public final class TableRepair {
      */
     private void recheck(BitSet parts, int failures, long bytes) {
       int part = parts.nextSetBit(0);
+      hasConfirmed = failures == MAX_RECHECKS && scope.kind == Kind.COMPLETE;
       if (part < 0) {
         done(tokens, bytes);
-      } else if (failures == MAX_RECHECKS && scope.kind == Kind.COMPLETE) {
+      } else if (hasConfirmed) {
         // Two more sums would only tell old differences from recent ones, which a check needs.
         differences += parts.cardinality();
         repair(parts, 0, bytes);
@@ -562,9 +568,14 @@ public final class TableRepair {
         done(tokens, bytes);
         return;
       }
-      long gapParts = Math.min(MAX_GAP_PARTS, GAP_BYTES * RangeSums.PARTS / Math.max(1, bytes));
+      long gapParts = GAP_BYTES * RangeSums.PARTS / Math.max(1, bytes);
       int end = endOfRead(parts, part, gapParts);
       RangeSums division = new RangeSums(tokens, Purge.NONE);
+      wanted =
+          parts.stream()
+              .filter(each -> each >= part && each < end)
+              .mapToObj(division::tokens)
+              .toList();
       read(
           RangePosition.startOf(division.tokens(part).first()),
           division.tokens(end - 1).last(),
@@ -613,7 +624,7 @@ public final class TableRepair {
           Callback.of(
               rows -> {
                 RangePosition next = rows.next();
-                Runnable following = next == null ? then : () -> read(next, last, then);
+                Runnable following = next == null ? then : () -> read(skipGap(next), last, then);
                 shard.schedule(
                     Math.max(
                         pacer.afterElastic(clock.nanos() - beganNanos),
@@ -627,6 +638,16 @@ public final class TableRepair {
                   leaveOut(refusal == null ? failure.message() : refusal.why());
                 }
               }));
+    }
+
+    /** A gap can be far larger than it seems, because the checksums leave out old tombstones. */
+    private RangePosition skipGap(RangePosition next) {
+      return wanted.stream()
+          .filter(part -> part.last() >= next.token())
+          .findFirst()
+          .filter(part -> part.first() > next.token())
+          .map(part -> RangePosition.startOf(part.first()))
+          .orElse(next);
     }
 
     /** Returns the replicas that are down or absent. */

@@ -102,6 +102,17 @@ class TableRepairTest {
     assertThat(repair(first).differences()).isZero();
   }
 
+  @Test
+  void pagesThatEndBetweenDifferencesSkipNoneOfThem() {
+    first.local.engine().pacer().watch(nodes.world::elapsedNanos); // a busy node has short pages
+    for (int key = 0; key < 6_000; key++) {
+      nodes.put(
+          key, key % 17 == 0 ? new Peer[] {first, second} : new Peer[] {first, second, third});
+    }
+    assertThat(repair(first).differences()).isPositive();
+    assertThat(repair(first).differences()).isZero();
+  }
+
   /** One replica has everything in memory, another one in files, so their pages end elsewhere. */
   @Test
   void pagesDoNotMakeEqualPartitionsDifferent() throws IOException {
