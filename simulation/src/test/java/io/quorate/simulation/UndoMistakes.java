@@ -79,7 +79,9 @@ final class UndoMistakes {
               "HINTS_AT_ANY_ARE_DISCARDED",
               test -> test.aWriteThatOnlyAHintHasIsRestored("DROP TABLE k.t"),
               new Edit(
-                  "coordinator.write.HintDelivery", "if (hint.isAcknowledgement()", "if (false")),
+                  "coordinator.write.HintDelivery",
+                  "local.engine().autoSnapshots().includes(hint.mutation(), hint.epoch())",
+                  "false")),
           story(
               "READS_SEE_TRUNCATED_FILES",
               UndoTest::aTruncationShowsNoDeletedRow,
