@@ -14,9 +14,12 @@ import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.RegionsCluster.Client;
 import io.quorate.simulation.RegionsCluster.Result;
+import io.quorate.simulation.cluster.MessageTap;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -152,6 +155,36 @@ class RoundTripsTest {
   private void placeProposer(int key, int side) {
     String update = "UPDATE ks.t SET v = 0 WHERE k = " + key + " IF v = 0";
     assertThat(regions.execute(regions.host(side, 0), update, QUORUM).isFailure()).isFalse();
+  }
+
+  /** The acceptors of the last proposers do not answer, although their nodes count as healthy. */
+  @Test
+  void transactionsGoOnWithoutThePromiseOfTheLastProposer() {
+    Set<String> proposers = new HashSet<>();
+    Set<String> silent = new HashSet<>();
+    regions =
+        new RegionsCluster(
+            3,
+            2,
+            cluster ->
+                cluster.filterMessaging((host, real) ->
+                    new MessageTap(
+                        real,
+                        (to, message) -> {
+                          if (MessageTap.isToProposer(message)) {
+                            proposers.add(to.host());
+                          }
+                          return MessageTap.isToAcceptor(message) && silent.contains(to.host());
+                        })));
+    regions.fill(2);
+    for (int node = 0; node < 2; node++) {
+      regions.execute(regions.host(1, node), transfer(0, 1), QUORUM);
+    }
+    regions.runSeconds(10);
+    assertThat(proposers).hasSizeBetween(1, 2);
+    silent.addAll(proposers);
+    Result result = regions.execute(regions.host(0, 0), transfer(0, 1), QUORUM);
+    assertThat(result.isFailure()).as("%s", result).isFalse();
   }
 
   @Test

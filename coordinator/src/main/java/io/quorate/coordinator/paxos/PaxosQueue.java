@@ -601,6 +601,12 @@ final class PaxosQueue {
               public void failed(Ballot higher, boolean rowsDiffer) {
                 differs |= rowsDiffer;
                 rivalry.saw(higher, true);
+                if (higher.equals(Ballot.NONE)
+                    && request instanceof PaxosRequest.Prepare prepare
+                    && prepare.isPolite()) {
+                  // Only the rival may have been asked. Another proposer would wait for it again.
+                  progressNanos = node.clock().nanos();
+                }
                 roundNanos = node.replicas().roundNanos(deciding);
                 step(owners, () -> endBallot(higher));
               }
