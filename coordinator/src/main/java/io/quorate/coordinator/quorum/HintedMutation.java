@@ -35,6 +35,11 @@ public record HintedMutation(long epoch, Mutation mutation, boolean isAcknowledg
     ReadCodec.readMutation(Unpooled.wrappedBuffer(hint, HEADER_BYTES, hint.length - HEADER_BYTES));
   }
 
+  /** Returns the epoch of a hint without copying its mutation. */
+  public static long epochOf(byte[] hint) {
+    return ByteBuffer.wrap(hint).getLong() & Long.MAX_VALUE;
+  }
+
   public static HintedMutation decode(byte[] hint) {
     long header = ByteBuffer.wrap(hint).getLong();
     return new HintedMutation(

@@ -312,14 +312,16 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
       }
       Map<UUID, NodeInfo> late = new LinkedHashMap<>();
       all.forEach(range -> range.awaited().forEach(each -> late.put(each.hostId(), each)));
+      long limitNanos =
+          Math.max(usualNanos, replicas.overdueAfterNanos(Replicas.MIN_OVERDUE_NANOS));
+      boolean asksAnother =
+          waitNanos >= limitNanos || replicas.internode().readTimes().takePermit();
       for (NodeInfo replica : late.values()) {
-        if (!replicas.isLocal(replica)) {
+        if (!replicas.isLocal(replica) && (asksAnother || waitNanos >= usualNanos)) {
           slowReplicas().overdue(replica, now, beganNanos);
         }
       }
-      long limitNanos =
-          Math.max(usualNanos, replicas.overdueAfterNanos(Replicas.MIN_OVERDUE_NANOS));
-      if (waitNanos >= limitNanos || replicas.internode().readTimes().takePermit()) {
+      if (asksAnother) {
         late.values()
             .forEach(each -> trace.add("%s is late: another replica may answer instead", each));
         isReplacing = true;

@@ -481,6 +481,7 @@ public final class TableRepair {
 
     private void compare(long bytes) {
       BitSet found = differingParts();
+      hasConfirmed &= !found.isEmpty();
       if (differing != null && recent != null) {
         found.and(differing);
         BitSet old = (BitSet) found.clone();

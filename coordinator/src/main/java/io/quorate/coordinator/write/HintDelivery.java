@@ -147,7 +147,7 @@ public final class HintDelivery {
   public boolean isNeedless(UUID target, byte[] hint) {
     for (Transition transition : ring.metadata().transitions()) {
       if (transition.dead().contains(target)) {
-        return HintedMutation.decode(hint).epoch() >= transition.number();
+        return HintedMutation.epochOf(hint) >= transition.number();
       }
     }
     return false;
