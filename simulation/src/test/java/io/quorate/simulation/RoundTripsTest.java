@@ -116,9 +116,7 @@ class RoundTripsTest {
 
   /**
    * The throughput also depends on whether the two proposers are on one side. So both runs get the
-   * same sides, which the race of their first requests would choose otherwise. With proposers on
-   * both sides the bound is tight: a transfer takes three or four round trips with two clients, and
-   * four in a queue, where it takes its locks one after the other.
+   * same sides, which the race of their first requests would choose otherwise.
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 1})

@@ -398,16 +398,13 @@ public final class LockTable {
       List<Intent> intents, Collection<S> statements, long nowNanos, long roundNanos) {
     Admitted<S> admitted = new Admitted<>(new ArrayList<>(), new Steps());
     Admission admission = new Admission(intents, nowNanos);
-    List<Entry> wanted = new ArrayList<>();
     long delayNanos =
         Math.max(
             locks.isEmpty() ? CLEAR_DELAY_NANOS : LOCKED_CLEAR_DELAY_NANOS,
             CLEAR_DELAY_ROUNDS * roundNanos);
     boolean isUrgent = intents.size() >= MAX_ENTRIES / 2;
     for (Entry each : queue) {
-      if (each.step instanceof Step.Lock) {
-        wanted.add(each);
-      } else {
+      if (!(each.step instanceof Step.Lock)) {
         admitted.steps.entries.add(each);
         admission.noteResolved(each.step);
         isUrgent |=
@@ -417,6 +414,24 @@ public final class LockTable {
     if (!isUrgent) {
       admitted.steps.entries.clear();
     }
+    return admitClaims(admission, statements, admitted);
+  }
+
+  /**
+   * Like {@link #admit}, but returns only locks, which need no proposal.
+   *
+   * @param intents the list of the proposal that is under way
+   */
+  public <S extends Claimant> Steps admitLocks(
+      List<Intent> intents, Collection<S> statements, long nowNanos) {
+    Admitted<S> admitted = new Admitted<>(new ArrayList<>(), new Steps());
+    return admitClaims(new Admission(intents, nowNanos), statements, admitted).steps();
+  }
+
+  private <S extends Claimant> Admitted<S> admitClaims(
+      Admission admission, Collection<S> statements, Admitted<S> admitted) {
+    List<Entry> wanted = new ArrayList<>(queue);
+    wanted.removeIf(each -> !(each.step instanceof Step.Lock));
     List<S> ordered = new ArrayList<>(statements);
     ordered.sort(BY_ARRIVAL);
     wanted.sort(BY_ARRIVAL);
@@ -431,7 +446,7 @@ public final class LockTable {
     }
     wanted.subList(next, wanted.size()).forEach(lock -> admission.admitLock(lock, admitted.steps));
     queue.removeIf(each -> each.receiver == null);
-    endWaits(nowNanos); // the requests that are still blocked were taken out
+    endWaits(admission.nowNanos); // the requests that are still blocked were taken out
     blocked = admission.stillBlocked;
     return admitted;
   }

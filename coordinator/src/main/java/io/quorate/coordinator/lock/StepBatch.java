@@ -88,6 +88,16 @@ public final class StepBatch {
     this.rows = SerialRows.union(reading.stream().map(Step.Lock::rows).toList(), nowSeconds);
   }
 
+  /**
+   * Returns a batch of locks that see the result of this batch, before replicas have applied it.
+   */
+  public StepBatch followedBy(LockTable.Steps locks, int maxReading, long nowSeconds) {
+    StepBatch next = new StepBatch(table, partition, intents, locks, maxReading, nowSeconds);
+    next.changes.addAll(changes);
+    next.known.putAll(known);
+    return next;
+  }
+
   private Step.@Nullable Lock lockToRead(Step step) {
     if (step instanceof Step.Lock lock) {
       return lock;
@@ -154,6 +164,7 @@ public final class StepBatch {
    */
   public void evaluate(Input input) {
     found = input.rows().fragment();
+    changes.forEach(this::addToRows);
     input.outcomes().forEach(each -> known.put(each.statement(), each));
     for (Entry each : steps) {
       if (copiedBytes >= RowCopies.FULL_BATCH_BYTES) {
@@ -299,13 +310,17 @@ public final class StepBatch {
       changes.add(change);
       TableMetadata schema = Objects.requireNonNull(metadata.table(partition.table()));
       copiedBytes += RowCopies.bytes(schema, Mutation.of(intent.mutation()));
-      if (readsRows()) {
-        found = new FragmentMerger().begin().add(found).add(change).merge();
-      }
+      addToRows(change);
     }
     StatementOutcome outcome = intent.outcome();
     if (outcome != null && known.put(outcome.statement(), outcome) == null) {
       outcomes.add(outcome);
+    }
+  }
+
+  private void addToRows(byte[] change) {
+    if (readsRows()) {
+      found = new FragmentMerger().begin().add(found).add(change).merge();
     }
   }
 

@@ -175,13 +175,22 @@ final class PaxosQueue {
   /** Null while no transaction concerns the partition. */
   private @Nullable LockTable locks;
 
+  /** The steps whose proposal is under way; null if there are none. */
+  private @Nullable StepBatch proposed;
+
+  /** The locks whose rows are being read during that proposal; null if there are none. */
+  private @Nullable StepBatch earlyLocks;
+
   private long arrivals;
   private boolean isTickPlanned;
 
   /** Batches of steps and of statements take turns. */
   private boolean wereStepsLast;
 
-  /** When a majority has last granted a request, or this queue has begun to work. */
+  /**
+   * When a majority has last granted a request, this queue has begun to work, or it has stopped
+   * waiting for a silent rival.
+   */
   private long progressNanos;
 
   /** When a majority has last granted a request. */
@@ -292,6 +301,10 @@ final class PaxosQueue {
     lockTable().add(step, sender, ++arrivals, node.clock().nanos(), receiver);
     if (step instanceof Step.Renew) {
       planTick();
+    } else if (proposed != null
+        && current != null
+        && (step instanceof Step.Lock || step instanceof Step.Release)) {
+      lockEarly(current, proposed);
     } else {
       wake();
     }
@@ -353,7 +366,7 @@ final class PaxosQueue {
 
   /** Begins the next batch. A batch may end without waiting, and thousands may follow it. */
   private void batch() {
-    held.release();
+    endBatch();
     if (nesting == MAX_NESTING) {
       shard.execute(this::batch);
       return;
@@ -364,6 +377,12 @@ final class PaxosQueue {
     } finally {
       nesting--;
     }
+  }
+
+  private void endBatch() {
+    held.release();
+    proposed = null;
+    earlyLocks = null;
   }
 
   private void beginOrRest() {
@@ -468,7 +487,7 @@ final class PaxosQueue {
   private void failAll(RequestFailure failure) {
     List<Submission> failed = List.copyOf(queue);
     queue.clear();
-    held.release();
+    endBatch();
     busy = false;
     if (locks != null) {
       locks.clear();
@@ -616,7 +635,7 @@ final class PaxosQueue {
 
   /** Begins again with a new ballot, after a pause in which another proposer may succeed. */
   private void endBallot(Ballot higher) {
-    held.release();
+    endBatch();
     long pauseNanos = MIN_PAUSE_NANOS << Math.min(failures++, MAX_DOUBLINGS);
     if (higher.compareTo(highest) > 0) {
       // After repeated preemptions, the other proposer gets the time for its rounds.
@@ -1057,15 +1076,7 @@ final class PaxosQueue {
       return;
     }
     maxStatements = StatementBatch.MAX_STATEMENTS;
-    batch.evaluate(
-        new StepBatch.Input(
-            owners.metadata,
-            found.rows(),
-            found.known(),
-            found.proof().evidence() != null,
-            Intent.maxListBytes(node.replicas().local().maxMutationBytes()),
-            node.random()::nextLong));
-    leastNowSeconds = batch.nowSeconds();
+    evaluateSteps(owners, batch, found.rows(), found.known(), found.proof().evidence() != null);
     Proof proof = batch.provesRows() ? found.proof() : Proof.NONE;
     Consumer<Set<NodeInfo>> answer =
         confirmed -> {
@@ -1082,6 +1093,7 @@ final class PaxosQueue {
     } else {
       Proposal proposal =
           next(owners, batch.nowSeconds(), batch.outcomes(), batch.mutation(), batch.intents());
+      proposed = batch;
       accept(
           owners,
           proposal,
@@ -1091,6 +1103,67 @@ final class PaxosQueue {
             answer.accept(accepted);
           });
     }
+  }
+
+  private void evaluateSteps(
+      Owners owners,
+      StepBatch batch,
+      ReadResult rows,
+      List<StatementOutcome> known,
+      boolean isOwnRead) {
+    batch.evaluate(
+        new StepBatch.Input(
+            owners.metadata,
+            rows,
+            known,
+            isOwnRead,
+            Intent.maxListBytes(node.replicas().local().maxMutationBytes()),
+            node.random()::nextLong));
+    leastNowSeconds = batch.nowSeconds();
+  }
+
+  /**
+   * Answers locks during a proposal, as if they were the last steps of its batch. In a queue of
+   * transactions, each lock of a later partition arrives just after the resolution of the previous
+   * transaction, and would wait for a whole round. Locks that this node's rows cannot serve are
+   * left to the next batch.
+   */
+  private void lockEarly(Owners owners, StepBatch before) {
+    if (earlyLocks != null) {
+      return; // one read at a time
+    }
+    LockTable.Steps admitted =
+        lockTable().admitLocks(before.intents(), queue, node.clock().nanos());
+    if (admitted.isEmpty() || differs || owners.confirming().isEmpty()) {
+      return;
+    }
+    StepBatch batch = before.followedBy(admitted, maxStatements, nowSeconds());
+    if (batch.readsMajority()) {
+      return;
+    }
+    earlyLocks = batch;
+    Consumer<PaxosReply> grant =
+        reply -> {
+          earlyLocks = null;
+          if (reply instanceof PaxosReply.Rows own
+              && !batch.needsSmallerBatch(own.result(), owners.table)) {
+            evaluateSteps(owners, batch, own.result(), own.outcomes(), true);
+          }
+        };
+    node.acceptor()
+        .readOwn(
+            partition,
+            owners.metadata.epoch(),
+            chosen,
+            batch.rows(),
+            batch.requests(),
+            Callback.of(
+                reply -> {
+                  if (batch == earlyLocks) {
+                    step(owners, () -> grant.accept(reply));
+                  }
+                },
+                refusal -> {})); // the next batch reads the rows again
   }
 
   /** Continues when a majority still follows the ballot, and has the rows of the evidence. */

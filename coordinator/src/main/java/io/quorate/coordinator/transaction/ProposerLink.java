@@ -233,21 +233,30 @@ final class ProposerLink {
 
   private void answered(int copy, StepReply reply) {
     if (copy != copies) {
+      if (reply instanceof StepReply.Redirect late
+          && hop == Hop.FIRST
+          && step == null
+          && !holdsLock) {
+        follow(late); // the lock was given up, but stepNanos needs the distance of its proposer
+      }
       return;
     }
     if (reply.is(State.UNKNOWN)) {
       isSent = false;
     } else if (step != null && reply instanceof StepReply.Redirect redirect && hop != Hop.LAST) {
-      RequestQuorum quorum = partition.deciding(replicas);
-      proposer =
-          quorum == null ? null : ReplicaOrder.proposer(replicas, quorum, redirect.proposer());
-      hop = hop.next();
+      follow(redirect);
       send(step);
     } else if (step != null && step.isAnsweredBy(reply)) {
       finish(reply);
     } else {
       changeProposer(); // it has refused the step, or its reply is malformed
     }
+  }
+
+  private void follow(StepReply.Redirect redirect) {
+    RequestQuorum quorum = partition.deciding(replicas);
+    proposer = quorum == null ? null : ReplicaOrder.proposer(replicas, quorum, redirect.proposer());
+    hop = hop.next();
   }
 
   private void finish(StepReply reply) {

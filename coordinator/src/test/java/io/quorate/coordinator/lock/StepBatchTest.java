@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
  */
 class StepBatchTest {
   private static final int ROWS = 250;
+  private static final ReadResult NO_ROWS = new ReadResult(new byte[] {0}, 0, null);
   private static final Participant PARTITION = Participant.of(TABLE.id(), new byte[60_000]);
 
   private final ClusterMetadata metadata = schema();
@@ -64,10 +65,31 @@ class StepBatchTest {
   private StepBatch decide(List<Intent> intents) {
     LockTable.Steps admitted = table.admit(intents, List.of(), 0, 0).steps();
     StepBatch batch = new StepBatch(table, PARTITION, intents, admitted, 1, 0);
-    ReadResult noRows = new ReadResult(new byte[] {0}, 0, null);
-    batch.evaluate(new StepBatch.Input(metadata, noRows, List.of(), false, 2 << 20, () -> 1));
+    batch.evaluate(new StepBatch.Input(metadata, NO_ROWS, List.of(), false, 2 << 20, () -> 1));
     batch.answer(List.of(new UUID(1, 1)));
     return batch;
+  }
+
+  /** Otherwise the lock would have old rows, and its attempt would be aborted. */
+  @Test
+  void aLockDuringAProposalSeesItsChangesAndWaitsForLaterResolutions() {
+    List<Intent> intents = List.of(intent(0), intent(1));
+    add(new Step.Resolve(intents.getFirst().attempt().id(), true));
+    StepBatch proposed = decide(intents);
+    replies.clear();
+    add(new Step.Resolve(intents.getLast().attempt().id(), true));
+    for (int i = 0; i < intents.size(); i++) {
+      UUID id = new UUID(1, i);
+      add(new Step.Lock(id, 1, id, ReadLimits.all(0), intents.get(i).claim(), true, false));
+    }
+
+    proposed
+        .followedBy(table.admitLocks(proposed.intents(), List.of(), 0), 2, 0)
+        .evaluate(new StepBatch.Input(metadata, NO_ROWS, List.of(), true, 2 << 20, () -> 1));
+
+    assertThat(replies).hasSize(1);
+    assertThat(((StepReply.Locked) replies.getFirst()).fragment())
+        .isEqualTo(Mutation.of(proposed.mutation()).fragment());
   }
 
   @Test
