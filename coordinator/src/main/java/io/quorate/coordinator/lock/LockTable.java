@@ -418,14 +418,18 @@ public final class LockTable {
   }
 
   /**
-   * Like {@link #admit}, but returns only locks, which need no proposal.
+   * Like {@link #admit}, but returns only locks, which need no proposal. Each arrival calls this,
+   * so a long queue is left to the next batch.
    *
    * @param intents the list of the proposal that is under way
    */
   public <S extends Claimant> Steps admitLocks(
       List<Intent> intents, Collection<S> statements, long nowNanos) {
     Admitted<S> admitted = new Admitted<>(new ArrayList<>(), new Steps());
-    return admitClaims(new Admission(intents, nowNanos), statements, admitted).steps();
+    if (queue.size() + statements.size() <= MAX_COMPARED) {
+      admitClaims(new Admission(intents, nowNanos), statements, admitted);
+    }
+    return admitted.steps();
   }
 
   private <S extends Claimant> Admitted<S> admitClaims(

@@ -164,7 +164,7 @@ public final class StepBatch {
    */
   public void evaluate(Input input) {
     found = input.rows().fragment();
-    changes.forEach(this::addToRows);
+    addToRows(changes);
     input.outcomes().forEach(each -> known.put(each.statement(), each));
     for (Entry each : steps) {
       if (copiedBytes >= RowCopies.FULL_BATCH_BYTES) {
@@ -310,7 +310,7 @@ public final class StepBatch {
       changes.add(change);
       TableMetadata schema = Objects.requireNonNull(metadata.table(partition.table()));
       copiedBytes += RowCopies.bytes(schema, Mutation.of(intent.mutation()));
-      addToRows(change);
+      addToRows(List.of(change));
     }
     StatementOutcome outcome = intent.outcome();
     if (outcome != null && known.put(outcome.statement(), outcome) == null) {
@@ -318,9 +318,11 @@ public final class StepBatch {
     }
   }
 
-  private void addToRows(byte[] change) {
-    if (readsRows()) {
-      found = new FragmentMerger().begin().add(found).add(change).merge();
+  private void addToRows(List<byte[]> added) {
+    if (readsRows() && !added.isEmpty()) {
+      FragmentMerger merger = new FragmentMerger().begin().add(found);
+      added.forEach(merger::add);
+      found = merger.merge();
     }
   }
 

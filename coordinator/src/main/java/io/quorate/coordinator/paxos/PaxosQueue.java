@@ -1129,12 +1129,12 @@ final class PaxosQueue {
    * left to the next batch.
    */
   private void lockEarly(Owners owners, StepBatch before) {
-    if (earlyLocks != null) {
-      return; // one read at a time
+    if (earlyLocks != null || differs || owners.confirming().isEmpty()) {
+      return;
     }
     LockTable.Steps admitted =
         lockTable().admitLocks(before.intents(), queue, node.clock().nanos());
-    if (admitted.isEmpty() || differs || owners.confirming().isEmpty()) {
+    if (admitted.isEmpty()) {
       return;
     }
     StepBatch batch = before.followedBy(admitted, maxStatements, nowSeconds());
@@ -1148,6 +1148,8 @@ final class PaxosQueue {
           if (reply instanceof PaxosReply.Rows own
               && !batch.needsSmallerBatch(own.result(), owners.table)) {
             evaluateSteps(owners, batch, own.result(), own.outcomes(), true);
+          } else {
+            proposed = null; // each further lock would read the same rows in vain
           }
         };
     node.acceptor()
