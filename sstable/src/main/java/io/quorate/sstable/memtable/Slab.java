@@ -9,7 +9,7 @@ import java.util.Arrays;
  * with the memtable, so that a table with few rows needs little memory.
  *
  * <p>The chunks of a large memtable fill whole regions of the G1 collector. G1 never copies such
- * <i>humongous</i> arrays, whereas it would copy small ones at least once.
+ * <i>humongous</i> arrays, whereas it copies small ones while all requests wait.
  *
  * <p>Owned by its memtable; not thread-safe.
  */
@@ -18,7 +18,10 @@ final class Slab {
   private static final int LARGEST_CHUNK_BYTES = 4 << OFFSET_BITS;
   private static final int FIRST_CHUNK_BYTES = 512;
 
-  /** Chunks double up to this size. A larger chunk is at most an eighth of the memory before it. */
+  /** The launcher gives G1 regions of this size, whatever the size of the heap. */
+  private static final int REGION_BYTES = 1 << 20;
+
+  /** Chunks double up to this size, and keep it until the memtable would fill two regions. */
   private static final int MEDIUM_CHUNK_BYTES = 256 << 10;
 
   private static final int MAX_CHUNKS = 1 << (32 - OFFSET_BITS);
@@ -51,9 +54,9 @@ final class Slab {
   }
 
   private int nextChunkBytes() {
-    long share = Long.highestOneBit(memoryBytes / 8);
-    return share > MEDIUM_CHUNK_BYTES
-        ? (int) Math.min(share, LARGEST_CHUNK_BYTES) - ARRAY_HEADER_BYTES
+    long eighth = Long.highestOneBit(memoryBytes / 8);
+    return memoryBytes >= 2 * REGION_BYTES
+        ? Math.clamp(eighth, REGION_BYTES, LARGEST_CHUNK_BYTES) - ARRAY_HEADER_BYTES
         : FIRST_CHUNK_BYTES << Math.min(chunkCount, 9);
   }
 
