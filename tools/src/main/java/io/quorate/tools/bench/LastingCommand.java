@@ -25,9 +25,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,7 +43,7 @@ import picocli.CommandLine.Spec;
     name = "lasting",
     sortOptions = false,
     description = {
-      "Writes and reads rows of text for a long time, and draws a chart over time.",
+      "Writes and reads rows of text for a long time, and draws a chart over time or over the load.",
       "Warms the server first, and counts the compaction that follows the load. Can run operations such as a repair under the load."
     })
 final class LastingCommand implements Callable<Integer> {
@@ -100,9 +102,11 @@ final class LastingCommand implements Callable<Integer> {
 
   @Option(
       names = "--rate",
+      split = ",",
       paramLabel = "N",
-      description = "writes a second (default: as fast as answers arrive)")
-  private @Nullable Integer rate;
+      description =
+          "writes a second; several rates run from the lowest until the server is saturated (default: as fast as answers arrive)")
+  private List<Integer> rates = new ArrayList<>();
 
   @Option(
       names = "--read-rate",
@@ -181,13 +185,14 @@ final class LastingCommand implements Callable<Integer> {
   public Integer call() {
     check();
     List<LastingResult> results =
-        saved.isEmpty() ? List.of(run()) : saved.stream().map(LastingCommand::read).toList();
+        saved.isEmpty() ? run() : saved.stream().flatMap(LastingCommand::read).toList();
     results.forEach(result -> out().println(result.text()));
     if (saved.isEmpty()) {
-      resultFile.write(results.getFirst());
+      resultFile.write(rates.size() > 1 ? results : results.getFirst());
     }
     if (chart != null) {
-      ResultFile.writeText(chart, LastingChart.svg(results));
+      ResultFile.writeText(
+          chart, LoadChart.suits(results) ? LoadChart.svg(results) : LastingChart.svg(results));
     }
     for (LastingResult result : results) {
       for (Operation operation : result.operations()) {
@@ -210,9 +215,9 @@ final class LastingCommand implements Callable<Integer> {
                     replication,
                     everySeconds,
                     operationLimitSeconds,
-                    calmSeconds,
-                    rate == null ? 1 : rate)
+                    calmSeconds)
                 .allMatch(value -> value > 0)
+            && rates.stream().allMatch(rate -> rate > 0)
             && LongStream.of(readRate, warmupSeconds, settleSeconds).allMatch(value -> value >= 0),
         "counts, rates and times must be positive numbers");
     Usage.require(
@@ -223,18 +228,23 @@ final class LastingCommand implements Callable<Integer> {
         spec,
         operations.stream().allMatch(operation -> operation.indexOf('=') > 0),
         "--operation takes NAME=COMMAND");
+    Usage.require(
+        spec, operations.isEmpty() || rates.size() < 2, "--operation takes only one --rate");
     BenchCommand.checkKeyspace(keyspace, spec);
   }
 
-  private static LastingResult read(Path file) {
+  private static Stream<LastingResult> read(Path file) {
     try {
-      return Json.read(Files.readString(file), LastingResult.class);
+      String json = Files.readString(file).strip();
+      return json.startsWith("[")
+          ? Stream.of(Json.read(json, LastingResult[].class))
+          : Stream.of(Json.read(json, LastingResult.class));
     } catch (IOException e) {
       throw new CommandFailed("cannot read the results in " + file + ": " + e.getMessage(), e);
     }
   }
 
-  private LastingResult run() {
+  private List<LastingResult> run() {
     List<InetSocketAddress> contacts = bench.contactPoints(hosts);
     SessionBuilder builder = bench.credentials(contacts).session().clientTimestamps();
     contacts.forEach(builder::contactPoint);
@@ -242,7 +252,7 @@ final class LastingCommand implements Callable<Integer> {
         builder.consistency(consistency).requestTimeout(Duration.ofSeconds(20)).build()) {
       BenchWorkload.createKeyspace(session, keyspace, replication);
       LastingLoad.Plan plan =
-          new LastingLoad.Plan(keyspace + ".texts", keys, valueBytes, concurrency, rate, readRate);
+          new LastingLoad.Plan(keyspace + ".texts", keys, valueBytes, concurrency, readRate);
       try (LastingLoad load = new LastingLoad(session, plan)) {
         if (prepare) {
           out().println("writing " + Amounts.count(keys) + " rows");
@@ -253,14 +263,15 @@ final class LastingCommand implements Callable<Integer> {
         if (!settle() && !pids.isEmpty()) {
           out().println("the server is still busy, so earlier compaction counts too");
         }
-        return measure(load, isWarm);
+        return rates.isEmpty() ? List.of(measure(load, null, isWarm)) : measureRates(load, isWarm);
       }
     }
   }
 
   private boolean warmUp(LastingLoad load) {
     out().println("warming up");
-    LastingTimeline timeline = new LastingTimeline(load, pids, WARMUP_STEP_SECONDS, out());
+    Integer rate = rates.size() == 1 ? rates.getFirst() : null;
+    LastingTimeline timeline = new LastingTimeline(load, rate, pids, WARMUP_STEP_SECONDS, out());
     List<Double> costs = new ArrayList<>();
     for (int left = warmupSeconds;
         left > 0 && !hasStoppedFalling(costs);
@@ -297,21 +308,35 @@ final class LastingCommand implements Callable<Integer> {
         pids, IDLE_SHARE, IDLE_NANOS, TimeUnit.SECONDS.toNanos(settleSeconds));
   }
 
-  private LastingResult measure(LastingLoad load, boolean isWarm) {
+  private List<LastingResult> measureRates(LastingLoad load, boolean isWarm) {
+    List<LastingResult> results = new ArrayList<>();
+    for (int rate : new TreeSet<>(rates)) {
+      results.add(measure(load, rate, isWarm));
+      if (results.getLast().isSaturated()) {
+        out().println("the server is saturated");
+        break;
+      }
+    }
+    return results;
+  }
+
+  private LastingResult measure(LastingLoad load, @Nullable Integer rate, boolean isWarm) {
     out().println("measuring");
-    LastingTimeline timeline = new LastingTimeline(load, pids, everySeconds, out());
+    LastingTimeline timeline = new LastingTimeline(load, rate, pids, everySeconds, out());
     Span calm = timeline.phase(seconds, operations.isEmpty());
     List<Operation> done = new ArrayList<>();
     for (String operation : operations) {
       done.add(operate(timeline, operation, done.size() == operations.size() - 1));
     }
-    requireWrites(load);
+    if (rates.isEmpty() || Collections.min(rates).equals(rate)) {
+      requireWrites(load); // a higher rate without any write is a result: saturation
+    }
     Span whole = timeline.takeWhole();
     long endNanos = System.nanoTime();
     boolean isIdle = settle();
     Cost cost =
         new Cost(
-            (double) timeline.cpuMicros() / whole.writes(),
+            (double) timeline.cpuMicros() / Math.max(1, whole.writes()),
             (System.nanoTime() - endNanos) / 1e9,
             isWarm,
             isIdle);
@@ -321,7 +346,8 @@ final class LastingCommand implements Callable<Integer> {
     }
     return new LastingResult(
         name,
-        title(),
+        title(rate),
+        rate,
         whole,
         calm,
         timeline.worstShare(),
@@ -366,7 +392,7 @@ final class LastingCommand implements Callable<Integer> {
     return new Operation(parts[0], span, span.errors() + after.errors(), failure);
   }
 
-  private String title() {
+  private String title(@Nullable Integer rate) {
     return String.format(
         Locale.ROOT,
         "%,d bytes into %,d keys, %s, %,d reads/s",

@@ -29,16 +29,7 @@ final class LastingLoad implements AutoCloseable {
   private static final String LETTERS = "eeeeeetttttaaaaooooiiinnnssshhhrrrddllcumwfgypbvk";
   private static final int ROWS_PER_TAG = 10;
 
-  /**
-   * @param rate writes a second; null to write as fast as answers arrive
-   */
-  record Plan(
-      String table,
-      long keys,
-      int valueBytes,
-      int concurrency,
-      @Nullable Integer rate,
-      int readRate) {}
+  record Plan(String table, long keys, int valueBytes, int concurrency, int readRate) {}
 
   private final Session session;
   private final Plan plan;
@@ -95,13 +86,16 @@ final class LastingLoad implements AutoCloseable {
     isFull = true;
   }
 
-  /** Starts the load, with new counts. */
-  void start() {
+  /**
+   * Starts the load, with new counts.
+   *
+   * @param rate writes a second; null to write as fast as answers arrive
+   */
+  void start(@Nullable Integer rate) {
     writes = new LoadGenerator();
     reads = new LoadGenerator();
     long seed = written.get();
     LoadGenerator.Source next = (_, random) -> write(slot(written.getAndIncrement()), random);
-    Integer rate = plan.rate();
     if (rate == null) {
       send(() -> writes.closedLoop(plan.concurrency(), Long.MAX_VALUE, seed, next));
     } else {

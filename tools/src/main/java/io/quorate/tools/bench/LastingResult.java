@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The results of {@code bench lasting}, as its JSON file has them.
  *
+ * @param rate the offered writes a second; null if they were sent as fast as answers arrived
  * @param calm the time before the first operation
  * @param worstShare the rate of writes in the worst ten seconds, divided by the mean
  * @param errors the failed requests by kind
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 record LastingResult(
     String name,
     String title,
+    @Nullable Integer rate,
     Span whole,
     Span calm,
     double worstShare,
@@ -26,12 +28,17 @@ record LastingResult(
     List<Span> intervals,
     List<Operation> operations) {
 
-  /** A part of the run. A p99 is 0 if no such request has succeeded. */
+  /**
+   * A part of the run. A percentile is 0 if no such request has succeeded. The files of 0.3.0 have
+   * no p50.
+   */
   record Span(
       double beginSeconds,
       double endSeconds,
       long writes,
       long reads,
+      @Nullable Long writeP50Us,
+      @Nullable Long readP50Us,
       long writeP99Us,
       long readP99Us,
       long errors,
@@ -96,6 +103,11 @@ record LastingResult(
         / (spans.getLast().endSeconds() - spans.getFirst().beginSeconds());
   }
 
+  /** Returns whether the server has acknowledged less than nine tenths of the offered writes. */
+  boolean isSaturated() {
+    return rate != null && whole.writesPerSecond() < 0.9 * rate;
+  }
+
   String text() {
     StringBuilder out = new StringBuilder(name + ": " + title + "\n");
     Measurements.line(
@@ -106,11 +118,8 @@ record LastingResult(
             "mean %,.0f · worst ten seconds %.2f of the mean",
             whole.writesPerSecond(),
             worstShare));
-    Measurements.line(
-        out,
-        operations.isEmpty() ? "p99, ms" : "calm p99, ms",
-        "writes %s · reads %s"
-            .formatted(quotient(calm.writeP99Us(), 1_000), quotient(calm.readP99Us(), 1_000)));
+    percentile(out, "p50", calm.writeP50Us(), calm.readP50Us());
+    percentile(out, "p99", calm.writeP99Us(), calm.readP99Us());
     Measurements.line(out, "errors", Measurements.errorsText(errors));
     if (cost != null) {
       Measurements.line(
@@ -145,8 +154,16 @@ record LastingResult(
     return out + (operations.isEmpty() ? "" : "\n" + table);
   }
 
-  private static String quotient(long dividend, long divisor) {
-    return dividend == 0 || divisor == 0
+  private void percentile(
+      StringBuilder out, String percentile, @Nullable Long writeUs, @Nullable Long readUs) {
+    Measurements.line(
+        out,
+        (operations.isEmpty() ? "" : "calm ") + percentile + ", ms",
+        "writes %s · reads %s".formatted(quotient(writeUs, 1_000), quotient(readUs, 1_000)));
+  }
+
+  private static String quotient(@Nullable Long dividend, long divisor) {
+    return dividend == null || dividend == 0 || divisor == 0
         ? "-"
         : String.format(Locale.ROOT, "%.1f", (double) dividend / divisor);
   }

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Samples a running load each second, and adds the samples up to intervals and to phases. A phase
@@ -44,6 +45,8 @@ final class LastingTimeline {
               end.seconds(),
               writes.getTotalCount(),
               reads.getTotalCount(),
+              writes.getValueAtPercentile(50),
+              reads.getValueAtPercentile(50),
               writes.getValueAtPercentile(99),
               reads.getValueAtPercentile(99),
               end.errors() - begin.errors(),
@@ -56,14 +59,19 @@ final class LastingTimeline {
   }
 
   /** Starts the load, and prints the heading. */
-  LastingTimeline(LastingLoad load, List<Long> pids, int everySeconds, PrintWriter out) {
+  LastingTimeline(
+      LastingLoad load,
+      @Nullable Integer rate,
+      List<Long> pids,
+      int everySeconds,
+      PrintWriter out) {
     this.load = load;
     this.pids = pids;
     this.everySeconds = everySeconds;
     this.out = out;
     atBegin = ProcessUsage.of(pids);
     out.println(Span.HEADING);
-    load.start();
+    load.start(rate);
   }
 
   /** Measures for some seconds. In the last phase, the load stops before the last sample. */

@@ -33,7 +33,8 @@
  * </ul>
  *
  * <p>{@code bench lasting} is {@code LastingCommand}. A {@code LastingTimeline} samples the {@code
- * LastingLoad}. A {@code LastingChart} draws one {@code LastingResult}, or several.
+ * LastingLoad}. A {@code LastingChart} draws one {@code LastingResult}, or several. A {@code
+ * LoadChart} draws those of several rates.
  *
  * <p>{@code bench scaling} is {@code ScalingCommand}. It draws simulated clusters in a {@code
  * ScalingChart}, and reads the {@code ThreadTimes} of real nodes. All charts use {@code Svg}.

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class LastingTest {
   private static List<Span> seconds(IntUnaryOperator writes) {
     return IntStream.range(0, 100)
-        .mapToObj(i -> new Span(i, i + 1, writes.applyAsInt(i), 0, writes.applyAsInt(i), 0, 0, 0))
+        .mapToObj(i ->
+            new Span(i, i + 1, writes.applyAsInt(i), 0, null, null, writes.applyAsInt(i), 0, 0, 0))
         .toList();
   }
 
@@ -42,12 +43,37 @@ class LastingTest {
     assertThat(packed.size()).isBetween(25_000, 45_000);
   }
 
+  private static LastingResult step(String server, int offered, int served, long p50Us) {
+    Span span = new Span(0, 1, served, 0, p50Us, 0L, 2 * p50Us, 0, 0, 0);
+    return new LastingResult(
+        server, "", offered, span, span, 1, Map.of(), null, List.of(), List.of());
+  }
+
+  @Test
+  void aChartOverTheLoadAveragesRepeatedRatesAndMarksSaturation() {
+    List<LastingResult> runs =
+        List.of(
+            step("a", 100, 100, 1_000),
+            step("a", 200, 150, 9_000_000),
+            step("a", 100, 100, 100_000));
+
+    assertThat(LoadChart.suits(runs)).isTrue();
+    assertThat(LoadChart.svg(runs))
+        .contains("points='0.0,87.5 350.0,0.0'", "cx='350.0' cy='0.0' r='5' fill='none'")
+        .doesNotContain("NaN", "Infinity");
+  }
+
+  @Test
+  void serversWithOneRateEachAreDrawnOverTime() {
+    assertThat(LoadChart.suits(List.of(step("a", 100, 100, 1), step("b", 200, 200, 1)))).isFalse();
+  }
+
   @Test
   void aChartHasGapsWhereNoRequestSucceeded() {
-    Span whole = new Span(0, 100, 700, 0, 7, 0, 0, 0);
+    Span whole = new Span(0, 100, 700, 0, null, null, 7, 0, 0, 0);
     LastingResult result =
         new LastingResult(
-            "a<b", "", whole, whole, 0, Map.of(), null, seconds(i -> i % 3), List.of());
+            "a<b", "", null, whole, whole, 0, Map.of(), null, seconds(i -> i % 3), List.of());
     assertThat(LastingChart.svg(List.of(result)))
         .contains("a&lt;b")
         .doesNotContain("NaN", "Infinity");

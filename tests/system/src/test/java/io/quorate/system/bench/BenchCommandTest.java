@@ -95,6 +95,23 @@ class BenchCommandTest {
     assertThat(chart).content().contains(">good<", ">bad (failed)<");
   }
 
+  @Test
+  void severalRatesRunUntilTheServerIsSaturated() {
+    Path json = directory.resolve("rates.json");
+    Path chart = directory.resolve("rates.svg");
+    String options =
+        "bench lasting --host %s --keys 50 --rate 9000000,8000000 --concurrency 1 --warmup 0 --seconds 1 --json %s";
+    assertThat(Clients.run(0, options.formatted(ADDRESS, json).split(" ")))
+        .contains("the server is saturated");
+    assertThat(json)
+        .content()
+        .startsWith("[")
+        .contains("\"rate\":8000000")
+        .containsOnlyOnce("\"rate\"");
+    Clients.run(0, "bench", "lasting", "--from", json.toString(), "--chart", chart.toString());
+    assertThat(chart).content().contains("8,000,000 writes/s");
+  }
+
   private static long operations(Map<?, ?> results) {
     return ((Number) Objects.requireNonNull(results.get("operations"))).longValue();
   }
