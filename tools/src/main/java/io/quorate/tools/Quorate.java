@@ -268,8 +268,8 @@ public final class Quorate implements Callable<Integer> {
       name = "startup-cache",
       description = {
         "Builds the AOT cache, which halves server startup time.",
-        "The build and the Debian package run this for you. It takes 15 seconds and"
-            + " starts three nodes on free loopback ports. The JVM ignores the cache once the"
+        "The build and the Debian package run this for you. It takes 30 seconds and"
+            + " starts four nodes on free loopback ports. The JVM ignores the cache once the"
             + " jars or the JDK change."
       })
   static final class StartupCacheUsage implements Callable<Integer> {

@@ -21,23 +21,25 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Training run for the startup cache (the JVM's AOT cache, JEP 483), started by the launcher. Runs
- * three nodes in this process, puts a load on them, runs the most common commands, and restarts one
- * node on a copy of its data as a crash would leave it. The classes that this loads are linked in
- * the cache. Listens only on free ports of the loopback address.
+ * Training run for the startup cache (the JVM's AOT cache, JEP 483), started by the launcher. The
+ * classes and lambdas that this run uses are linked in the cache. A server links all others at
+ * their first use, often on a shard, whose requests then wait for up to half a second.
+ *
+ * <p>So the run takes a cluster through the usual events of its life: requests, flushes, a backup,
+ * a crash with hints, a repair and a join. The nodes run in this process, and listen only on free
+ * ports of the loopback address.
  */
 public final class TrainingRun {
   private static final String ADDRESS = "127.0.0.1";
-  private static final int NODES = 3;
+  private static final int SEEDS = 3;
+  private static final int NODES = SEEDS + 1;
   private static final int SHARDS = 2;
   private static final long HEAP_BYTES = 256L << 20;
   private static final long LIMIT_SECONDS = 60;
 
-  /**
-   * Options of the load: three replicas and QUORUM, so that each node writes and reads each row.
-   */
-  private static final List<String> LOAD =
-      List.of("--keys", "20000", "--replication", "3", "--consistency", "quorum", "--warmup", "0");
+  /** Each node stores each row. There are enough bytes for a join to fetch whole files. */
+  private static final String LOAD =
+      "--keys 3000 --value-bytes 4000 --replication 3 --consistency quorum --warmup 0 --requests 300";
 
   /** The kinds of requests that the load lacks. Ten keys let each node be a proposer. */
   private static final String STATEMENTS =
@@ -51,25 +53,30 @@ public final class TrainingRun {
       BEGIN BATCH INSERT INTO t (k, v) VALUES (20, 'a'); DELETE FROM t WHERE k = 21; APPLY BATCH;
       SELECT * FROM t;
       UPDATE t SET v = 'b' WHERE k = 20 IF v = 'c';
+      CREATE INDEX ON t (v);
+      BEGIN TRANSACTION
+        LET a = (SELECT v FROM t WHERE k = 30);
+        IF a.v IS NULL THEN UPDATE t SET v = 'a' WHERE k = 31; END IF
+      COMMIT TRANSACTION;
       """
           + IntStream.range(0, 10)
               .mapToObj("INSERT INTO t (k, v) VALUES (%d, 'a') IF NOT EXISTS;"::formatted)
               .collect(Collectors.joining());
 
   private final Path directory;
-  private final List<Integer> ports = new ArrayList<>();
+  private final List<LocalNode> nodes = new ArrayList<>();
+
+  /**
+   * Three ports for each node. They stay bound until it starts, so that no connection takes them.
+   */
+  private final List<ServerSocket> ports = new ArrayList<>();
 
   private TrainingRun(Path directory) throws IOException {
     this.directory = directory;
-    List<ServerSocket> free = new ArrayList<>();
     for (int i = 0; i < NODES * 3; i++) {
       ServerSocket socket = new ServerSocket();
       socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      ports.add(socket.getLocalPort());
-      free.add(socket);
-    }
-    for (ServerSocket socket : free) {
-      socket.close();
+      ports.add(socket);
     }
   }
 
@@ -84,45 +91,65 @@ public final class TrainingRun {
   }
 
   private void run() throws Exception {
-    List<LocalNode> localNodes = new ArrayList<>();
-    for (int node = 0; node < NODES; node++) {
-      localNodes.add(new LocalNode(config(node, "data")));
+    for (int node = 0; node < SEEDS; node++) {
+      nodes.add(start(node, "data"));
     }
-    for (LocalNode localNode : localNodes) {
-      localNode.awaitReady();
+    for (LocalNode node : nodes) {
+      node.awaitReady();
     }
-    String cql = ADDRESS + ":" + cqlPort(0);
-    bench("write", 2, cql);
-    bench("read", 1, cql);
-    command("shell", cql, "-e", "DESCRIBE KEYSPACES; SELECT * FROM system.local;");
-    command("shell", cql, "-e", STATEMENTS);
-    for (String question : List.of("status", "info", "tablestats", "ring", "compactionstats")) {
-      command("nodetool", "-h", ADDRESS, "-p", Integer.toString(adminPort(0)), question);
+    bench("write");
+    missWrites(SEEDS - 1); // early, before any flush changes the files that it copies
+    bench("write --prepare");
+    command("shell", contactPoint(), "-e", "DESCRIBE KEYSPACES; SELECT * FROM system.local;");
+    command("shell", contactPoint(), "-e", STATEMENTS);
+    nodetool(0, "status", "info", "tablestats", "ring", "compactionstats", "backup first");
+    bench("read");
+    bench("write");
+    nodetool(0, "repair", "flush", "compact", "backup second");
+    nodes.add(start(SEEDS, "data"));
+    bench("write");
+    nodes.getLast().awaitReady();
+    for (LocalNode node : nodes) {
+      node.end();
     }
-    copy(directory.resolve("node0/data"), directory.resolve("node0/killed"));
-    localNodes.getFirst().end();
-    localNodes.set(0, new LocalNode(config(0, "killed")));
-    localNodes.getFirst().awaitReady();
-    for (LocalNode localNode : localNodes) {
-      localNode.end();
+  }
+
+  /** Restarts a node after some writes, on a copy of its data as a crash would leave it. */
+  private void missWrites(int node) throws Exception {
+    Path home = directory.resolve("node" + node);
+    copy(home.resolve("data"), home.resolve("killed"));
+    nodes.get(node).end();
+    bench("write");
+    nodes.set(node, start(node, "killed"));
+    nodes.get(node).awaitReady();
+  }
+
+  private LocalNode start(int node, String data) throws IOException {
+    for (ServerSocket port : ports.subList(node * 3, node * 3 + 3)) {
+      port.close();
     }
+    return new LocalNode(config(node, data));
+  }
+
+  private String contactPoint() {
+    return ADDRESS + ":" + cqlPort(0);
   }
 
   private int internodePort(int node) {
-    return ports.get(node * 3);
+    return ports.get(node * 3).getLocalPort();
   }
 
   private int cqlPort(int node) {
-    return ports.get(node * 3 + 1);
+    return ports.get(node * 3 + 1).getLocalPort();
   }
 
   private int adminPort(int node) {
-    return ports.get(node * 3 + 2);
+    return ports.get(node * 3 + 2).getLocalPort();
   }
 
   private NodeConfig config(int node, String data) {
     List<String> seeds = new ArrayList<>();
-    for (int seed = 0; seed < NODES; seed++) {
+    for (int seed = 0; seed < SEEDS; seed++) {
       seeds.add(ADDRESS + ":" + internodePort(seed));
     }
     String yaml =
@@ -133,6 +160,8 @@ public final class TrainingRun {
         admin_port: %d
         seeds: %s
         data_directory: %s
+        backup_directory: ../backups
+        read_request_timeout_ms: 20000
         write_request_timeout_ms: 20000
         """
             .formatted(
@@ -147,11 +176,14 @@ public final class TrainingRun {
         "training", yaml, home, new Machine(HEAP_BYTES, 2 * HEAP_BYTES, SHARDS));
   }
 
-  private static void bench(String workload, int seconds, String host) {
-    List<String> words = new ArrayList<>(List.of("bench", workload, "--host", host));
-    words.addAll(List.of("--seconds", Integer.toString(seconds)));
-    words.addAll(LOAD);
-    command(words.toArray(String[]::new));
+  private void bench(String workload) {
+    command("bench %s --host %s %s".formatted(workload, contactPoint(), LOAD).split(" "));
+  }
+
+  private void nodetool(int node, String... commands) {
+    for (String each : commands) {
+      command("nodetool -h %s -p %s %s".formatted(ADDRESS, adminPort(node), each).split(" "));
+    }
   }
 
   private static void command(String... words) {

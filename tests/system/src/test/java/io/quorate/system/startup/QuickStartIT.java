@@ -29,7 +29,7 @@ class QuickStartIT {
   void aRowFromTheShellIsReadThroughTheOtherNodes(@TempDir Path parent) throws Exception {
     Path home = Files.createDirectory(parent.resolve("My Projects"));
     Distribution quorate = new Distribution(home);
-    // A real cache takes 15 seconds. The launcher passes this one on too, and the JVM ignores it.
+    // A real cache takes 30 seconds. The launcher passes this one on too, and the JVM ignores it.
     Files.writeString(home.resolve("quorate.aot"), "no cache");
     Subnet subnet = Subnet.reserve();
     String first = subnet.address(1);
