@@ -144,7 +144,7 @@ class RoleSharesTest {
                 "-XX:TieredStopAtLevel=4",
                 "-XX:-UseSerialGC",
                 "-XX:+UseG1GC",
-                "-XX:MaxTenuringThreshold=2"),
+                "-XX:MaxTenuringThreshold=0"),
         1,
         ROWS);
     admin.execute(

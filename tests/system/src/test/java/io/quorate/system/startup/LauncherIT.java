@@ -90,6 +90,26 @@ class LauncherIT {
     assertThat(starting).exists();
   }
 
+  /** Returns the options of a server's JVM, which ends after it has printed them. */
+  private String serverOptions(String own) throws Exception {
+    return quorate.run(own + " -XX:+PrintCommandLineFlags -version", "node", "--config", "none");
+  }
+
+  /** Otherwise the collector would copy all memtables while requests wait. */
+  @Test
+  void aServerHasG1WithSmallRegionsOnAnyMachine() throws Exception {
+    assertThat(serverOptions("-XX:ActiveProcessorCount=1 -Xmx16g"))
+        .contains("-XX:+UseG1GC", "-XX:G1HeapRegionSize=1048576");
+  }
+
+  @Test
+  void anotherCollectorGetsNoOptionsOfG1() throws Exception {
+    for (String collector : List.of("-XX:+UseZGC", "-XX:+UseParallelGC", "-XX:+UseSerialGC")) {
+      assertThat(serverOptions(collector)).contains(collector).doesNotContain("G1", "Tenuring");
+      assertThat(quorate.run(collector, "--version")).startsWith("Quorate");
+    }
+  }
+
   @Test
   @Tag("soak")
   void serversAndCommandsUseTheStartupCache() throws Exception {
@@ -111,6 +131,14 @@ class LauncherIT {
       quorate.run("", "down");
     }
     assertStartsInLittleMemory();
+    assertThat(serverOptions("-XX:+UseZGC")).doesNotContain("[aot");
+    // Otherwise a shard would link these classes at its first backup, join, hint or repair.
+    assertThat(serverOptions("-Xlog:class+load"))
+        .contains(
+            "BackupCut$$Lambda",
+            "FileFetch$$Lambda",
+            "HintDelivery$$Lambda",
+            "TableRepair$$Lambda");
   }
 
   /**
