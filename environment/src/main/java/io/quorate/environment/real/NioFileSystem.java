@@ -20,7 +20,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
@@ -138,8 +137,7 @@ final class NioFileSystem implements FileSystem {
 
   @Override
   public Object identity(Path path) throws IOException {
-    return Objects.requireNonNullElse(
-        Files.readAttributes(path, BasicFileAttributes.class).fileKey(), path);
+    return FileIdentity.of(path);
   }
 
   @Override

@@ -14,10 +14,10 @@
  *   <li>{@link io.quorate.environment.real.CertificateAuthority}: issues a {@link
  *       io.quorate.environment.real.CertifiedKey}. {@link io.quorate.environment.real.PemFiles}
  *       reads and writes them.
- *   <li>{@code NioFileSystem}: files. {@code LinuxFile} has the calls that the JDK lacks. {@code
- *       SystemError} identifies their errors in any language. {@code ScanBuffers}, {@code
- *       BackgroundSync} and {@code GradualDeletion} protect the reads of rows from work on whole
- *       files. {@code DiskSerials} tells a disk from its copies.
+ *   <li>{@code NioFileSystem}: files. {@code LinuxFile} and {@code FileIdentity} have the calls
+ *       that the JDK lacks. {@code SystemError} identifies their errors in any language. {@code
+ *       ScanBuffers}, {@code BackgroundSync} and {@code GradualDeletion} protect the reads of rows
+ *       from work on whole files. {@code DiskSerials} tells a disk from its copies.
  *   <li>{@link io.quorate.environment.real.ImpairedEnvironment}: delays messages and syncs for
  *       experiments, as an {@link io.quorate.environment.real.Impairment} says.
  *   <li>{@code S3Store}: object storage, with {@code S3Upload} and {@code S3Download}.
