@@ -65,7 +65,7 @@ final class RepairMistakes {
               List.of(Fault.RESTARTS, Setting.NO_COMMIT_LOG),
               new Edit(
                   "node.repair.RoundClosing",
-                  "node.engine()::flushAll",
+                  "node.engine()::flushAllInBackground",
                   "ON ? then -> node.engine().flush(new UUID(0, 0), then) : $")),
           mistake(
               "IGNORES_LOST_HINTS",

@@ -50,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A part works in steps. Between two steps it pauses for requests, as long as there is enough
  * memory for new writes and nobody waits for a flush. Otherwise it would take a whole core for a
- * second, which delays requests on small machines.
+ * second, which delays requests on small machines. Backups, streams and repair rounds are in no
+ * hurry, so their flushes pause too: for a limited time, and only while nothing else needs a flush.
  *
  * <p>Safe for concurrent use.
  */
@@ -63,6 +64,12 @@ final class MemtableFlush implements FileTransfers.Flushes {
 
   /** When memory is short, a job begins without the shards that are this late. */
   private static final long LATE_SHARD_NANOS = 100_000_000;
+
+  /**
+   * The time for which a flush pauses although background work waits for it. It is half of the time
+   * after which a stream asks again.
+   */
+  private static final long PATIENCE_NANOS = 5_000_000_000L;
 
   /** The number of tables that a small node can flush at once. */
   private static final int SMALL_JOBS = 16;
@@ -90,6 +97,9 @@ final class MemtableFlush implements FileTransfers.Flushes {
 
   /** The number of callers and tasks that wait. */
   private final AtomicInteger awaited = new AtomicInteger();
+
+  /** Until this time, flushes pause although background work waits for them. */
+  private volatile long patientUntilNanos = Long.MIN_VALUE;
 
   private volatile boolean isStopped;
   private volatile @Nullable String failure;
@@ -164,6 +174,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
   @Override
   public void flushTable(UUID tableId, Callback<Done, IOException> answer) {
     thread.execute(() -> {
+      endPatience();
       TableFlush queue = queues.get(files.tables().get(tableId));
       flush(queue == null ? List.of() : List.of(queue), answer);
     });
@@ -171,10 +182,33 @@ final class MemtableFlush implements FileTransfers.Flushes {
 
   /** Flushes some tables. Succeeds when all writes that they have now are in SSTables. */
   void flushWhere(Predicate<UUID> wanted, Callback<Done, IOException> answer) {
-    thread.execute(() ->
-        flush(
-            queues.values().stream().filter(queue -> wanted.test(queue.table.id())).toList(),
-            answer));
+    thread.execute(() -> {
+      endPatience();
+      flush(queuesWhere(wanted), answer);
+    });
+  }
+
+  @Override
+  public void flushInBackground(Predicate<UUID> wanted, Callback<Done, IOException> answer) {
+    thread.execute(() -> {
+      beginPatience();
+      flush(queuesWhere(wanted), answer);
+    });
+  }
+
+  private List<TableFlush> queuesWhere(Predicate<UUID> wanted) {
+    return queues.values().stream().filter(queue -> wanted.test(queue.table.id())).toList();
+  }
+
+  /** Slows no flush that is under way, because a client may wait for that one. */
+  private void beginPatience() {
+    if (awaited.get() == 0 && queues.values().stream().allMatch(TableFlush::isIdle)) {
+      patientUntilNanos = environment.clock().nanos() + PATIENCE_NANOS;
+    }
+  }
+
+  private void endPatience() {
+    patientUntilNanos = Long.MIN_VALUE;
   }
 
   private void flush(List<TableFlush> chosen, Callback<Done, IOException> answer) {
@@ -225,8 +259,10 @@ final class MemtableFlush implements FileTransfers.Flushes {
    * @param lastFreeze the last freeze that has reached the shard. A later one takes its memtables
    */
   void flushSoon(List<TableFlush> chosen, long lastFreeze) {
-    thread.execute(() ->
-        request(chosen.stream().filter(queue -> queue.lastFreeze <= lastFreeze).toList(), false));
+    thread.execute(() -> {
+      endPatience();
+      request(chosen.stream().filter(queue -> queue.lastFreeze <= lastFreeze).toList(), false);
+    });
   }
 
   /** Flushes the largest tables if more than half of the memory is dirty. */
@@ -273,6 +309,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
 
   private void afterCut(Table table, Consumer<TableFlush> action) {
     thread.execute(() -> {
+      endPatience();
       TableFlush queue = queueOf(table);
       if (queue.cut == null) {
         action.accept(queue);
@@ -297,6 +334,7 @@ final class MemtableFlush implements FileTransfers.Flushes {
       } else if (chosen.isEmpty()) {
         answer.succeeded(Done.DONE);
       } else {
+        beginPatience();
         Caller caller = new Caller(chosen.size(), answer);
         for (TableFlush queue : chosen) {
           queue.cut = new TableCut(queue, flushed, caller);
@@ -701,12 +739,14 @@ final class MemtableFlush implements FileTransfers.Flushes {
 
   /**
    * A flush begins when half of the memory is used, and should end before writes are paced. If less
-   * is used, the flush has another reason, and somebody may wait for it.
+   * is used, the flush has another reason, and somebody may wait for it. Only background work is
+   * patient.
    */
   private void pause(long workedNanos, Executor worker, Runnable next) {
     double urgency = (memory.usedShare() - 0.5) / (WritePacer.PACED_MEMORY - 0.5);
-    long nanos =
-        files.pacer().afterNeeded(workedNanos, urgency < 0 || awaited.get() > 0 ? 1 : urgency);
+    boolean hurries =
+        (urgency < 0 || awaited.get() > 0) && environment.clock().nanos() >= patientUntilNanos;
+    long nanos = files.pacer().afterNeeded(workedNanos, hurries ? 1 : urgency);
     if (nanos == 0) {
       worker.execute(next);
     } else {

@@ -565,6 +565,11 @@ public final class StorageEngine {
     flush.flushWhere(id -> true, answer);
   }
 
+  /** The same for work that no client waits for. It may pause for some seconds. */
+  public void flushAllInBackground(Callback<Done, IOException> answer) {
+    flush.flushInBackground(id -> true, answer);
+  }
+
   /** Compaction and other work on SSTables that an administrator can ask for. */
   public Maintenance maintenance() {
     return compaction.maintenance();

@@ -94,6 +94,10 @@ final class TableFlush {
     return known.memtable;
   }
 
+  boolean isIdle() {
+    return !isRequested && !isFreezing && !isRunning && waiting.isEmpty();
+  }
+
   boolean mayFreeze() {
     return isRequested
         && cut == null

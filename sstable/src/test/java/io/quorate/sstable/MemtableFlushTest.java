@@ -170,6 +170,48 @@ class MemtableFlushTest {
     assertThat(nanosOf(() -> flush(TABLE))).as("two jobs").isLessThan(5 * SECOND);
   }
 
+  /** Starts a node with clients, and with a memtable of 4 MB. */
+  private void startBusy(long diskBytesPerSecond) throws IOException {
+    start(2, 1, 64 << 20);
+    node.engine.pacer().watch(node.world::elapsedNanos);
+    Random random = new Random(1);
+    for (int i = 0; i < 4_000; i++) {
+      String value = random.longs(64).mapToObj(Long::toHexString).collect(Collectors.joining());
+      node.send(node.mutation(TABLE, "key" + i, value));
+    }
+    node.host.limitBandwidth(diskBytesPerSecond);
+  }
+
+  @Test
+  void aFlushForBackgroundWorkPausesForClients() throws IOException {
+    startBusy(40_000_000);
+
+    assertThat(nanosOf(() -> node.succeed(node.engine::flushAllInBackground)))
+        .as("100 ms of work")
+        .isBetween(250 * MILLISECOND, 450 * MILLISECOND);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUrgentFlushOrATruncationEndsThePauses(boolean truncates) throws IOException {
+    startBusy(40_000_000);
+    node.engine.flushAllInBackground(new RecordingCallback<>());
+    node.world.runFor(5 * MILLISECOND);
+
+    assertThat(nanosOf(truncates ? () -> node.truncate(TABLE) : () -> flush(TABLE)))
+        .isLessThan(150 * MILLISECOND);
+  }
+
+  @Test
+  void aLongFlushForBackgroundWorkStopsPausing() throws IOException {
+    startBusy(200_000);
+
+    assertThat(nanosOf(() -> node.succeed(node.engine::flushAllInBackground)))
+        .as("the patience ends in the first of four steps")
+        .isLessThan(
+            node.host.disk().size(node.files(".sst").getFirst()) * SECOND / 200_000 + SECOND / 2);
+  }
+
   @Test
   void oneTableOvertakesTheFlushOfAllTables() throws IOException {
     start(4, 300, 64 << 20);

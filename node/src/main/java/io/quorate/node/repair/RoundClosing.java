@@ -216,7 +216,7 @@ final class RoundClosing {
   private Procedure flushAndReport() {
     waitsFor = "the flush of its memtables";
     return steps()
-        .io(node.engine()::flushAll)
+        .io(node.engine()::flushAllInBackground)
         .ask(node.engine().repairState()::reportUnrepaired, FileFailure::describe, this::report)
         .orElse(why -> {
           log.warn("cannot close repair round {} yet: {}", round, why);

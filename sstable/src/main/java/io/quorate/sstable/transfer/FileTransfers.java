@@ -29,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,9 @@ public final class FileTransfers {
     void memtableBytes(UUID tableId, LongConsumer answer);
 
     void flushTable(UUID tableId, Callback<Done, IOException> answer);
+
+    /** Flushes some tables, with pauses for the requests of clients. */
+    void flushInBackground(Predicate<UUID> wanted, Callback<Done, IOException> answer);
 
     /** Runs a task that may block, while no flush, truncation or drop of a table runs. */
     void runBetweenFlushes(Table table, Runnable task);

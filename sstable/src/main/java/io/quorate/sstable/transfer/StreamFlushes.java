@@ -37,15 +37,15 @@ final class StreamFlushes {
     Key key = new Key(tableId, stream);
     List<Callback<Done, IOException>> known = begun.get(key);
     if (stream == FileTransfers.NO_STREAM) {
-      flushes.flushTable(tableId, answer);
+      flushes.flushTable(tableId, answer); // after a timeout, the next request would begin anew
     } else if (known == null) {
       List<Callback<Done, IOException>> waiting = new ArrayList<>(List.of(answer));
       begun.put(key, waiting);
       if (begun.size() > MAX_REMEMBERED) {
         begun.pollFirstEntry();
       }
-      flushes.flushTable(
-          tableId, Callback.of(_ -> succeeded(waiting), e -> failed(key, waiting, e)));
+      flushes.flushInBackground(
+          tableId::equals, Callback.of(_ -> succeeded(waiting), e -> failed(key, waiting, e)));
     } else if (known.isEmpty()) {
       answer.succeeded(Done.DONE);
     } else {
