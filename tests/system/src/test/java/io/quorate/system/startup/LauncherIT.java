@@ -92,7 +92,7 @@ class LauncherIT {
 
   /** Returns the options of a server's JVM, which ends after it has printed them. */
   private String serverOptions(String own) throws Exception {
-    return quorate.run(own + " -XX:+PrintCommandLineFlags -version", "node", "--config", "none");
+    return quorate.run(own + " -XX:+PrintCommandLineFlags --dry-run", "node", "--config", "none");
   }
 
   /** Otherwise the collector would copy all memtables while requests wait. */
