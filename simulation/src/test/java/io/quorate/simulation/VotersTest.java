@@ -206,6 +206,28 @@ class VotersTest {
     }
   }
 
+  /** Containers have these voters if each one is the first of its own {@code CASSANDRA_SEEDS}. */
+  @Test
+  @Tag("seeded")
+  void nodesThatAreEachTheirOwnFirstVoterFormOneCluster() {
+    for (long seed : Seeds.of(8)) {
+      SimulatedWorld other = new SimulatedWorld(seed);
+      SimulatedCluster rivals = new SimulatedCluster(other, 3);
+      rivals.makeEachItsOwnVoter();
+      List<SimulatedHost> hosts = rivals.hosts();
+      for (SimulatedHost host : seed % 2 == 0 ? hosts : hosts.reversed()) {
+        rivals.start(host);
+        other.runFor(TimeUnit.MILLISECONDS.toNanos(seed / 2 % 32 * 70));
+      }
+      other.runUntil(() -> hosts.stream().allMatch(rivals::serves), TimeUnit.MINUTES.toNanos(1));
+      other.runFor(TimeUnit.SECONDS.toNanos(1));
+      assertThat(hosts)
+          .as("seed %d", seed)
+          .allMatch(rivals::serves)
+          .allMatch(host -> rivals.node(host).coordinator().metadata().members().size() == 3);
+    }
+  }
+
   /** To the other members, a node at the address of a dead voter is that voter. */
   @Test
   void aMemberAtTheAddressOfADeadVoterDoesNotVote() {

@@ -1,11 +1,14 @@
 package io.quorate.node.metadata;
 
 import io.quorate.environment.Backoff;
-import io.quorate.environment.Randomness;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Shard;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.RaftNames;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.Ring;
 import io.quorate.raft.RingEvidence;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A node that is the only configured voter has no other voter to ask. This is the case for the
  * first node of a cluster that has grown from one node. Such a node first listens to gossip, and
- * then asks the members that it has heard.
+ * then asks the members that it has heard. If one of them is its own only voter too, the node that
+ * has already decided forms the ring, or else the one with the lower address.
  *
  * <p>All voters are needed before the first one has started the ring; afterwards a majority is
  * enough. The decision is recorded on disk ({@link MembershipRecord}) before the first vote.
@@ -52,6 +56,8 @@ final class RingBootstrap {
 
   private final Shard shard;
   private final MetadataRecovery recovery;
+  private final RaftNames names;
+  private final PeerId self;
   private final Set<PeerId> others;
   private final Supplier<Set<PeerId>> liveMembers;
   private final Runnable founded;
@@ -63,23 +69,26 @@ final class RingBootstrap {
   private volatile Set<PeerId> missing = Set.of();
 
   /**
+   * @param self the name of this node among the configured voters
    * @param others the other configured voters
    * @param liveMembers returns the other nodes that are alive according to gossip
    * @param founded called when this node may take part in forming the ring
    */
   RingBootstrap(
-      Shard shard,
-      Randomness random,
+      NodeCore core,
       MetadataRecovery recovery,
+      PeerId self,
       Set<PeerId> others,
       Supplier<Set<PeerId>> liveMembers,
       Runnable founded) {
-    this.shard = shard;
+    this.shard = core.shard();
+    this.names = core.raftNames();
+    this.self = self;
     this.recovery = recovery;
     this.others = Set.copyOf(others);
     this.liveMembers = liveMembers;
     this.founded = founded;
-    this.backoff = Backoff.afterRefusal(random);
+    this.backoff = Backoff.afterRefusal(core.environment().random());
   }
 
   /**
@@ -132,7 +141,7 @@ final class RingBootstrap {
     }
     Set<PeerId> silent = new TreeSet<>(asked);
     answers.forEach((peer, evidence) -> {
-      if (evidence.failure() == null) {
+      if (evidence.failure() == null && !goesFirst(peer, evidence)) {
         silent.remove(peer);
       }
     });
@@ -141,6 +150,14 @@ final class RingBootstrap {
       isDecided = true;
       founded.run();
     }
+  }
+
+  /** Returns whether a node is about to form the ring alone, so that this one has to wait. */
+  private boolean goesFirst(PeerId peer, RingEvidence evidence) {
+    NodeAddress address = names.addressOf(peer);
+    PeerId name = address == null ? peer : RaftNames.ofAddress(address.endpoint());
+    return evidence.voters().equals(List.of(name))
+        && (!others.isEmpty() || !evidence.withholdsVote() || name.compareTo(self) < 0);
   }
 
   /** Ends the questions, because the ring has been formed. */

@@ -89,15 +89,10 @@ public final class VotingRight {
       return;
     }
     Set<PeerId> others = new TreeSet<>(firstVoters);
-    if (!isEligible && !isReplacement && others.remove(RaftMetadataRing.peer(self))) {
+    PeerId own = RaftMetadataRing.peer(self);
+    if (!isEligible && !isReplacement && others.remove(own)) {
       RingBootstrap begun =
-          new RingBootstrap(
-              core.shard(),
-              core.environment().random(),
-              recovery,
-              others,
-              liveMembers,
-              this::settle);
+          new RingBootstrap(core, recovery, own, others, liveMembers, this::settle);
       bootstrap = begun;
       begun.start();
     }

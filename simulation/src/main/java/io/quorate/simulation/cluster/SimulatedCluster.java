@@ -92,6 +92,7 @@ public final class SimulatedCluster {
   private int tokens = 8;
   private int timeFactor = 1;
   private boolean areVotersTheSeeds;
+  private boolean isEachItsOwnVoter;
   private long memtableBytes = BYTES;
 
   /** Short, so that flushes happen during the faults of a simulated minute. */
@@ -247,6 +248,11 @@ public final class SimulatedCluster {
   /** Gives all nodes the first voters as their only seeds. Call this before a node starts. */
   public void useVotersAsSeeds() {
     areVotersTheSeeds = true;
+  }
+
+  /** Configures each node with itself as the only first voter. Call this before a node starts. */
+  public void makeEachItsOwnVoter() {
+    isEachItsOwnVoter = true;
   }
 
   /** Sets how long the cluster waits for nodes that are down. Call this before a node starts. */
@@ -517,7 +523,7 @@ public final class SimulatedCluster {
         datacenters.getOrDefault(address, "datacenter1"),
         racks.getOrDefault(address, "rack1"),
         alone.contains(address) ? List.of() : seeds(address),
-        voters,
+        isEachItsOwnVoter ? List.of(new Endpoint(address, 7000)) : voters,
         voterPolicy,
         metadataSnapshotEntries,
         witnesses.contains(address),
