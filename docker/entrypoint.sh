@@ -46,8 +46,10 @@ done
 rm -f "$home/init-pending"
 if compgen -G '/docker-entrypoint-initdb.d/*' > /dev/null || [ ! -r /docker-entrypoint-initdb.d ]; then
   echo "the init scripts wait for the node" > "$home/init-pending"
+else
+  rm -f "$data/init-due"
 fi
-QUORATE_JAVA_OPTS='' "$here/startup.sh" "$first_seed" &
+QUORATE_JAVA_OPTS='' "$here/startup.sh" "$first_seed" "$data/init-due" &
 
 if [[ -z ${QUORATE_HEAP:-} && ${QUORATE_JAVA_OPTS:-} != *-Xm[sx]* ]]; then
   export QUORATE_HEAP=25% QUORATE_JAVA_OPTS="-XX:MinHeapSize=512m ${QUORATE_JAVA_OPTS:-}"

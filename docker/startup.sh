@@ -1,11 +1,11 @@
 #!/bin/bash
-# Runs beside a starting server: startup.sh FIRST_SEED. Sees to the init scripts, and then prints the
-# lines for which the users of Cassandra's image wait, such as Testcontainers.
+# Runs beside a starting server: startup.sh FIRST_SEED DUE_MARKER. Sees to the init scripts, and then
+# prints the lines for which the users of Cassandra's image wait, such as Testcontainers.
 set -u
 # shellcheck source=docker/healthcheck.sh
 . "$(dirname -- "$0")/healthcheck.sh"
 
-seed=$1
+seed=$1 due=$2
 for ((round = 1; ; round++)); do
   probe '/health/ready?for=clients' && break
   if [[ -n $seed ]] && ((round % 50 == 0)) && probe '/health/ready?for=clients' "$seed" &&
@@ -17,16 +17,20 @@ for ((round = 1; ; round++)); do
 done
 
 if [ -e "$pending" ]; then
+  # Scripts that were due once remain due, even if a client creates a keyspace before they begin.
+  health=/health/init
+  probe $health || [[ $answer != *"have not begun" ]] || : > "$due"
+  [ ! -e "$due" ] || health+='?due=true'
   # The command prints its failure. The node goes on, so that the user can look and continue.
-  probe /health/init || quorate init-scripts --at-start --nodes "${QUORATE_INIT_NODES:-1}"
+  probe "$health" || quorate init-scripts --at-start --nodes "${QUORATE_INIT_NODES:-1}"
   said=
-  until probe /health/init; do
+  until probe "$health"; do
     [ "$answer" = "$said" ] || echo "$answer" | tee "$pending"
     said=$answer
     sleep 1
   done
   echo "$answer"
-  rm "$pending"
+  rm -f "$due" "$pending"
 fi
 echo "Starting listening for CQL clients on port ${QUORATE_NATIVE_TRANSPORT_PORT:-9042}"
 echo "Startup complete"

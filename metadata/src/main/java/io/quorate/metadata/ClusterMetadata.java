@@ -997,7 +997,7 @@ public final class ClusterMetadata {
   }
 
   private ChangeOutcome changeSetting(MetadataChange.ChangeSetting change) {
-    String refusal = settings.refusal(change, !keyspaces.isEmpty());
+    String refusal = settings.refusal(change);
     if (refusal != null) {
       return new ChangeOutcome.Invalid(refusal);
     }

@@ -43,7 +43,7 @@ public record ClusterSettings(SortedMap<String, Value> values) {
   }
 
   /** Returns the reason why a change is refused; null if it is not. */
-  @Nullable String refusal(MetadataChange.ChangeSetting change, boolean hasKeyspaces) {
+  @Nullable String refusal(MetadataChange.ChangeSetting change) {
     String text = change.text();
     if (text == null) {
       return null;
@@ -52,8 +52,6 @@ public record ClusterSettings(SortedMap<String, Value> values) {
       Value present = values.get(INIT_SCRIPTS);
       if (!text.startsWith((present == null ? 0 : present.epoch()) + " ")) {
         return "another command runs the init scripts";
-      } else if (present == null && hasKeyspaces) {
-        return "the cluster has keyspaces already";
       }
     }
     if (Math.max(change.key().length(), text.length()) > MAX_LENGTH) {

@@ -20,12 +20,15 @@ import org.jspecify.annotations.Nullable;
  * them, and records each step here before it takes the step.
  *
  * <pre>
- *   GET  /health/init        200 if no script is left to run
- *   GET  /v1/init-scripts
+ *   GET  /health/init?due=        200 if no script is left to run
+ *   GET  /v1/init-scripts?due=
  *   POST /v1/init-scripts/record?epoch=&amp;state=&amp;run=&amp;place=    409 for an old epoch
  *
  *   {@link ClusterSettings#INIT_SCRIPTS} := previous epoch | state | host ID | run | place
  * </pre>
+ *
+ * <p>A cluster that has keyspaces skips scripts that have not begun. But a caller that has seen the
+ * cluster without keyspaces says {@code due=true}, so that a client cannot cancel the scripts.
  *
  * <p>The run is a random ID of the command. So a command can repeat a request whose outcome is
  * unknown, and two commands never send the same text. Safe for concurrent use.
@@ -38,7 +41,7 @@ final class InitScriptsApi {
   }
 
   void addTo(AdminServer server) {
-    server.get("/health/init", (request, reply) -> reply.accept(health()));
+    server.get("/health/init", (request, reply) -> reply.accept(health(request)));
     server.get("/v1/init-scripts", this::show);
     server.post("/v1/init-scripts/record", this::record);
   }
@@ -48,25 +51,25 @@ final class InitScriptsApi {
     return node.life().isNormal() ? null : Reply.error(503, "not ready: " + node.life().state());
   }
 
-  private Reply health() {
+  private Reply health(Request request) {
     Reply notReady = notReady();
     if (notReady != null) {
       return notReady;
     }
-    InitProgress progress = progress();
+    InitProgress progress = progress(request.isTrue("due"));
     return Reply.text(progress.state().isFinal() ? 200 : 503, progress.description() + "\n");
   }
 
   private void show(Request request, Consumer<Reply> reply) {
     Reply notReady = notReady();
-    reply.accept(notReady == null ? Reply.json(progress()) : notReady);
+    reply.accept(notReady == null ? Reply.json(progress(request.isTrue("due"))) : notReady);
   }
 
-  private InitProgress progress() {
+  private InitProgress progress(boolean isDue) {
     ClusterMetadata metadata = node.metadata();
     ClusterSettings.Value value = metadata.settings().values().get(ClusterSettings.INIT_SCRIPTS);
     if (value == null) {
-      if (!metadata.keyspaces().isEmpty()) {
+      if (!isDue && !metadata.keyspaces().isEmpty()) {
         return notBegun(InitState.SKIPPED, "do not run, because the cluster has keyspaces already");
       }
       return metadata.features().contains(Feature.INIT_SCRIPTS)
@@ -100,7 +103,7 @@ final class InitScriptsApi {
       throw new IllegalArgumentException("'state' must be RUNNING, STOPPED or DONE");
     }
     if (!node.metadata().features().contains(Feature.INIT_SCRIPTS)) {
-      reply.accept(Reply.error(409, progress().description()));
+      reply.accept(Reply.error(409, progress(true).description()));
       return;
     }
     String text =
@@ -122,7 +125,7 @@ final class InitScriptsApi {
 
   /** The ring refuses a repeated change, so only the present text tells whether it has worked. */
   private Reply outcome(String text) {
-    InitProgress progress = progress();
+    InitProgress progress = progress(true);
     ClusterSettings.Value value =
         node.metadata().settings().values().get(ClusterSettings.INIT_SCRIPTS);
     return value != null && value.text().equals(text) && value.epoch() == progress.epoch()

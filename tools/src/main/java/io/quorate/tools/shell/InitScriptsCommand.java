@@ -22,6 +22,7 @@ import io.quorate.tools.cluster.ProfileOption;
 import io.quorate.tools.cluster.ScriptFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +58,10 @@ import picocli.CommandLine.Spec;
 public final class InitScriptsCommand implements Callable<Integer> {
   private static final Path IMAGE_SCRIPTS = Path.of("/docker-entrypoint-initdb.d");
   private static final Path IMAGE_CONFIG = Path.of("/var/lib/quorate/quorate.yaml");
+
+  /** The image creates this file beside the data if it finds the cluster without keyspaces. */
+  private static final String DUE_MARKER = "init-due";
+
   private static final String PATH = "/v1/init-scripts";
   private static final String END = "end";
   private static final Pattern PLACE = Pattern.compile("(.+?)(?::([1-9]\\d{0,8}))?");
@@ -101,7 +106,8 @@ public final class InitScriptsCommand implements Callable<Integer> {
       return new Run(
               contact,
               profile.credentials(login, dir, contact.host(), contact.adminPort()),
-              profile.credentials(login, dir, contact.host(), contact.nativePort()))
+              profile.credentials(login, dir, contact.host(), contact.nativePort()),
+              false)
           .run();
     }
     Usage.require(
@@ -114,7 +120,8 @@ public final class InitScriptsCommand implements Callable<Integer> {
       return new Run(
               contact,
               node.loginInContainer(login, contact.adminPort(), System.getenv()),
-              node.loginInContainer(login, contact.nativePort(), System.getenv()))
+              node.loginInContainer(login, contact.nativePort(), System.getenv()),
+              Files.exists(node.config().dataDirectory().resolveSibling(DUE_MARKER)))
           .run();
     } catch (IOException e) {
       throw new CommandFailed(FileFailure.describe(e), e);
@@ -153,7 +160,7 @@ public final class InitScriptsCommand implements Callable<Integer> {
     private final SessionBuilder sessions;
     private InitProgress progress;
 
-    Run(Contact contact, ClientCredentials forAdmin, ClientCredentials forCql) {
+    Run(Contact contact, ClientCredentials forAdmin, ClientCredentials forCql, boolean isDue) {
       admin =
           new AdminClient(
               contact.host(), contact.adminPort(), (int) REQUEST_LIMIT.toMillis(), forAdmin);
@@ -164,7 +171,7 @@ public final class InitScriptsCommand implements Callable<Integer> {
               .onlyContactPoints()
               .connectTimeout(REQUEST_LIMIT)
               .requestTimeout(REQUEST_LIMIT);
-      progress = admin.get(PATH, InitProgress.class);
+      progress = admin.get(PATH, Map.of("due", Boolean.toString(isDue)), InitProgress.class);
     }
 
     int run() {

@@ -127,10 +127,18 @@ class InitScriptsTest {
   @Tag("soak")
   void aClusterThatIsInUseRunsNoScript() throws IOException {
     cluster.startNodes(1).shell(SCHEMA);
-    assertThat(begin(UUID.randomUUID()).status()).isEqualTo(409);
     assertThat(init(1, 0)).contains("nothing was run", "has keyspaces already");
     assertThat(health(1).status()).isEqualTo(200);
     assertThat(count()).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("soak")
+  void aClientThatCreatesAKeyspaceDoesNotCancelScriptsThatWereDue() throws IOException {
+    cluster.startNodes(1).shell(SCHEMA);
+    assertThat(Clients.admin(cluster.address(1)).ask("GET", "/health/init", Map.of("due", "true")))
+        .isEqualTo(new Answer(503, "the init scripts have not begun\n"));
+    assertThat(begin(UUID.randomUUID()).status()).isEqualTo(200);
   }
 
   /** The progress is stored with the settings, but belongs to its own cluster. */
