@@ -50,6 +50,7 @@ class ConstraintsTest {
           text CHECK JSON();                  '"a"';        '';           not a valid JSON
           text CHECK REGEXP() = 'a.b';        'aéb';        'aéba';       not match regular expression 'a.b'
           text CHECK REGEXP() = '\\p{Alnum}+'; 'a1';        'é';          not match regular expression '\\p{Alnum}+'
+          text CHECK REGEXP() = '&&[\\&&]';    '&&&';        '&&';         not match regular expression
           ascii CHECK REGEXP() != 'it''s';    'its';        'it''s';      does match regular expression 'it''s'
           """)
   void eachConditionAcceptsAndRefuses(String column, String good, String bad, String error) {
@@ -199,6 +200,7 @@ class ConstraintsTest {
           ALTER s CHECK SIZE() = 1;                       Unrecognized constraint function: size
           ALTER s CHECK REGEXP() > 'a';                   needs = or !=
           ALTER s CHECK REGEXP() = '(a';                  '(a' is not a valid regular expression
+          ALTER s CHECK REGEXP() = '[a-z&&b]';            cannot have an intersection
           ADD x set<int> NOT NULL;                        cannot be defined on the column x
           ALTER x CHECK x > 1;                            doesn't exist
           """)

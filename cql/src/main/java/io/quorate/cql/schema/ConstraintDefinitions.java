@@ -156,7 +156,7 @@ final class ConstraintDefinitions {
         || !(isWanted || written.operator() == Operator.NOT_EQUAL)) {
       throw RequestException.invalid("Constraint REGEXP needs = or !=, and a pattern in quotes");
     }
-    return new Matched(new Regexp(pattern.text()), isWanted);
+    return new Matched(new Regexp(pattern.text()).withoutIntersection(), isWanted);
   }
 
   private ColumnConstraint compared(Measure measure, Constraint written) {

@@ -88,6 +88,21 @@ public final class Regexp {
     return !inRe2Syntax().equals(text);
   }
 
+  /**
+   * Refuses a class with {@code &&}, which is an intersection in Java, but two characters in RE2.
+   * Only new patterns are checked, because release 0.3.0 has accepted it.
+   */
+  public Regexp withoutIntersection() {
+    if (PART.matcher(text)
+        .results()
+        .anyMatch(part ->
+            part.group("class") != null
+                && part.group().replaceAll("(?s)\\\\.", "_").contains("&&"))) {
+      throw refusal("a class cannot have an intersection (&&)");
+    }
+    return this;
+  }
+
   private String inRe2Syntax() {
     return replaced(
         PART,
