@@ -284,7 +284,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
         String copy = "batches_" + backup.number();
         RestoreScope scope = new RestoreScope(KEYSPACE, null, copy, null);
         SimulatedRestore.run(cluster, backup.name(), scope, RestoreRequest.PresentRows.KEEP);
-        BankRestores.checkBatches(run, batches, folder, backup, copy);
+        BankRestores.checkBatches(run, batches, folder, backup, batches.cutOf(backup), copy);
       }
     }
   }

@@ -11,6 +11,7 @@ import io.quorate.node.backup.BackupControl;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.restore.RestoreSource;
 import io.quorate.simulation.cluster.LoggedBatches;
+import io.quorate.simulation.cluster.LoggedBatches.Cut;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.RandomQuery;
 import io.quorate.sstable.snapshot.Exports;
@@ -114,7 +115,7 @@ final class BankRestores implements Actor {
     for (KeptBackup backup : kept(run).stream().limit(3).toList()) {
       restore(run, RestoreSource.of(folder, backup.name(), null, copy("of_" + backup.number())));
       run.story.count("restored_backups");
-      checkBatches(run, batches, folder, backup, "of_" + backup.number());
+      checkBatches(run, batches, folder, backup, batches.cutOf(backup), "of_" + backup.number());
     }
     if (run.has(Setting.LOG_ARCHIVE)) {
       List<RestoreSource.Span> spans =
@@ -143,24 +144,28 @@ final class BankRestores implements Actor {
     restore(run, RestoreSource.of(folder, span.backup(), time, copy(keyspace)));
     run.story.count("restored_times");
     // If all clocks drift by small steps, no node can notice it.
+    Cut cut = Cut.UNKNOWN;
     if (!run.has(Fault.CLOCK_JUMPS, Fault.CLOCK_STEPS)) {
       checkJournal(keyspace, micros);
-      KeptBackup base = run.cluster.metadata().backups().named(span.backup());
-      if (base != null) {
-        checkBatches(run, batches, folder, base, keyspace);
-      }
+      long nanos = 1_000 * (micros - SimulatedWorld.EPOCH_MICROS);
+      long skewNanos = 1_000 * RestoreSource.SKEW_MICROS;
+      cut = new Cut(nanos - skewNanos, nanos + skewNanos);
+    }
+    KeptBackup base = run.cluster.metadata().backups().named(span.backup());
+    if (base != null) {
+      checkBatches(run, batches, folder, base, cut, keyspace);
     }
   }
 
   /** Checks a restored copy of the table of {@link LoggedBatches}. */
   static void checkBatches(
-      Simulation run, LoggedBatches batches, Exports folder, KeptBackup backup, String keyspace)
+      Simulation run, LoggedBatches batches, Exports folder, KeptBackup backup, Cut cut, String keyspace)
       throws IOException {
     List<List<String>> rows =
         run.clients.execute("SELECT k FROM " + keyspace + ".batches", run.clients.quorum());
     run.story.count("restored_batches", rows.size() / LoggedBatches.ROWS);
     List<List<Integer>> halves =
-        batches.wrongHalves(folder, backup, run.batchCopies, rows.stream().map(List::getFirst));
+        batches.wrongHalves(folder, backup, cut, run.batchCopies, rows.stream().map(List::getFirst));
     if (!halves.isEmpty()) {
       run.story.violate("half of a batch: " + keyspace + " has " + halves);
     }

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -399,9 +400,15 @@ final class FeedConsumer {
   }
 
   private void checkCause(Moment asked, Cursor invalid) {
-    int replicas = datacenter.equals(Setting.REMOTE) ? 2 : run.recipe.replicas();
+    ClusterMetadata covered = invalid.covered.metadata;
+    long gaps =
+        suspects(invalid).stream()
+            .map(id -> covered.member(id) == null ? clients.newest().member(id) : covered.member(id))
+            .filter(node -> node == null || isNear(node))
+            .count();
     // With so many gaps, no quorum is left (F6).
-    int fatalGaps = run.has(Fault.REPLICATION_CHANGES) ? 1 : Math.ceilDiv(replicas, 2);
+    long fatalGaps =
+        Math.ceilDiv(Math.min(fewestReplicas(covered), fewestReplicas(clients.newest())), 2);
     boolean mayHaveExpired =
         run.has(Setting.SHORT_RETENTION)
             && asked.ageMillis - invalid.covered.ageMillis + 2 * START_MILLIS
@@ -409,10 +416,24 @@ final class FeedConsumer {
                     - (invalid.covered.time < invalid.beginning.answered ? 120_000 : 0);
     run.story.count("expired_cursors", mayHaveExpired ? 1 : 0);
     if (table.interruptedAt() <= invalid.beginning.leastEpoch
-        && suspects(invalid).size() < fatalGaps
+        && gaps < Math.max(1, fatalGaps)
         && !mayHaveExpired) {
       violate("G5", "its cursor is invalid without a cause: " + lastAnswer);
     }
+  }
+
+  private boolean isNear(NodeInfo node) {
+    return node.datacenter().equals(datacenter);
+  }
+
+  /** Returns the replicas of a row in this data centre, before or after a change that runs. */
+  private long fewestReplicas(ClusterMetadata metadata) {
+    return Stream.of(
+            metadata.replicas(FeedTable.KEYSPACE, 0), metadata.otherReplicas(FeedTable.KEYSPACE, 0))
+        .filter(nodes -> !nodes.isEmpty())
+        .mapToLong(nodes -> nodes.stream().filter(this::isNear).count())
+        .min()
+        .orElse(0);
   }
 
   /** Demands complete pages for as long as at most one node is in trouble. */

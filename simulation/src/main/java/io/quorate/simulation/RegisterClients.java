@@ -2,12 +2,16 @@ package io.quorate.simulation;
 
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Outcome;
 import io.quorate.simulation.model.RandomQuery;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +26,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>No acknowledged QUORUM write is lost, and no QUORUM read was stale.
- *   <li>While no copy of a row is lost, ONE and ALL find the writes of each other.
+ *   <li>Until a replica of a register has lost rows, ONE and ALL find the writes of each other.
  *   <li>The replicas agree in the end.
  * </ul>
  */
@@ -41,6 +45,14 @@ final class RegisterClients implements Actor {
 
   /** The last value that was sent to each register. */
   private final long[] written;
+
+  /** The hosts that have been replicas of each register. */
+  private final Map<Integer, Set<String>> holders = new HashMap<>();
+
+  /** The reads that have ended after a replica of their register had lost rows. */
+  private final Set<History.Operation> afterLoss = new HashSet<>();
+
+  private long holdersEpoch;
 
   RegisterClients(Simulation run) {
     this.run = run;
@@ -64,7 +76,33 @@ final class RegisterClients implements Actor {
             run.clients.start(isHot ? 20 * run.crowd() : 80, then -> request(client, then)));
   }
 
+  /** A change of ownership has several epochs, and lasts longer than the pause of a client. */
+  private void noteHolders() {
+    ClusterMetadata metadata = run.cluster.metadata();
+    if (metadata.epoch() <= holdersEpoch) {
+      return;
+    }
+    holdersEpoch = metadata.epoch();
+    for (int register = 0; register < written.length; register++) {
+      long token = KeyedTables.token(register);
+      Stream.of(
+              metadata.replicas(Registers.KEYSPACE, token),
+              metadata.otherReplicas(Registers.KEYSPACE, token))
+          .flatMap(List::stream)
+          .map(run.cluster::hostOf)
+          .forEach(holders.computeIfAbsent(register, _ -> new HashSet<>())::add);
+    }
+  }
+
+  private boolean mayHaveLostCopy(int register) {
+    noteHolders();
+    return run.story.counted("left_while_down") > 0
+        || holders.getOrDefault(register, Set.of()).stream()
+            .anyMatch(host -> run.faults.operator.hasKilled(host) || run.faults.disks.wasDamaged(host));
+  }
+
   private void request(int client, Runnable then) {
+    noteHolders();
     SimulatedHost host = RandomQuery.any(run.cluster.dataHosts(), random);
     ConsistencyLevel level =
         isHot || random.nextInt(5) > 0
@@ -91,6 +129,9 @@ final class RegisterClients implements Actor {
           level,
           read -> {
             run.story.count("reads", read.outcome() == Outcome.OK ? 1 : 0);
+            if (mayHaveLostCopy(read.register())) {
+              afterLoss.add(read);
+            }
             then.run();
           });
     }
@@ -113,13 +154,11 @@ final class RegisterClients implements Actor {
                     earlier.beginNanos(),
                     Math.min(earlier.endNanos() + syncNanos, later.endNanos())))
         .forEach(run.story::violate);
-    if (!run.has(Fault.LOST_DISKS, Fault.MEMBERS, Fault.DAMAGED_ROWS)
-        && run.story.counted("left_while_down") == 0) {
-      Stream.concat(
-              history.staleReads(ConsistencyLevel.ONE, ConsistencyLevel.ALL).stream(),
-              history.staleReads(ConsistencyLevel.ALL, ConsistencyLevel.ONE).stream())
-          .forEach(read -> run.story.violate("stale read, although R + W > N: " + read));
-    }
+    Stream.concat(
+            history.staleReads(ConsistencyLevel.ONE, ConsistencyLevel.ALL).stream(),
+            history.staleReads(ConsistencyLevel.ALL, ConsistencyLevel.ONE).stream())
+        .filter(read -> !afterLoss.contains(read))
+        .forEach(read -> run.story.violate("stale read, although R + W > N: " + read));
   }
 
   /** Reads a register from all replicas, which also repairs them. */

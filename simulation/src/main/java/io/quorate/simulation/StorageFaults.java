@@ -204,6 +204,10 @@ final class StorageFaults {
     return flipped.getOrDefault(host, List.of()).stream().anyMatch(host.disk()::exists);
   }
 
+  boolean wasDamaged(String host) {
+    return flipped.keySet().stream().anyMatch(each -> each.name().equals(host));
+  }
+
   /** Returns whether a node has a damaged file, or has yet to restore the rows of one. */
   boolean lacksRows(SimulatedHost host) {
     return hasDamagedFeed(host)

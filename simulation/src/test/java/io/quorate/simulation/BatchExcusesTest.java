@@ -7,6 +7,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.simulation.cluster.Accounts;
 import io.quorate.simulation.cluster.BatchCopies;
 import io.quorate.simulation.cluster.LoggedBatches;
+import io.quorate.simulation.cluster.LoggedBatches.Cut;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -35,7 +36,7 @@ class BatchExcusesTest {
       }
     }
     assertThat(excusing).hasSize(6);
-    excusing.removeIf(pair -> !batches.mayBePartial(0, pair, copies.getFirst()));
+    excusing.removeIf(pair -> !batches.mayBePartial(0, pair, Cut.UNKNOWN, copies.getFirst()));
 
     assertThat(excusing).hasSize(1);
     assertThat(excusing.getFirst()).contains(backups.cluster.node(first).core().hostId());

@@ -181,7 +181,8 @@ final class Allowance {
     }
     if (request.kind == Kind.TRANSACTION
         && !(admits(metadata, table)
-            && present.values().stream().allMatch(each -> admits(each, table)))) {
+            && present.values().stream()
+                .allMatch(each -> each.epoch() < metadata.epoch() || admits(each, table)))) {
       need(NEVER, Exemption.ADMISSION);
     }
   }
@@ -244,7 +245,7 @@ final class Allowance {
     }
   }
 
-  private static boolean counts(ConsistencyLevel level, String local, NodeInfo node) {
+  static boolean counts(ConsistencyLevel level, String local, NodeInfo node) {
     return !level.isDatacenterLocal() || node.datacenter().equals(local);
   }
 
@@ -332,6 +333,7 @@ final class Allowance {
             .flatMap(owners -> owners.nodes.stream())
             .filter(node -> counts(request.levels.getFirst(), datacenter, node))
             .filter(node -> !sets.getFirst().lacking.contains(node.hostId()))
+            .filter(node -> health.mayHaveAskedToLead(coordinator, node, sinceNanos))
             .filter(node -> !health.isKnownGone(coordinator, health.host(node), sinceNanos))
             .toList();
     boolean leadsItself =

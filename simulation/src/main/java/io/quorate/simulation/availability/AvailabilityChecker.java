@@ -28,6 +28,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -305,9 +306,28 @@ public final class AvailabilityChecker implements RequestWatch {
         each.untilNanos = now >= each.nextLookNanos ? now : Long.MAX_VALUE;
       }
     } else if (now - cluster.limit(RECOVERY_NANOS) > request.deadlineNanos
-        && health.isCalm(now - cluster.limit(RECOVERY_NANOS))) {
+        && !cluster.serving().isEmpty()
+        && health.areCalm(replicas(request), now - cluster.limit(RECOVERY_NANOS))) {
       each.untilNanos = now;
     }
+  }
+
+  /** Returns the nodes that now decide a serial request. */
+  private Set<SimulatedHost> replicas(WatchedRequest request) {
+    ClusterMetadata newest = cluster.metadata();
+    String local = cluster.datacenter(request.coordinator);
+    Set<SimulatedHost> hosts = new LinkedHashSet<>();
+    for (WatchedRequest.Rows rows : request.rows) {
+      String keyspace = rows.table().keyspace();
+      long token = rows.tokens().first();
+      if (newest.keyspace(keyspace) != null) {
+        Stream.of(newest.replicas(keyspace, token), newest.otherReplicas(keyspace, token))
+            .flatMap(List::stream)
+            .filter(node -> Allowance.counts(request.levels.getFirst(), local, node))
+            .forEach(node -> hosts.add(health.host(node)));
+      }
+    }
+    return hosts;
   }
 
   public boolean hasJudgedAll() {

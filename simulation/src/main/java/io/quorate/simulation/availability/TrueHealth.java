@@ -6,6 +6,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.RunningNode;
+import io.quorate.simulation.cluster.MessageTap;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.EngineStatus;
 import java.util.Comparator;
@@ -14,7 +15,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -87,6 +90,9 @@ final class TrueHealth {
     /** The time since which this node could have fetched newer metadata, by their holder. */
     final Map<String, Long> lagsSinceNanos = new HashMap<>();
 
+    /** The last time at which this node has asked another one to lead a request, by host ID. */
+    final Map<@Nullable UUID, Long> askedToLeadAtNanos = new HashMap<>();
+
     @Nullable RunningNode process;
     long epoch;
     long firstEpoch;
@@ -108,6 +114,7 @@ final class TrueHealth {
     }
   }
 
+  /** The nodes of the cluster must not have started yet. */
   TrueHealth(
       SimulatedCluster cluster,
       Predicate<SimulatedHost> isDamaged,
@@ -118,6 +125,22 @@ final class TrueHealth {
     this.world = cluster.world();
     this.isDamaged = isDamaged;
     this.isHalfAlive = isHalfAlive;
+    cluster.filterMessaging((host, real) ->
+        new MessageTap(
+            real,
+            (to, message) -> {
+              if (MessageTap.isToProposer(message) || MessageTap.isIncrement(message)) {
+                state(host).askedToLeadAtNanos.put(to.hostId(), world.nowNanos());
+              }
+              return false;
+            }));
+  }
+
+  /** Returns whether a coordinator has passed any request to a leader. It asks itself unseen. */
+  boolean mayHaveAskedToLead(SimulatedHost coordinator, NodeInfo leader, long sinceNanos) {
+    return host(leader) == coordinator
+        || state(coordinator).askedToLeadAtNanos.getOrDefault(leader.hostId(), Long.MIN_VALUE)
+            >= sinceNanos;
   }
 
   void start() {
@@ -174,17 +197,18 @@ final class TrueHealth {
         if (state.epoch < state(other).epoch) {
           state.lagsSinceNanos.putIfAbsent(other.name(), now);
         }
-        if (Math.abs(host.clockOffsetMicros() - other.clockOffsetMicros()) > APART_MICROS) {
-          apart++;
-        } else if (!isCut && other.isUp()) {
+        if (!isCut && other.isUp()) {
           reached++;
+          if (Math.abs(host.clockOffsetMicros() - other.clockOffsetMicros()) > APART_MICROS) {
+            apart++;
+          }
         }
         if (world.links().isCongested(host.name(), other.name())) {
           world.links().noteTrouble(host.name(), other.name(), RETURN_NANOS);
         }
       }
     }
-    if (apart > 0 && apart >= reached) {
+    if (apart > 0 && 2 * apart >= reached) {
       state.clockApartAtNanos = now;
     }
   }
@@ -274,13 +298,11 @@ final class TrueHealth {
     return state(host).behindAtNanos + RETURN_NANOS >= sinceNanos;
   }
 
-  /**
-   * Returns whether all nodes have been healthy and connected, except one that has long been out.
-   */
-  boolean isCalm(long sinceNanos) {
+  /** Returns whether nodes have been healthy and connected, except one that has long been out. */
+  boolean areCalm(Set<SimulatedHost> hosts, long sinceNanos) {
     List<SimulatedHost> live =
-        cluster.hosts().stream().filter(host -> !state(host).isKnownOutAt(sinceNanos)).toList();
-    return live.size() >= cluster.hosts().size() - 1
+        hosts.stream().filter(host -> !state(host).isKnownOutAt(sinceNanos)).toList();
+    return live.size() >= hosts.size() - 1
         && live.stream()
             .allMatch(
                 from -> live.stream().allMatch(to -> stepNanos(from, to, sinceNanos) < NEVER));

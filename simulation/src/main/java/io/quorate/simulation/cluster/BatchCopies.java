@@ -3,14 +3,13 @@ package io.quorate.simulation.cluster;
 import io.netty.buffer.ByteBuf;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.NodeAddress;
+import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.row.Mutation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -32,17 +31,23 @@ public final class BatchCopies {
 
   private record Request(@Nullable UUID sender, long id) {}
 
-  /** The nodes that have logged a batch, by its first mutation. */
-  private final Map<Row, Set<UUID>> loggers = new HashMap<>();
+  /** The nodes that have logged a batch, by its first mutation, with the time of their copy. */
+  private final Map<Row, Map<UUID, Long>> loggers = new HashMap<>();
+
+  private final SimulatedWorld world;
 
   /** The nodes of the cluster must not have started yet. */
   public BatchCopies(SimulatedCluster cluster) {
+    world = cluster.world();
     cluster.filterMessaging((_, real) -> new Tap(real));
   }
 
-  /** Returns the nodes that have logged a batch whose first mutation is for this partition. */
-  Set<UUID> loggersOf(UUID table, int key) {
-    return loggers.getOrDefault(new Row(table, key), Set.of());
+  /**
+   * Returns the nodes that have logged a batch whose first mutation is for this partition, each with
+   * the elapsed nanoseconds at which it did.
+   */
+  Map<UUID, Long> loggersOf(UUID table, int key) {
+    return loggers.getOrDefault(new Row(table, key), Map.of());
   }
 
   /** Returns the first partition of a batch that a message asks to store; else null. */
@@ -92,7 +97,7 @@ public final class BatchCopies {
         row = message.getByte(1) == 0 ? asked : null;
       }
       if (row != null) {
-        loggers.computeIfAbsent(row, _ -> new HashSet<>()).add(Objects.requireNonNull(hostId));
+        loggers.computeIfAbsent(row, _ -> new HashMap<>()).putIfAbsent(Objects.requireNonNull(hostId), world.elapsedNanos());
       }
       super.send(to, traffic, message);
     }

@@ -46,6 +46,17 @@ public final class LoggedBatches {
   /** The nodes that have died for good, with their batch logs. */
   private final Set<UUID> dead = new HashSet<>();
 
+  /** The last time at which each node has served, in elapsed nanoseconds. */
+  private final Map<UUID, Long> servedAtNanos = new HashMap<>();
+
+  /** The times of the first and the last step in the pause of each backup, by its number. */
+  private final Map<Long, Cut> cuts = new HashMap<>();
+
+  /** The cut of a restore lies between these times, in elapsed nanoseconds. */
+  public record Cut(long firstNanos, long lastNanos) {
+    public static final Cut UNKNOWN = new Cut(0, Long.MAX_VALUE);
+  }
+
   private long lastStepEpoch;
   private int sent;
 
@@ -93,8 +104,13 @@ public final class LoggedBatches {
    * @return whether the pause has taken a step
    */
   public boolean followPause(SimulatedHost host) {
-    if (cluster.serves(host) && cluster.node(host).parts().data().batches().hasReplayedAlone()) {
-      alone.add(cluster.node(host).core().hostId());
+    long now = cluster.world().elapsedNanos();
+    if (cluster.serves(host)) {
+      UUID id = cluster.node(host).core().hostId();
+      servedAtNanos.put(id, now);
+      if (cluster.node(host).parts().data().batches().hasReplayedAlone()) {
+        alone.add(id);
+      }
     }
     ClusterMetadata metadata =
         cluster.serves(host) ? cluster.metadata(host) : ClusterMetadata.EMPTY;
@@ -105,6 +121,7 @@ public final class LoggedBatches {
       return false;
     }
     lastStepEpoch = pause.stepEpoch();
+    cuts.merge(pause.backup(), new Cut(now, now), (first, _) -> new Cut(first.firstNanos, now));
     Set<UUID> nodes = unheard.computeIfAbsent(pause.backup(), _ -> new HashSet<>());
     nodes.addAll(pause.absent());
     for (int i = 0; i < 8 && pause.isInForce(); i++) {
@@ -113,36 +130,48 @@ public final class LoggedBatches {
     return true;
   }
 
+  public Cut cutOf(KeptBackup backup) {
+    return cuts.getOrDefault(backup.number(), Cut.UNKNOWN);
+  }
+
   /** Returns the {@link #halves} that a restore from a backup must not have. */
   public List<List<Integer>> wrongHalves(
-      Exports folder, KeptBackup backup, BatchCopies copies, Stream<String> keys)
+      Exports folder, KeptBackup backup, Cut cut, BatchCopies copies, Stream<String> keys)
       throws IOException {
     List<SnapshotManifest> exports = folder.named(backup.name());
     Set<UUID> lacking = new HashSet<>(exports.getFirst().origin().hosts());
     exports.forEach(export -> lacking.remove(export.origin().hostId()));
     lacking.addAll(unheard.getOrDefault(backup.number(), Set.of()));
     return halves(keys).stream()
-        .filter(half -> !mayBePartial(half.getFirst() / ROWS, lacking, copies))
+        .filter(half -> !mayBePartial(half.getFirst() / ROWS, lacking, cut, copies))
         .toList();
   }
 
   /**
    * Returns whether a backup lacks the logs of a batch. Two nodes have logged each batch, except a
-   * failed one whose replay found no second node. If both die for good, no node has all parts of a
-   * failed batch any more (promise K2c). The loss of other nodes excuses nothing.
+   * failed one whose replay found no second node. If both die for good before the cut, no node has
+   * all parts of a failed batch any more (promise K2c). The loss of other nodes excuses nothing, and
+   * neither does that of two copies out of three.
    *
    * @param lacking the nodes whose batch logs the backup lacks
    */
-  public boolean mayBePartial(int batch, Set<UUID> lacking, BatchCopies copies) {
+  public boolean mayBePartial(int batch, Set<UUID> lacking, Cut cut, BatchCopies copies) {
     UUID table = Objects.requireNonNull(cluster.metadata().table(keyspace, "batches")).id();
     boolean hasFailed = !acknowledged.contains(batch);
+    Map<UUID, Long> loggers = new HashMap<>();
+    IntStream.range(batch * ROWS, (batch + 1) * ROWS)
+        .forEach(key -> loggers.putAll(copies.loggersOf(table, key)));
     List<UUID> lost =
-        IntStream.range(batch * ROWS, (batch + 1) * ROWS)
-            .boxed()
-            .flatMap(key -> copies.loggersOf(table, key).stream())
-            .filter(node -> lacking.contains(node) || (hasFailed && dead.contains(node)))
+        loggers.keySet().stream()
+            .filter(node -> lacking.contains(node) || (hasFailed && hasDiedBefore(node, cut)))
             .toList();
-    return lost.size() >= (hasFailed && lost.stream().anyMatch(alone::contains) ? 1 : 2);
+    lost.forEach(loggers::remove);
+    return lost.size() >= (hasFailed && lost.stream().anyMatch(alone::contains) ? 1 : 2)
+        && loggers.values().stream().allMatch(nanos -> nanos >= cut.firstNanos);
+  }
+
+  private boolean hasDiedBefore(UUID node, Cut cut) {
+    return dead.contains(node) && servedAtNanos.getOrDefault(node, 0L) <= cut.lastNanos;
   }
 
   /** Returns the keys of each batch of which a table has only a part. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -64,6 +65,8 @@ public final class Operator {
 
   /** The hosts that are kept down for a while. */
   private final List<SimulatedHost> resting = new ArrayList<>();
+
+  private final Set<String> killed = new TreeSet<>();
 
   private final List<Plan> plans = new ArrayList<>();
 
@@ -472,9 +475,15 @@ public final class Operator {
     return victims;
   }
 
+  /** Returns whether a node of this host has died for good. Another one may have taken its place. */
+  public boolean hasKilled(String host) {
+    return killed.contains(host);
+  }
+
   private Plan kill(Transition.Kind kind, List<SimulatedHost> victims) {
     for (SimulatedHost victim : victims) {
       story.tell(victim.name() + " dies for good");
+      killed.add(victim.name());
       cluster.mayFail(victim);
       victim.crash();
     }
