@@ -19,6 +19,11 @@ follow_cassandra() {
       SEEDS | CLUSTER_NAME | NUM_TOKENS | ENDPOINT_SNITCH | DC | RACK) ;;
       LISTEN_ADDRESS | BROADCAST_ADDRESS | RPC_ADDRESS | BROADCAST_RPC_ADDRESS) ;;
       CONF | CONFIG) refuse "$variable: Quorate does not read Cassandra's files. Use QUORATE_* variables" ;;
+      PASSWORD* | AUTHENTICATOR | AUTHORIZER | *_ENCRYPTION)
+        case ${!variable} in '' | *[Aa]llowAll* | none | false | no) ;; *)
+          refuse "$variable has no effect in Quorate: remove it. QUORATE_SUPERUSER_PASSWORD turns on" \
+            "logins, and QUORATE_TLS_* encryption (guide: containers.md)" ;;
+        esac ;;
       NAME) : "${CASSANDRA_SEEDS:=cassandra}" ;; # from docker run --link NAME:cassandra
       *) unused+=("$variable") ;; # as in Cassandra's image
     esac
@@ -28,7 +33,9 @@ follow_cassandra() {
   follow_files "$@"
   [ -n "$is_cassandra" ] || return 0
 
-  default CLUSTER_NAME "${CASSANDRA_CLUSTER_NAME:-}"
+  local name=${CASSANDRA_CLUSTER_NAME:-} quote="'"
+  name=${name#[\"\']} name=${name%[\"\']} # Cassandra's image passes them on to YAML
+  default CLUSTER_NAME "${name:+$quote${name//$quote/$quote$quote}$quote}"
   default NUM_TOKENS "${CASSANDRA_NUM_TOKENS:-}"
   follow_snitch
   follow_addresses
@@ -76,7 +83,10 @@ follow_files() {
     [ ! -e "$file" ] || refuse "Quorate does not read $file, which may turn on logins or TLS." \
       "Remove it, and set its keys as QUORATE_* variables (guide: containers.md)"
   done
-  grep -Eq "^([^ ]+ ){4}$volume(/data)? " /proc/self/mountinfo || return 0
+  for file in /bitnami /bitnami/cassandra /opt/cassandra/data; do
+    ! is_mounted $file || refuse "Quorate keeps no data in $file: mount that volume at $home"
+  done
+  is_mounted "$volume" || is_mounted "$volume/data" || return 0
   if [ -e "$home/data/identity" ]; then
     echo "the data stays in $home, because this node was created there; $volume is not used"
     return 0
@@ -89,8 +99,13 @@ follow_files() {
   fi
   is_cassandra=yes
   data=$volume
+  is_mounted "$volume" || return 0 # the rest of it would vanish with the container
   default BACKUP_DIRECTORY "$data/backups"
   default AUDIT_DIRECTORY "$data/audit"
+}
+
+is_mounted() {
+  grep -Eq "^([^ ]+ ){4}$1 " /proc/self/mountinfo
 }
 
 # Applications name the data centre that Cassandra had, which depends on the snitch.
@@ -136,7 +151,7 @@ require_security() {
 # Quorate's seeds all have to run at the first start. But with Cassandra, each container often waits
 # until the one before it is healthy. So the first seed forms the cluster alone, and the others join.
 follow_seeds() {
-  local seed host found own given seeds=()
+  local seed host found own full_name given seeds=()
   [ -z "${QUORATE_SEEDS+set}" ] || return 0
   read -r -a given < <(echo "${CASSANDRA_SEEDS:-}" | tr ",\"'\n" '    '; echo)
   if [ ${#given[@]} -eq 0 ]; then
@@ -147,6 +162,7 @@ follow_seeds() {
     return 0
   fi
   own=" $QUORATE_BROADCAST_ADDRESS $HOSTNAME 127.0.0.1 $(hostname -I) $(addresses "$QUORATE_BROADCAST_ADDRESS") "
+  full_name=$(hostname -f 2> /dev/null || true) # a pod may have no DNS entry before it is ready
   for seed in "${given[@]}"; do
     host=${seed%:7000}
     found=$(addresses "$host")
@@ -155,7 +171,7 @@ follow_seeds() {
         [[ $own != *" $host "* ]] || host=$QUORATE_BROADCAST_ADDRESS
         seeds+=("$host")
       done
-    elif [[ $own == *" $host "* || $own == *" ${found:-unknown} "* || $host == "$HOSTNAME".* ]]; then
+    elif [[ $own == *" $host "* || $own == *" ${found:-unknown} "* || $full_name. == "${host%.}".* ]]; then
       seeds+=("$QUORATE_BROADCAST_ADDRESS")
     else
       seeds+=("$host")

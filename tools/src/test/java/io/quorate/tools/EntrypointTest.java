@@ -44,7 +44,7 @@ class EntrypointTest {
     program("startup.sh", "#!/bin/sh\n");
     program("quorate", "#!/bin/sh\necho \"heap $QUORATE_HEAP: $*\"\n");
     program("id", "#!/bin/sh\necho 999\n");
-    program("hostname", "#!/bin/sh\necho 10.9.8.7\n");
+    program("hostname", "#!/bin/sh\n[ $1 = -f ] && echo $HOSTNAME.db.east.svc || echo 10.9.8.7\n");
     program(
         "getent",
         """
@@ -148,6 +148,14 @@ class EntrypointTest {
   }
 
   @Test
+  void aPodOfTheSameNameInAnotherNamespaceIsAnotherNode() throws Exception {
+    assertThat(start(OPEN, "HOSTNAME=db-0", "CASSANDRA_SEEDS=db-0.db.east").metadataVoters())
+        .hasToString("[10.9.8.7:7000]");
+    assertThat(start(OPEN, "HOSTNAME=db-0", "CASSANDRA_SEEDS=db-0.db.west.svc").metadataVoters())
+        .hasToString("[db-0.db.west.svc:7000]");
+  }
+
+  @Test
   void withoutCassandraSeedsOtherNodesCanJoinUnlessThatAvoidsTheLogin() throws Exception {
     assertThat(start(OPEN, "CASSANDRA_CLUSTER_NAME=a").seeds()).hasToString("[10.9.8.7:7000]");
     assertThat(start("QUORATE_SUPERUSER_PASSWORD=p", "CASSANDRA_CLUSTER_NAME=a").seeds()).isEmpty();
@@ -164,24 +172,24 @@ class EntrypointTest {
         start(
             OPEN,
             GOSSIPING,
-            "CASSANDRA_CLUSTER_NAME=My Cluster",
+            "CASSANDRA_CLUSTER_NAME=Anna's shop #2",
             "CASSANDRA_DC=east",
             "CASSANDRA_RACK=r2",
             "CASSANDRA_NUM_TOKENS=128",
             "CASSANDRA_LISTEN_ADDRESS=own",
             "CASSANDRA_BROADCAST_RPC_ADDRESS=127.0.0.1",
-            "CASSANDRA_PASSWORD=hidden",
+            "CASSANDRA_USER=hidden",
             "MAX_HEAP_SIZE=1024M",
             "HEAP_NEWSIZE=128M",
             "JVM_OPTS=-Dcassandra.initial_token=0 -Dcassandra.replace_address=10.0.0.1");
     assertThat(List.of(config.clusterName(), config.datacenter(), config.rack()))
-        .containsExactly("My Cluster", "east", "r2");
+        .containsExactly("Anna's shop #2", "east", "r2");
     assertThat(config.numTokens()).isEqualTo(128);
     assertThat(config.internode()).hasToString("own:7000");
     assertThat(config.nativeTransport()).hasToString("127.0.0.1:9042");
     assertThat(config.replaceNode()).isEqualTo("10.0.0.1");
     assertThat(output)
-        .contains("heap 1024M", "CASSANDRA_PASSWORD -Dcassandra.initial_token HEAP_NEWSIZE\n")
+        .contains("heap 1024M", "CASSANDRA_USER -Dcassandra.initial_token HEAP_NEWSIZE\n")
         .doesNotContain("hidden");
   }
 
@@ -200,6 +208,7 @@ class EntrypointTest {
     assertThat(refusal(OPEN, "CASSANDRA_RPC_ADDRESS=localhost")).contains("all addresses");
     assertThat(refusal(OPEN, "-Dcassandra.config=/a.yaml")).contains("no -Dcassandra.config");
     assertThat(refusal(OPEN, "JVM_EXTRA_OPTS=-javaagent:a.jar")).contains("QUORATE_JAVA_OPTS");
+    assertThat(refusal("CASSANDRA_PASSWORD=p")).contains("SUPERUSER").doesNotContain("ANONYMOUS");
     assertThat(refusal(OPEN, "cassandra")).contains("cassandra -f");
     write("etc/cassandra/cassandra.yaml", "authenticator: PasswordAuthenticator\n");
     assertThat(refusal(OPEN)).contains("does not read " + root + "/etc/cassandra/cassandra.yaml");
@@ -220,6 +229,12 @@ class EntrypointTest {
     NodeConfig config = start(OPEN);
     assertThat(config.dataDirectory()).isEqualTo(volume.resolve("data"));
     assertThat(config.backups().directory()).isEqualTo(volume.resolve("backups"));
+
+    write("proc/self/mountinfo", "30 20 8:1 /v /bitnami rw - ext4 /dev/sda1 rw\n");
+    assertThat(refusal(OPEN)).contains("keeps no data in /bitnami");
+    write("proc/self/mountinfo", "30 20 8:1 /v " + volume + "/data rw - ext4 /dev/sda1 rw\n");
+    assertThat(start(OPEN).dataDirectory()).isEqualTo(volume.resolve("data"));
+    assertThat(yaml()).content().doesNotContain("backup_directory");
 
     write("var/lib/cassandra/data/system_schema/tables", "");
     assertThat(refusal(OPEN)).contains("has the files of Cassandra", "quorate migrate");
