@@ -41,7 +41,7 @@ public final class DownCommand implements Callable<Integer> {
       return 0;
     }
     List<NodeDirectory> nodes =
-        cluster.nodes().stream().filter(n -> only == null || n.number() == only).toList();
+        cluster.nodesWithGaps().stream().filter(n -> only == null || n.number() == only).toList();
     if (nodes.isEmpty()) {
       throw new CommandFailed(
           "there is no " + (only == null ? "cluster" : "node" + only) + " in " + dir);
@@ -54,7 +54,7 @@ public final class DownCommand implements Callable<Integer> {
     Usage.require(spec, only == null, "--delete deletes all nodes: leave out --node");
     cluster.requireCreatedByUp();
     try (FileChannel _ = cluster.lock()) {
-      stop(cluster, cluster.nodes(), out);
+      stop(cluster, cluster.nodesWithGaps(), out);
       List<String> kept = cluster.deleteCreated();
       out.println("deleted the cluster in " + dir);
       if (!kept.isEmpty()) {

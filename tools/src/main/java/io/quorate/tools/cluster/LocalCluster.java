@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The node processes of one cluster on this machine, described by the files in its directory. */
@@ -84,6 +85,17 @@ public final class LocalCluster {
   /** Returns the nodes that have a configuration, by number. */
   public List<NodeDirectory> nodes() {
     return nodes(directory);
+  }
+
+  /** Also returns the nodes after one whose directory was deleted by hand. They may still run. */
+  List<NodeDirectory> nodesWithGaps() {
+    List<NodeDirectory> later =
+        created().names().stream()
+            .filter(name -> name.matches("node[1-9]\\d{0,5}"))
+            .map(name -> new NodeDirectory(directory, Integer.parseInt(name.substring(4))))
+            .filter(node -> node.exists() && node.number() > nodes().size())
+            .toList();
+    return Stream.concat(nodes().stream(), later.stream()).toList();
   }
 
   static List<NodeDirectory> nodes(Path directory) {

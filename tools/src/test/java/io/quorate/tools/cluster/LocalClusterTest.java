@@ -316,6 +316,7 @@ class LocalClusterTest {
     Process running = new ProcessBuilder("tail", "-f", dir + "/node2/quorate.yaml").start();
     try {
       Files.writeString(dir.resolve("node2/pid"), running.pid() + "\n");
+      Files.delete(dir.resolve("node1/quorate.yaml")); // that must not hide node 2
       assertThat(down(2, dir, "--delete", "--node", "1")).contains("leave out --node");
       // The node must be found, although it was started through another path.
       Path link = Files.createSymbolicLink(directory.resolve("link"), directory);
