@@ -295,6 +295,9 @@ public final class InitScriptsCommand implements Callable<Integer> {
       err.println(why);
       if (place != null) {
         err.println(advice(place));
+        if (place.contains(":")) {
+          err.println("a continuation runs all of that line, and all of a file that it sources");
+        }
       }
       err.flush();
       return ExitCode.SOFTWARE;

@@ -60,7 +60,7 @@ final class Interpreter implements AutoCloseable {
 
   /** The commands on which the later statements of a script depend. */
   private static final Set<String> SESSION_COMMANDS =
-      Set.of("USE", "LOGIN", "CONSISTENCY", "SERIAL");
+      Set.of("SOURCE", "USE", "LOGIN", "CONSISTENCY", "SERIAL");
 
   private final Screen screen;
   private final PrintWriter out;
@@ -86,6 +86,9 @@ final class Interpreter implements AutoCloseable {
 
   /** The first line of the current statement of the outermost script. */
   private int scriptLine = 1;
+
+  /** True during a statement that an earlier run has executed, and the files that it sources. */
+  private boolean isBeforeFromLine;
 
   /** The query that {@code \watch} repeats; null before the first SELECT. */
   private @Nullable String lastSelect;
@@ -173,6 +176,9 @@ final class Interpreter implements AutoCloseable {
     } catch (IOException e) {
       throw new CommandFailed("cannot read " + file, e);
     }
+    if (sourceDepth == 0 && fromLine > Math.max(1, text.lines().count())) {
+      throw new CommandFailed(file + " has no line " + fromLine);
+    }
     runText(text, file);
   }
 
@@ -236,12 +242,14 @@ final class Interpreter implements AutoCloseable {
       }
       int firstLine = line + newlines(statement) - newlines(statement.stripLeading());
       int wordLine = line + newlines(statement.substring(0, StatementSplitter.start(statement)));
-      boolean isDone = sourceDepth == 0 && line + newlines(statement) < fromLine;
       if (sourceDepth == 0) {
+        isBeforeFromLine = line + newlines(statement) < fromLine;
         scriptLine = Math.max(fromLine, wordLine);
       }
       try {
-        if (isDone
+        if (end < 0 && StatementSplitter.hasOpenComment(statement)) {
+          throw new CommandFailed("a comment has no end: close it with */");
+        } else if (isBeforeFromLine
             ? SESSION_COMMANDS.contains(StatementSplitter.firstWord(plain))
             : !plain.isEmpty()) {
           run(statement.strip(), firstLine, rows);

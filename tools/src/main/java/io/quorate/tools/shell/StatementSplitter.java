@@ -149,6 +149,15 @@ public final class StatementSplitter {
     return at;
   }
 
+  /** Returns whether a text ends inside a comment. */
+  static boolean hasOpenComment(String text) {
+    int at = 0;
+    for (int next; at < text.length() && (next = afterToken(text, at)) >= 0; ) {
+      at = next;
+    }
+    return isComment(text, at);
+  }
+
   /** Replaces comments by spaces. */
   static String withoutComments(String text) {
     StringBuilder out = new StringBuilder();

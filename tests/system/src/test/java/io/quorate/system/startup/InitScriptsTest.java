@@ -73,14 +73,15 @@ class InitScriptsTest {
   void aFailureNamesItsLineAndTheUserContinuesThere() throws IOException {
     String script =
         """
-        USE shop;
+        SOURCE '%s';
         UPDATE runs SET n = n + 10 WHERE k = 0; -- must not be repeated
         /* The next statement
            fails. */
         UPDATE %s
             SET n = n + 100 WHERE k = 0;
         """;
-    Files.writeString(scripts.resolve("2.cql"), script.formatted("rnus"));
+    Path sourced = Files.writeString(directory.resolve("use.cql"), "USE shop");
+    Files.writeString(scripts.resolve("2.cql"), script.formatted(sourced, "rnus"));
     Files.writeString(scripts.resolve("3.cql"), "UPDATE shop.runs SET n = n + 1000 WHERE k = 0");
     Files.writeString(scripts.resolve("rows.csv"), "not a script");
     cluster.startNodes(1);
@@ -91,10 +92,11 @@ class InitScriptsTest {
     Files.delete(shell);
 
     assertThat(init(1, 1)).contains("2.cql, line 5: invalid", "init-scripts --from 2.cql:5");
-    Files.writeString(scripts.resolve("2.cql"), script.formatted("runs"));
+    Files.writeString(scripts.resolve("2.cql"), script.formatted(sourced, "runs"));
     assertThat(init(1, 1)).contains("have stopped at 2.cql:5");
     assertThat(health(1).status()).isEqualTo(503);
     assertThat(init(1, 2, "--from", "4.cql")).contains("no script has the name '4.cql'");
+    assertThat(init(1, 1, "--from", "2.cql:50")).contains("2.cql has no line 50");
     assertThat(count()).isEqualTo(11);
 
     assertThat(init(1, 0, "--from", "2.cql:5")).endsWith("the init scripts have run\n");
@@ -118,6 +120,8 @@ class InitScriptsTest {
     assertThat(init(1, 1)).contains("1.cql was begun on", "only if it was interrupted");
     assertThat(init(1, 1, "--at-start")).contains("1.cql was interrupted", "--from 1.cql");
     assertThat(health(1).body()).startsWith("the init scripts have stopped at 1.cql");
+    Files.writeString(scripts.resolve("1.cql"), "\n/* the schema\n" + SCHEMA);
+    assertThat(init(1, 1, "--from", "1.cql")).contains("1.cql, line 2: a comment has no end");
     init(1, 0, "--from", "end");
     assertThat(health(1).status()).isEqualTo(200);
     assertThat(cluster.shell("DESCRIBE KEYSPACES")).doesNotContain("shop");
