@@ -81,8 +81,8 @@ function header(current) {
       h('a', {href: '#' + page.name, 'aria-current': page.name === tab && 'page'}, page.title,
         page === PAGES[0] && problems > 0
           && h('span', {class: 'badge', 'aria-label': plural(problems, 'problem')}, problems)))),
-    h('p', {class: 'source'},
-      `seen by ${host(overview.answered_by)} at ${answeredAt.toLocaleTimeString()}`),
+    h('p', {class: 'source', title: `at ${answeredAt.toLocaleTimeString()}`},
+      `seen by ${host(overview.answered_by)}`),
   ];
 }
 
