@@ -1,6 +1,7 @@
 package io.quorate.system.upgrade;
 
 import static io.quorate.protocol.ConsistencyLevel.ALL;
+import static io.quorate.protocol.ConsistencyLevel.ANY;
 import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,14 +43,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a release: all that three nodes leave behind when they are killed, with their
- * backups. Each release has a zip file in {@link #FOLDER}, which is never changed.
+ * The files of a release: all that three nodes leave behind when they end, with their backups. Each
+ * release has a zip file in {@link #FOLDER}, which is never changed.
  *
  * <pre>
  *   127.0.243.N/    a node: SSTables with indexes, commit log, hints, Paxos state, Raft log and
  *                   snapshot, history. The older SSTables are plain, and the rest is encrypted.
  *                   Since 0.2.0 also transactions, change feeds and compression dictionaries.
- *                   Since 0.3.0 also an auto snapshot, past rings, counter terms and a batch role
+ *                   Since 0.3.0 also an auto snapshot, past rings, counter terms and a batch role.
+ *                   Since 0.4.0 also an inventory, the auto snapshot of a column, a pattern of
+ *                   Java, init scripts, a schedule that is off, a backdated table, and the hint
+ *                   of a write at ANY. The third node has joined under its host ID, and was
+ *                   stopped. The other nodes were killed
  *   backups/        the plain backup "plain", the encrypted backup "encrypted", the archived logs.
  *                   Since 0.3.0, "plain" has the files of logged batches in progress
  *   keys            the encryption key
@@ -84,6 +89,9 @@ record GoldenFiles(
 
   /** A table that only an auto snapshot has. */
   static final String DROPPED = "shop.dropped";
+
+  /** A table with a pattern of Java, and with the dropped column {@code note}. */
+  static final String CODES = "shop.codes";
 
   static final String BALANCES = "SELECT k, balance FROM shop.accounts";
 
@@ -122,7 +130,9 @@ record GoldenFiles(
 
   private static Contents runPlain(Path directory, Subnet subnet, List<String> searches)
       throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, subnet).with(PLAIN).startNodes(3)) {
+    try (TestCluster cluster = new TestCluster(directory, subnet).with(PLAIN).startNodes(2)) {
+      cluster.start(3).awaitSettled(); // the metadata ring names only its first voters by address
+      runInitScript(cluster, directory);
       Session session = cluster.session();
       EveryFeature.run(session, EveryFeature.SCHEMA, ALL);
       session.execute(
@@ -146,13 +156,33 @@ record GoldenFiles(
       cluster.node(4).tool(0, "decommission");
       cluster.stop(4).awaitSettled();
       writeWithDictionary(cluster, directory);
+      backdateTable(cluster);
       leaveAutoSnapshots(cluster);
       backUpDuringBatches(cluster, directory);
       return Contents.of(cluster.session(), ALL, searches);
     }
   }
 
-  /** The metadata keep the restore of the first snapshot. The second one is left for the test. */
+  private static void runInitScript(TestCluster cluster, Path directory) throws IOException {
+    Path profile = Files.writeString(directory.resolve("init.yaml"), "host: " + cluster.address(1));
+    Path script = Files.writeString(directory.resolve("init.cql"), "DESCRIBE KEYSPACES;");
+    Clients.run(0, "init-scripts", "--profile=" + profile, script.toString());
+    Files.delete(profile);
+    Files.delete(script);
+  }
+
+  /** Writes an old timestamp until a repair round has named its table. Takes about a minute. */
+  private static void backdateTable(TestCluster cluster) {
+    cluster.tool(0, "settings", "set", "repair_interval", "1m");
+    TestTimeout.await()
+        .until(() -> {
+          cluster.session().execute("DELETE FROM shop.letters USING TIMESTAMP 1 WHERE k = -1");
+          return !cluster.node(1).metadata().repairRounds().backdated().byTable().isEmpty();
+        });
+    cluster.tool(0, "settings", "reset", "repair_interval");
+  }
+
+  /** The metadata keep the restore of the first snapshot. The others are left for the test. */
   private static void leaveAutoSnapshots(TestCluster cluster) {
     Session session = cluster.session();
     for (String table : List.of("shop.undone", DROPPED)) {
@@ -163,6 +193,13 @@ record GoldenFiles(
       session.execute("DROP TABLE " + table);
     }
     cluster.tool(0, "autosnapshot", "restore", "shop.undone");
+    String script =
+        """
+        CREATE TABLE %1$s (code text CHECK REGEXP() = '\\p{Upper}+' PRIMARY KEY, note text);
+        INSERT INTO %1$s (code, note) VALUES ('A', 'hidden');
+        ALTER TABLE %1$s DROP note;
+        """;
+    EveryFeature.run(session, EveryFeature.split(script.formatted(CODES)), ALL);
   }
 
   /** Makes the backup "plain". All batches have the same rows, so its contents are known. */
@@ -273,13 +310,16 @@ record GoldenFiles(
             "6");
         TestTimeout.await().until(() -> first.tool(0, "backup", "status").contains("2 backups"));
         first.tool(0, "backup", "encrypted");
+        first.tool(0, "backup", "schedule", "--off"); // a restore takes it from the last backup
         for (String sync : List.of("batch", "default")) {
           session.execute("ALTER KEYSPACE shop WITH commitlog_sync = '" + sync + "'");
         }
 
         // The last rows are only in the commit logs of two nodes, in their hints and the archive.
-        third.kill();
+        third.stop(); // only a clean stop leaves the state of the inventory
         TestTimeout.await().until(() -> first.tool(0, "status").contains("\n2 of "));
+        session.execute(
+            Statement.of("INSERT INTO " + CODES + " (code) VALUES ('B')").withConsistency(ANY));
         EveryFeature.write(session, 3, 7, QUORUM);
         transfer(session, 4, 5, QUORUM);
         session.execute("ALTER TYPE shop.phone ADD extension int");

@@ -4,6 +4,7 @@ import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static io.quorate.system.upgrade.GoldenFiles.ENCRYPTED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.Session;
 import io.quorate.environment.Clock;
@@ -18,6 +19,7 @@ import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import io.quorate.system.features.Contents;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -83,7 +85,8 @@ class GoldenFilesTest {
       assertThat(cluster.tool(0, "listsnapshots")).contains("kept");
       assertThat(cluster.tool(0, "events", "shop.address"))
           .contains("type shop.address is created");
-      assertThat(cluster.tool(0, "backup", "status")).contains("every 30d", "3 backups");
+      assertThat(cluster.tool(0, "backup", "status"))
+          .contains(isSince("0.4.0") ? "Schedule  none" : "every 30d", "3 backups");
       cluster.tool(0, "backup", "verify", "encrypted");
 
       // A compaction merges the old files with those of this build.
@@ -99,11 +102,15 @@ class GoldenFilesTest {
       if (golden.cursor() != null) {
         assertTransactionsAndTheFeedGoOn(cluster.session(), golden.cursor());
       }
-      if (!List.of("0.1.0", "0.2.0").contains(golden.version())) {
-        assertThat(cluster.tool(0, "backup", "status")).contains("4 weekly, 6 monthly");
+      if (isSince("0.3.0")) {
         assertThat(cluster.shell("LIST ROLES OF reader")).contains("batch");
         cluster.tool(0, "autosnapshot", "restore", GoldenFiles.DROPPED);
         assertThat(cluster.session().execute("SELECT k FROM " + GoldenFiles.DROPPED)).hasSize(1);
+      }
+      if (isSince("0.4.0")) {
+        assertThat(Clients.admin(cluster.address(1)).ask("GET", "/health/init", Map.of()).body())
+            .contains("the init scripts have run");
+        assertThePatternHoldsAndTheColumnReturns(cluster);
       }
       cluster.tool(0, "backup", "unfinalized", "shop.locks");
       if (golden.version().equals("0.1.0")) {
@@ -114,9 +121,22 @@ class GoldenFilesTest {
       assertThat(cluster.shell("UPDATE shop.locks SET version = 4 WHERE k = 6 IF version = 3"))
           .contains("true");
       cluster.tool(0, "upgrade", "finalize");
+      if (isSince("0.3.0")) {
+        // This comes last, because a schedule that was off begins a backup at once.
+        assertThat(cluster.tool(0, "backup", "schedule", "--every", "30d"))
+            .contains("4 weekly, 6 monthly");
+      }
     } finally {
       subnet.release();
     }
+  }
+
+  private static void assertThePatternHoldsAndTheColumnReturns(TestCluster cluster) {
+    String insert = "INSERT INTO " + GoldenFiles.CODES + " (code) VALUES (?)";
+    cluster.session().execute(insert, "C");
+    assertThatThrownBy(() -> cluster.session().execute(insert, "c")).hasMessageContaining("Upper");
+    cluster.tool(0, "autosnapshot", "restore", GoldenFiles.CODES);
+    assertThat(cluster.shell("SELECT note FROM " + GoldenFiles.CODES)).contains("hidden");
   }
 
   private static void assertTransactionsAndTheFeedGoOn(Session session, String cursor)
@@ -159,6 +179,10 @@ class GoldenFilesTest {
     behindSeconds = Instant.now().getEpochSecond() - golden.killedSeconds() - 60;
   }
 
+  private boolean isSince(String release) {
+    return Version.parse(golden.version()).compareTo(Version.parse(release)) >= 0;
+  }
+
   private InProcessNode start(String settings) throws Exception {
     return new InProcessNode(directory, NEW_NODE, settings, this::inThePast).awaitReady();
   }
@@ -189,7 +213,11 @@ class GoldenFilesTest {
   private void assertHas(Contents expected, Session session, ConsistencyLevel level) {
     Contents found = Contents.of(session, level, golden.searches());
     found.fromClocksBehindBy(behindSeconds).assertSameRowsAs(expected);
-    assertThat(withoutDefaultGrace(found)).isEqualTo(withoutDefaultGrace(expected));
+    if (isSince("0.4.0")) {
+      assertThat(found.schema()).isEqualTo(expected.schema());
+    } else {
+      assertThat(withoutDefaultGrace(found)).isEqualTo(withoutDefaultGrace(expected));
+    }
   }
 
   /** Up to 0.3.0, DESCRIBE printed the default grace period whether a table had named it or not. */
