@@ -33,8 +33,8 @@ public enum Exemption {
       "The voters of a consensus must agree on who votes. An outdated vote would apply an old"
           + " update again"),
   CLOCK(
-      "A node whose clock is seconds apart from half of the nodes that it reaches may refuse to give"
-          + " timestamps",
+      "A node whose clock is seconds apart from half of the nodes that it has reached in the last"
+          + " minute may refuse to give timestamps",
       "It cannot tell which clock is right, and a timestamp from the future hides later writes");
 
   private final String rule;

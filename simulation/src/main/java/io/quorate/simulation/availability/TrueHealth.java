@@ -42,6 +42,8 @@ final class TrueHealth {
   /** See {@link Exemption#CLOCK}. */
   private static final long APART_MICROS = TimeUnit.SECONDS.toMicros(4);
 
+  private static final long READING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   /** The tasks of a shard in one step of a request. Each waits for the queue of its shard. */
   private static final int TASKS_PER_STEP = 6;
 
@@ -78,11 +80,15 @@ final class TrueHealth {
     }
   }
 
+  /** The error of another node's clock, when that was last reachable. */
+  private record Reading(long offsetMicros, long atNanos) {}
+
   private static final class HostState {
     final SimulatedHost host;
     final Outage outage = new Outage();
     final Outage halfAlive = new Outage();
     final Map<String, Outage> cuts = new HashMap<>();
+    final Map<String, Reading> readings = new HashMap<>();
 
     /** The last moment at which a step took a certain time, by that time. */
     final TreeMap<Long, Long> stepNanos = new TreeMap<>(Comparator.reverseOrder());
@@ -198,17 +204,20 @@ final class TrueHealth {
           state.lagsSinceNanos.putIfAbsent(other.name(), now);
         }
         if (!isCut && other.isUp()) {
-          reached++;
-          if (Math.abs(host.clockOffsetMicros() - other.clockOffsetMicros()) > APART_MICROS) {
-            apart++;
-          }
+          state.readings.put(other.name(), new Reading(other.clockOffsetMicros(), now));
+        }
+        Reading reading = state.readings.get(other.name());
+        if (reading != null && now - reading.atNanos <= READING_NANOS) {
+          boolean isApart = Math.abs(host.clockOffsetMicros() - reading.offsetMicros) > APART_MICROS;
+          apart += isApart ? 1 : 0;
+          reached += !isApart && reading.atNanos == now ? 1 : 0;
         }
         if (world.links().isCongested(host.name(), other.name())) {
           world.links().noteTrouble(host.name(), other.name(), RETURN_NANOS);
         }
       }
     }
-    if (apart > 0 && 2 * apart >= reached) {
+    if (apart > 0 && apart >= reached) {
       state.clockApartAtNanos = now;
     }
   }

@@ -291,7 +291,7 @@ record GoldenFiles(
       Stream.of(first, second, third).forEach(ForkedNode::awaitReady);
       TestTimeout.await().until(() -> first.tool(0, "status").contains("\n3 of "));
       try (Session session = Clients.connect(subnet.address(1))) {
-        EveryFeature.write(session, 3, 5, ALL); // the counters of key 3 get a new term
+        EveryFeature.write(session, 3, 5, ALL);
         byte[] cursor = catchUp(session.changes(BALANCES), new HashMap<>());
         transfer(session, 2, 3, ALL);
         first.tool(0, "settings", "set", "slow_query_log_timeout", "7s");
