@@ -233,7 +233,7 @@ class MemtableTest {
   void theAccountedMemoryMatchesTheHeap() {
     List<Memtable> memtables = new ArrayList<>();
     Random random = new Random(1);
-    long heapBefore = usedHeapBytes();
+    usedHeapBytes(); // gives the cleaners of earlier tests time to free their objects
     for (int i = 0; i < 40; i++) {
       Memtable memtable = new Memtable();
       memtables.add(memtable);
@@ -243,8 +243,10 @@ class MemtableTest {
         memtable.put(row(token, row));
       }
     }
-    long heap = usedHeapBytes() - heapBefore;
     long accounted = memtables.stream().mapToLong(Memtable::memoryBytes).sum();
+    long withMemtables = usedHeapBytes();
+    memtables.clear();
+    long heap = withMemtables - usedHeapBytes();
     assertThat(accounted).isGreaterThan(10L << 20);
     assertThat((double) accounted / heap).isBetween(0.93, 1.07);
   }
