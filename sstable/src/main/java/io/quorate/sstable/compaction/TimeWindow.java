@@ -53,7 +53,7 @@ record TimeWindow(long window, TimeUnit resolution, SizeTiered tiers)
     windows.forEach((number, inWindow) -> {
       if (number.equals(current) || number.equals(windows.lastKey())) {
         plans.addAll(tiers.due(inWindow));
-      } else {
+      } else if (inWindow.size() > 1) {
         List<Run> runs = Run.of(inWindow);
         if (runs.size() > 1) {
           plans.add(CompactionPlan.intoOne(Run.first(tiers.maxThreshold(), runs)));
@@ -66,7 +66,11 @@ record TimeWindow(long window, TimeUnit resolution, SizeTiered tiers)
   /** The last merge of an old window has time, so it does not count. */
   @Override
   public int backlog(List<CompactionCandidate> tables) {
-    return windows(tables).values().stream().mapToInt(tiers::backlog).max().orElse(0);
+    return windows(tables).values().stream()
+        .filter(inWindow -> inWindow.size() > 1)
+        .mapToInt(tiers::backlog)
+        .max()
+        .orElse(0);
   }
 
   @Override
