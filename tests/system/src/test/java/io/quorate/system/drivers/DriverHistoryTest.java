@@ -24,7 +24,7 @@ class DriverHistoryTest {
     OWN_CLOCK("WriteOrder", "this.usesOwnClock = usesOwnClock;", "this.usesOwnClock = true;"),
     UNSTAMPED_COPIES("Execution", "execution.timestampMicros = micros;", ""),
     HALF_A_BATCH("BatchParts", ".map(BatchParts::part)", ".limit(1).map(BatchParts::part)"),
-    LOST_POSITION("Statement", "copy.pagingState = state;", "");
+    LOST_POSITION("Statement", "state == null ? null : state.clone()", "null");
 
     private final String file;
     private final String right;
