@@ -159,13 +159,19 @@ final class BankRestores implements Actor {
 
   /** Checks a restored copy of the table of {@link LoggedBatches}. */
   static void checkBatches(
-      Simulation run, LoggedBatches batches, Exports folder, KeptBackup backup, Cut cut, String keyspace)
+      Simulation run,
+      LoggedBatches batches,
+      Exports folder,
+      KeptBackup backup,
+      Cut cut,
+      String keyspace)
       throws IOException {
     List<List<String>> rows =
         run.clients.execute("SELECT k FROM " + keyspace + ".batches", run.clients.quorum());
     run.story.count("restored_batches", rows.size() / LoggedBatches.ROWS);
     List<List<Integer>> halves =
-        batches.wrongHalves(folder, backup, cut, run.batchCopies, rows.stream().map(List::getFirst));
+        batches.wrongHalves(
+            folder, backup, cut, run.batchCopies, rows.stream().map(List::getFirst));
     if (!halves.isEmpty()) {
       run.story.violate("half of a batch: " + keyspace + " has " + halves);
     }

@@ -403,7 +403,8 @@ final class FeedConsumer {
     ClusterMetadata covered = invalid.covered.metadata;
     long gaps =
         suspects(invalid).stream()
-            .map(id -> covered.member(id) == null ? clients.newest().member(id) : covered.member(id))
+            .map(
+                id -> covered.member(id) == null ? clients.newest().member(id) : covered.member(id))
             .filter(node -> node == null || isNear(node))
             .count();
     // With so many gaps, no quorum is left (F6).

@@ -98,7 +98,8 @@ final class RegisterClients implements Actor {
     noteHolders();
     return run.story.counted("left_while_down") > 0
         || holders.getOrDefault(register, Set.of()).stream()
-            .anyMatch(host -> run.faults.operator.hasKilled(host) || run.faults.disks.wasDamaged(host));
+            .anyMatch(
+                host -> run.faults.operator.hasKilled(host) || run.faults.disks.wasDamaged(host));
   }
 
   private void request(int client, Runnable then) {

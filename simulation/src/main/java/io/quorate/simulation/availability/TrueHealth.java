@@ -208,7 +208,8 @@ final class TrueHealth {
         }
         Reading reading = state.readings.get(other.name());
         if (reading != null && now - reading.atNanos <= READING_NANOS) {
-          boolean isApart = Math.abs(host.clockOffsetMicros() - reading.offsetMicros) > APART_MICROS;
+          boolean isApart =
+              Math.abs(host.clockOffsetMicros() - reading.offsetMicros) > APART_MICROS;
           apart += isApart ? 1 : 0;
           reached += !isApart && reading.atNanos == now ? 1 : 0;
         }

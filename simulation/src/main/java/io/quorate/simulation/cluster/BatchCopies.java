@@ -43,8 +43,8 @@ public final class BatchCopies {
   }
 
   /**
-   * Returns the nodes that have logged a batch whose first mutation is for this partition, each with
-   * the elapsed nanoseconds at which it did.
+   * Returns the nodes that have logged a batch whose first mutation is for this partition, each
+   * with the elapsed nanoseconds at which it did.
    */
   Map<UUID, Long> loggersOf(UUID table, int key) {
     return loggers.getOrDefault(new Row(table, key), Map.of());
@@ -97,7 +97,9 @@ public final class BatchCopies {
         row = message.getByte(1) == 0 ? asked : null;
       }
       if (row != null) {
-        loggers.computeIfAbsent(row, _ -> new HashMap<>()).putIfAbsent(Objects.requireNonNull(hostId), world.elapsedNanos());
+        loggers
+            .computeIfAbsent(row, _ -> new HashMap<>())
+            .putIfAbsent(Objects.requireNonNull(hostId), world.elapsedNanos());
       }
       super.send(to, traffic, message);
     }

@@ -150,8 +150,8 @@ public final class LoggedBatches {
   /**
    * Returns whether a backup lacks the logs of a batch. Two nodes have logged each batch, except a
    * failed one whose replay found no second node. If both die for good before the cut, no node has
-   * all parts of a failed batch any more (promise K2c). The loss of other nodes excuses nothing, and
-   * neither does that of two copies out of three.
+   * all parts of a failed batch any more (promise K2c). The loss of other nodes excuses nothing,
+   * and neither does that of two copies out of three.
    *
    * @param lacking the nodes whose batch logs the backup lacks
    */

@@ -475,7 +475,9 @@ public final class Operator {
     return victims;
   }
 
-  /** Returns whether a node of this host has died for good. Another one may have taken its place. */
+  /**
+   * Returns whether a node of this host has died for good. Another one may have taken its place.
+   */
   public boolean hasKilled(String host) {
     return killed.contains(host);
   }
