@@ -34,7 +34,7 @@ follow_cassandra() {
   [ -n "$is_cassandra" ] || return 0
 
   local name=${CASSANDRA_CLUSTER_NAME:-} quote="'"
-  name=${name#[\"\']} name=${name%[\"\']} # Cassandra's image passes them on to YAML
+  case $name in \"*\" | \'*\') name=${name:1:${#name}-2} ;; esac # in Cassandra's image, YAML removes them
   default CLUSTER_NAME "${name:+$quote${name//$quote/$quote$quote}$quote}"
   default NUM_TOKENS "${CASSANDRA_NUM_TOKENS:-}"
   follow_snitch

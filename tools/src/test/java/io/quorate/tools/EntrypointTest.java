@@ -193,6 +193,12 @@ class EntrypointTest {
         .doesNotContain("hidden");
   }
 
+  @Test
+  void onlyAPairOfQuotesIsNoPartOfTheClusterName() throws Exception {
+    assertThat(start(OPEN, "CASSANDRA_CLUSTER_NAME='A shop'").clusterName()).isEqualTo("A shop");
+    assertThat(start(OPEN, "CASSANDRA_CLUSTER_NAME=Shops'").clusterName()).isEqualTo("Shops'");
+  }
+
   /** Drivers find no node if they name another data centre. */
   @Test
   void theDataCentreIsThatOfCassandra() throws Exception {
