@@ -60,7 +60,7 @@ final class Interpreter implements AutoCloseable {
 
   /** The commands on which the later statements of a script depend. */
   private static final Set<String> SESSION_COMMANDS =
-      Set.of("SOURCE", "USE", "LOGIN", "CONSISTENCY", "SERIAL");
+      Set.of("SOURCE", "\\I", "USE", "\\C", "\\CONNECT", "LOGIN", "CONSISTENCY", "SERIAL");
 
   private final Screen screen;
   private final PrintWriter out;

@@ -80,7 +80,7 @@ class InitScriptsTest {
         UPDATE %s
             SET n = n + 100 WHERE k = 0;
         """;
-    Path sourced = Files.writeString(directory.resolve("use.cql"), "USE shop");
+    Path sourced = Files.writeString(directory.resolve("use.cql"), "\\c shop");
     Files.writeString(scripts.resolve("2.cql"), script.formatted(sourced, "rnus"));
     Files.writeString(scripts.resolve("3.cql"), "UPDATE shop.runs SET n = n + 1000 WHERE k = 0");
     Files.writeString(scripts.resolve("rows.csv"), "not a script");
