@@ -244,7 +244,7 @@ class ClusterBackupTest {
     session.execute("INSERT INTO safe.aged (k) VALUES (1) USING TIMESTAMP 1");
     node(1).tool(0, "backup", "one", "safe.aged");
     assertThat(node(1).tool(1, "restore", "one"))
-        .contains("no rows were restored", "TRUNCATE", "--merge")
+        .contains("no rows were restored", "--replace", "--merge")
         .doesNotContain("--partial");
     assertThat(node(1).tool(0, "restore", "one", "--merge")).containsOnlyOnce("to undo them");
     session.execute("TRUNCATE safe.aged");
