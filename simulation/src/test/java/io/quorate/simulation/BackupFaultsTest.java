@@ -575,4 +575,19 @@ class BackupFaultsTest {
     backups.awaitIdle();
     assertThat(backups.bucket.unfinishedUploads()).isEmpty();
   }
+
+  /** A node that gives up its join is neither a member nor among the removed nodes. */
+  @Test
+  void aSweepAbortsTheHeartbeatOfAnUnknownNode() throws IOException {
+    BackupCluster backups = start(1, 1, any -> {});
+    assertThat(backups.backUp(first(backups), "one")).isEmpty();
+    backups.awaitIdle();
+    backups
+        .store()
+        .upload("heartbeats/%s@%s/1".formatted(new UUID(1, 2), backups.state().folderId()), 0);
+
+    assertThat(backups.backUp(first(backups), "two")).isEmpty();
+    backups.awaitIdle();
+    assertThat(backups.bucket.unfinishedUploads()).isEmpty();
+  }
 }

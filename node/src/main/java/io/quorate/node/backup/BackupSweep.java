@@ -115,10 +115,10 @@ public final class BackupSweep {
     for (UUID host : hosts) {
       if (!isAlive.test(host)) {
         store.abortUploads(folder.exports().key(host.toString()));
-        store.abortUploads(
-            FolderHeartbeat.folderOf(host, Objects.requireNonNull(state.folderId())));
       }
     }
+    // A node that has given up its join is unknown. A live node repeats its beat.
+    store.abortUploads(FolderHeartbeat.FOLDER);
   }
 
   private void deleteArchivedLogs() throws IOException {

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * concurrent use.
  */
 final class FolderHeartbeat implements NodeService {
+  static final String FOLDER = "heartbeats";
 
   private static final CheckedFile FORMAT =
       new CheckedFile("the heartbeat for the folder of backups", 0x5142_4854, 1);
@@ -133,11 +134,7 @@ final class FolderHeartbeat implements NodeService {
   }
 
   private String folderOf(UUID folderId) {
-    return folderOf(node.hostId(), folderId);
-  }
-
-  static String folderOf(UUID host, UUID folderId) {
-    return "heartbeats/" + host + "@" + folderId;
+    return FOLDER + "/" + node.hostId() + "@" + folderId;
   }
 
   private List<Long> storedCounters(UUID folderId) throws IOException {
