@@ -190,8 +190,9 @@ class ConsoleTest extends ConsoleFixture {
         [form.keyspace.value, form.table.value, form.key.value] = ['rf3', 't', '7'];
         form.key.focus();
         """);
-    List<String> lastUpdate = browser.texts(".source");
-    browser.await(() -> assertThat(browser.texts(".source")).isNotEqualTo(lastUpdate));
+    String timeOfUpdate = "document.querySelector('.source').title";
+    Object lastUpdate = browser.evaluate(timeOfUpdate);
+    browser.await(() -> assertThat(browser.evaluate(timeOfUpdate)).isNotEqualTo(lastUpdate));
     assertThat(browser.evaluate("document.activeElement.value"))
         .as("the focus and the typed text survive an update")
         .isEqualTo("7");
