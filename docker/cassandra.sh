@@ -99,7 +99,7 @@ follow_files() {
   fi
   is_cassandra=yes
   data=$volume
-  is_mounted "$volume" || return 0 # the rest of it would vanish with the container
+  is_mounted "$volume" || return 0 # only data/ is mounted, so backups stay in $home
   default BACKUP_DIRECTORY "$data/backups"
   default AUDIT_DIRECTORY "$data/audit"
 }

@@ -117,7 +117,8 @@ public final class BackupSweep {
         store.abortUploads(folder.exports().key(host.toString()));
       }
     }
-    // A node that has given up its join is unknown. A live node repeats its beat.
+    // For all hosts, because the metadata lack a node that has given up its join. A live node
+    // repeats a heartbeat whose upload was aborted.
     store.abortUploads(FolderHeartbeat.FOLDER);
   }
 

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * concurrent use.
  */
 final class FolderHeartbeat implements NodeService {
+  /** The folder with the heartbeats of all nodes. */
   static final String FOLDER = "heartbeats";
 
   private static final CheckedFile FORMAT =
