@@ -580,6 +580,17 @@ final class PaxosQueue {
     return node.replicas().roundTimeoutNanos(quorum, ROUND_NANOS);
   }
 
+  /**
+   * Returns the time for a round that only saves other rounds. The timeout of a silent replica
+   * doubles with each loss, so the usual time of a majority limits the wait.
+   */
+  private long shortcutNanos(Owners owners, RequestQuorum asked) {
+    return Math.clamp(
+        2 * node.replicas().roundNanos(owners.deciding()),
+        SHORT_ROUND_NANOS,
+        node.replicas().roundTimeoutNanos(asked, SHORT_ROUND_NANOS));
+  }
+
   /** Asks all replicas. Continues when a majority has granted the request. */
   private void ask(
       Owners owners,
@@ -714,7 +725,7 @@ final class PaxosQueue {
     new QuietRead(node, deciding, confirmed -> step(owners, () -> then.accept(confirmed)))
         .start(
             new PaxosRequest.Peek(partition, new Evidence(batch.rows(), List.of(), own.digest())),
-            node.replicas().roundTimeoutNanos(deciding, SHORT_ROUND_NANOS));
+            shortcutNanos(owners, deciding));
   }
 
   // ---- prepare
@@ -923,7 +934,7 @@ final class PaxosQueue {
             new PaxosRequest.Check(partition, ballot(), predecessor(), proof.evidence()),
             chosen,
             confirming.subList(0, 1),
-            node.replicas().roundTimeoutNanos(all, SHORT_ROUND_NANOS),
+            shortcutNanos(owners, all),
             new PaxosRound.Listener() {
               @Override
               public void granted(Map<NodeInfo, PaxosReply> replies) {
