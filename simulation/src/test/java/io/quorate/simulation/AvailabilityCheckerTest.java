@@ -56,10 +56,10 @@ class AvailabilityCheckerTest {
   /**
    * A proposer that only third nodes hear, a slow relay, a near replica that was sick, a
    * coordinator that dies during a slow transaction, a slow replica in another data centre, a
-   * proposer whose time is disputed, and a cold near replica during a join.
+   * proposer whose time is disputed, a cold near replica during a join, and two silent replicas.
    */
   @ParameterizedTest
-  @ValueSource(longs = {5000110, 5000390, 5001171, 7001838, 9000936, 10001270, 10001333})
+  @ValueSource(longs = {5000110, 5000390, 5001171, 7001838, 9000936, 10001270, 10001333, 104240, 104305})
   @Tag("soak")
   void pastFailuresStayFixed(long seed) {
     assertThat(Simulation.run(Scenario.AVAILABILITY.recipe(seed)).violations()).isEmpty();

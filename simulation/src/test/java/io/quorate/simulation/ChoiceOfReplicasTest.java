@@ -85,6 +85,56 @@ class ChoiceOfReplicasTest {
     assertThat(story.world.nowNanos() - beganNanos).isLessThan(pauseNanos / 3);
   }
 
+  /** Each lost request doubles the timeout of the neighbour (seed 104240). */
+  @Test
+  void aProposerWaitsOnlyBrieflyForASilentNeighbour() {
+    StoryCluster story = withOneNeighbour(3);
+    SimulatedHost second = story.cluster.hosts().get(1);
+    UUID proposer =
+        story.cluster.metadata().replicas("k", KeyedTables.token(0)).stream()
+            .filter(node -> node.datacenter().equals("datacenter1"))
+            .findFirst()
+            .orElseThrow()
+            .hostId();
+    SimulatedHost via = proposer.equals(id(story, second)) ? second : story.first;
+    story.world.links().cutOneWay(second.name(), story.first.name());
+    for (int v = 0; v < 15; v++) {
+      assertThat(millisOf(story, via, "UPDATE k.t SET v = " + v + " WHERE k = 0 IF v != -1"))
+          .as("update %d", v)
+          .isLessThan(150);
+    }
+  }
+
+  /** The sick neighbour answers each range before the silent replica is overdue (seed 104305). */
+  @Test
+  void aSickReplicaDoesNotHideASilentOneFromAScan() {
+    StoryCluster story = withOneNeighbour(4);
+    story.world.links().delay(story.cluster.hosts().get(1).name(), TimeUnit.MILLISECONDS.toNanos(90));
+    story.runFor(5);
+    story.world.links().cutOneWay(story.last.name(), story.first.name());
+    assertThat(millisOf(story, story.first, "SELECT v FROM k.t")).isLessThan(400);
+  }
+
+  /** Returns five replicas, of which three are in another data centre than the first node. */
+  private static StoryCluster withOneNeighbour(int farNodes) {
+    StoryCluster story =
+        new StoryCluster(
+            2 + farNodes,
+            nodes -> nodes.hosts().stream().skip(2).forEach(it -> nodes.setDatacenter(it, "far")));
+    story.run(
+        "CREATE KEYSPACE k WITH replication ="
+            + " {'class': 'NetworkTopologyStrategy', 'datacenter1': 2, 'far': 3}");
+    story.run("CREATE TABLE k.t (k int PRIMARY KEY, v int)");
+    story.runFor(1);
+    return story;
+  }
+
+  private static long millisOf(StoryCluster story, SimulatedHost via, String cql) {
+    long beganNanos = story.world.nowNanos();
+    story.run(via, ConsistencyLevel.QUORUM, cql);
+    return TimeUnit.NANOSECONDS.toMillis(story.world.nowNanos() - beganNanos);
+  }
+
   private static UUID id(StoryCluster story, SimulatedHost host) {
     return story.cluster.node(host).coordinator().localHostId();
   }

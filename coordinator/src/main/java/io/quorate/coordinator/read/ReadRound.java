@@ -178,6 +178,9 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
     }
 
     private void measure(long now) {
+      if (isScan && speculation != null && isDoubtful(replica)) {
+        speculation.noteOvertaken(now);
+      }
       slowReplicas().answered(replica, now, now - sentNanos);
       // One slow replica must not set the wait for all. So an answer counts only if a spare
       // replica could have been faster, and was not.
@@ -296,6 +299,21 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
       }
       return replicas.overdueAfterNanos(
           isQuick ? MIN_EARLY_NANOS : Replicas.MIN_OVERDUE_NANOS, awaited);
+    }
+
+    /**
+     * Records the late replicas that a doubtful one has overtaken. Its answer may end the round
+     * before they are overdue, and then each further range of a scan would rely on them again.
+     */
+    void noteOvertaken(long now) {
+      for (ReadProgress range : all) {
+        for (NodeInfo replica : range.awaited()) {
+          if (!replicas.isLocal(replica)
+              && now - beganNanos > replicas.overdueAfterNanos(MIN_EARLY_NANOS, List.of(replica))) {
+            slowReplicas().overdue(replica, now, beganNanos);
+          }
+        }
+      }
     }
 
     private void waitFor(long nanos) {
