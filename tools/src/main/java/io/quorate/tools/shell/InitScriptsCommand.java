@@ -195,6 +195,7 @@ public final class InitScriptsCommand implements Callable<Integer> {
         files = files.stream().dropWhile(file -> !ScriptFiles.name(file).equals(first)).toList();
         Usage.require(spec, !files.isEmpty(), "--from: no script has the name '" + first + "'");
         line = Integer.parseInt(Objects.requireNonNullElse(place.group(2), "1"));
+        ScriptFiles.requireLine(files.getFirst(), line);
       } else {
         awaitNodes();
       }

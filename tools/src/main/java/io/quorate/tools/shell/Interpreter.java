@@ -176,9 +176,6 @@ final class Interpreter implements AutoCloseable {
     } catch (IOException e) {
       throw new CommandFailed("cannot read " + file, e);
     }
-    if (sourceDepth == 0 && fromLine > Math.max(1, text.lines().count())) {
-      throw new CommandFailed(file + " has no line " + fromLine);
-    }
     runText(text, file);
   }
 

@@ -97,6 +97,7 @@ class InitScriptsTest {
     assertThat(health(1).status()).isEqualTo(503);
     assertThat(init(1, 2, "--from", "4.cql")).contains("no script has the name '4.cql'");
     assertThat(init(1, 1, "--from", "2.cql:50")).contains("2.cql has no line 50");
+    assertThat(init(1, 1)).contains("have stopped at 2.cql:5,");
     assertThat(count()).isEqualTo(11);
 
     assertThat(init(1, 0, "--from", "2.cql:5")).endsWith("the init scripts have run\n");
