@@ -175,7 +175,7 @@ final class Allowance {
         if (!others.isEmpty() && !readsOneReplica(request)) {
           sets.add(new Owners(others, metadata.otherMissingReplicas(keyspace), lacking, former));
         }
-        needReplicas(table, sets);
+        needReplicas(table, token, sets);
         needSeenReplicas(table, token, sets);
       }
     }
@@ -262,7 +262,7 @@ final class Allowance {
     return nanos;
   }
 
-  private void needReplicas(TableMetadata table, List<Owners> sets) {
+  private void needReplicas(TableMetadata table, long token, List<Owners> sets) {
     long nanos = quorumNanos(sets, node -> ask(coordinator, node, table));
     if (nanos == NEVER) {
       need(quorumNanos(sets, node -> stepNanos(coordinator, health.host(node))), null);
@@ -297,7 +297,7 @@ final class Allowance {
       hasBadRelay |= isRelayed && hasBadRelay(sets);
     }
     if (request.kind.isSerial() || request.kind == Kind.INCREMENT) {
-      for (NodeInfo leader : leaders(sets)) {
+      for (NodeInfo leader : leaders(table, token, sets)) {
         SimulatedHost host = health.host(leader);
         need(
             ask(coordinator, leader, table) + quorumNanos(sets, node -> ask(host, node, table)),
@@ -327,13 +327,15 @@ final class Allowance {
   }
 
   /** Returns the replicas that may lead the request. A sound replica leads its own increments. */
-  private List<NodeInfo> leaders(List<Owners> sets) {
+  private List<NodeInfo> leaders(TableMetadata table, long token, List<Owners> sets) {
     List<NodeInfo> leaders =
         sets.stream()
             .flatMap(owners -> owners.nodes.stream())
             .filter(node -> counts(request.levels.getFirst(), datacenter, node))
             .filter(node -> !sets.getFirst().lacking.contains(node.hostId()))
-            .filter(node -> health.mayHaveAskedToLead(coordinator, node, sinceNanos))
+            .filter(node -> 
+                health.host(node) == coordinator // it asks itself without a message
+                    || request.hasAskedToLead(table, token, node.hostId()))
             .filter(node -> !health.isKnownGone(coordinator, health.host(node), sinceNanos))
             .toList();
     boolean leadsItself =

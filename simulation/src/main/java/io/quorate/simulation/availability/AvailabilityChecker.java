@@ -1,9 +1,11 @@
 package io.quorate.simulation.availability;
 
+import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.cql.request.ExecutedStatement;
 import io.quorate.cql.request.ResponseReceiver;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
@@ -12,6 +14,8 @@ import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.availability.WatchedRequest.Kind;
 import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.MessageTap;
+import io.quorate.simulation.cluster.MessageTap.NamedPartition;
 import io.quorate.simulation.cluster.RequestWatch;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.Story;
@@ -80,6 +84,7 @@ public final class AvailabilityChecker implements RequestWatch {
   }
 
   /**
+   * @param cluster its nodes must not have started yet
    * @param isDamaged tells whether a host has a damaged file, or has yet to restore its rows
    * @param isRaftSilent tells whether a fault keeps nodes from exchanging their metadata
    */
@@ -92,6 +97,24 @@ public final class AvailabilityChecker implements RequestWatch {
     this.world = cluster.world();
     this.story = cluster.story();
     this.health = new TrueHealth(cluster, isDamaged, isHalfAlive, isRaftSilent);
+    cluster.filterMessaging((host, real) ->
+        new MessageTap(
+            real,
+            (to, message) -> {
+              noteLeader(host, to, message);
+              return false;
+            }));
+  }
+
+  private void noteLeader(SimulatedHost from, NodeAddress to, ByteBuf message) {
+    NamedPartition partition = MessageTap.ledPartition(message);
+    if (partition != null) {
+      for (Unfinished each : unfinished) {
+        if (each.request.coordinator == from && !each.request.hasEnded()) {
+          each.request.noteLeader(partition, to.hostId());
+        }
+      }
+    }
   }
 
   @Override
@@ -168,7 +191,11 @@ public final class AvailabilityChecker implements RequestWatch {
     if (node != null && node.coordinator().metadata() != metadata.get(host)) {
       metadata = new LinkedHashMap<>(metadata);
       metadata.keySet().retainAll(cluster.hosts());
-      metadata.put(host, node.coordinator().metadata());
+      ClusterMetadata next = node.coordinator().metadata();
+      ClusterMetadata before = metadata.put(host, next);
+      if (before != null && isFromSnapshot(next, before)) {
+        health.noteSnapshot(host, next.epoch());
+      }
     }
     while (!begunSerial.isEmpty()) {
       findNewVoters(begunSerial.removeLast());
@@ -189,6 +216,14 @@ public final class AvailabilityChecker implements RequestWatch {
       unfinished.forEach(this::finishIfPossible);
       unfinished.removeIf(each -> each.untilNanos < oldestNanos);
     }
+  }
+
+  /** A change shares its unchanged parts with the earlier metadata. A snapshot shares none. */
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean isFromSnapshot(ClusterMetadata next, ClusterMetadata before) {
+    return next.epoch() > before.epoch() + 1
+        && next.topology() != before.topology()
+        && next.keyspaces().stream().noneMatch(each -> each == before.keyspace(each.name()));
   }
 
   /** Only a node that has yet to fetch the rows can be excused, whatever its guard says. */

@@ -6,7 +6,6 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.RunningNode;
-import io.quorate.simulation.cluster.MessageTap;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.EngineStatus;
 import java.util.Comparator;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -96,9 +94,6 @@ final class TrueHealth {
     /** The time since which this node could have fetched newer metadata, by their holder. */
     final Map<String, Long> lagsSinceNanos = new HashMap<>();
 
-    /** The last time at which this node has asked another one to lead a request, by host ID. */
-    final Map<@Nullable UUID, Long> askedToLeadAtNanos = new HashMap<>();
-
     @Nullable RunningNode process;
     long epoch;
     long firstEpoch;
@@ -120,7 +115,6 @@ final class TrueHealth {
     }
   }
 
-  /** The nodes of the cluster must not have started yet. */
   TrueHealth(
       SimulatedCluster cluster,
       Predicate<SimulatedHost> isDamaged,
@@ -131,22 +125,6 @@ final class TrueHealth {
     this.world = cluster.world();
     this.isDamaged = isDamaged;
     this.isHalfAlive = isHalfAlive;
-    cluster.filterMessaging((host, real) ->
-        new MessageTap(
-            real,
-            (to, message) -> {
-              if (MessageTap.isToProposer(message) || MessageTap.isIncrement(message)) {
-                state(host).askedToLeadAtNanos.put(to.hostId(), world.nowNanos());
-              }
-              return false;
-            }));
-  }
-
-  /** Returns whether a coordinator has passed any request to a leader. It asks itself unseen. */
-  boolean mayHaveAskedToLead(SimulatedHost coordinator, NodeInfo leader, long sinceNanos) {
-    return host(leader) == coordinator
-        || state(coordinator).askedToLeadAtNanos.getOrDefault(leader.hostId(), Long.MIN_VALUE)
-            >= sinceNanos;
   }
 
   void start() {
@@ -298,7 +276,14 @@ final class TrueHealth {
     return node == null ? null : node.core().ring().ordered();
   }
 
-  /** Returns the epoch with which a node has restarted. It cannot tell what led up to it. */
+  void noteSnapshot(SimulatedHost host, long epoch) {
+    state(host).firstEpoch = epoch;
+  }
+
+  /**
+   * Returns the epoch with which a node has restarted, or which it has got as a snapshot. It cannot
+   * tell what led up to it.
+   */
   long firstEpoch(SimulatedHost host) {
     return state(host).firstEpoch;
   }

@@ -6,6 +6,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.MessageTap.NamedPartition;
 import io.quorate.sstable.row.TokenRange;
 import java.util.HashSet;
 import java.util.List;
@@ -80,6 +81,8 @@ final class WatchedRequest {
     }
   }
 
+  private record Leader(NamedPartition partition, @Nullable UUID hostId) {}
+
   final SimulatedHost coordinator;
   final Kind kind;
   final List<Rows> rows;
@@ -101,6 +104,9 @@ final class WatchedRequest {
   /** The nodes that could not vote yet when the request began: see {@link Exemption#NEW_VOTER}. */
   final Set<UUID> newVoters = new HashSet<>();
 
+  /** The other nodes that were asked to lead each partition: see {@link Exemption#LEADER}. */
+  private final Set<Leader> leaders = new HashSet<>();
+
   /** The time at which the request is judged, if it has not ended by then. */
   long dueNanos;
 
@@ -114,6 +120,14 @@ final class WatchedRequest {
     this.rows = rows;
     this.levels = levels;
     this.beginNanos = coordinator.world().nowNanos();
+  }
+
+  void noteLeader(NamedPartition partition, @Nullable UUID hostId) {
+    leaders.add(new Leader(partition, hostId));
+  }
+
+  boolean hasAskedToLead(TableMetadata table, long token, UUID hostId) {
+    return leaders.contains(new Leader(new NamedPartition(table.id(), token), hostId));
   }
 
   boolean hasEnded() {

@@ -1,6 +1,7 @@
 package io.quorate.simulation.cluster;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Wire;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.NodeAddress;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class BatchCopies {
   private static final int BATCH_STORE = 6;
   private static final int REQUEST_ID_OFFSET = 2;
-  private static final int MILLIS_OFFSET = 18;
 
   /** The bytes of a payload before the length of its first mutation. */
   private static final int ENTRY_HEAD_BYTES = 52;
@@ -56,11 +56,8 @@ public final class BatchCopies {
     if (message.getByte(start) != MessageTap.REQUEST || message.getByte(start + 1) != BATCH_STORE) {
       return null;
     }
-    boolean hasWorkload = message.getInt(start + MILLIS_OFFSET) < 0;
-    int lengthOffset = start + MILLIS_OFFSET + (hasWorkload ? 8 : 4) + ENTRY_HEAD_BYTES;
-    byte[] bytes = new byte[message.getInt(lengthOffset)];
-    message.getBytes(lengthOffset + Integer.BYTES, bytes);
-    Mutation first = Mutation.of(bytes);
+    Mutation first =
+        Mutation.of(Wire.readBytes32(MessageTap.payload(message).skipBytes(ENTRY_HEAD_BYTES)));
     return first.keyLength() == Integer.BYTES
         ? new Row(first.tableId(), ByteBuffer.wrap(first.key()).getInt())
         : null;
