@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +74,10 @@ final class FeedClients implements Actor {
   private final List<FeedTable> tables;
   private final List<FeedConsumer> consumers = new ArrayList<>();
   private final Map<List<Object>, Long> increments = new HashMap<>();
+
+  /** The last metadata of each ownership epoch. */
+  private final TreeMap<Long, ClusterMetadata> rings = new TreeMap<>();
+
   private ClusterMetadata newest = ClusterMetadata.EMPTY;
   private long ticks;
   private long lastNumber = 1;
@@ -129,6 +134,7 @@ final class FeedClients implements Actor {
     RunningNode node = run.cluster.process(host);
     if (node != null && node.coordinator().metadata().epoch() > newest.epoch()) {
       newest = node.coordinator().metadata();
+      rings.put(newest.ownershipEpoch(), newest);
       tables.forEach(table -> table.follow(newest));
     }
   }
@@ -168,6 +174,13 @@ final class FeedClients implements Actor {
   /** Returns the newest metadata that any node has had. */
   ClusterMetadata newest() {
     return newest;
+  }
+
+  /** Returns some metadata, and those of each later ownership. */
+  List<ClusterMetadata> ringsSince(ClusterMetadata first) {
+    List<ClusterMetadata> all = new ArrayList<>(rings.tailMap(first.ownershipEpoch()).values());
+    all.addFirst(first);
+    return all;
   }
 
   /** Returns the number of starts of all nodes. */

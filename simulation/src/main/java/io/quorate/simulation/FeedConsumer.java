@@ -27,7 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -400,16 +400,6 @@ final class FeedConsumer {
   }
 
   private void checkCause(Moment asked, Cursor invalid) {
-    ClusterMetadata covered = invalid.covered.metadata;
-    long gaps =
-        suspects(invalid).stream()
-            .map(
-                id -> covered.member(id) == null ? clients.newest().member(id) : covered.member(id))
-            .filter(node -> node == null || isNear(node))
-            .count();
-    // With so many gaps, no quorum is left (F6).
-    long fatalGaps =
-        Math.ceilDiv(Math.min(fewestReplicas(covered), fewestReplicas(clients.newest())), 2);
     boolean mayHaveExpired =
         run.has(Setting.SHORT_RETENTION)
             && asked.ageMillis - invalid.covered.ageMillis + 2 * START_MILLIS
@@ -417,24 +407,42 @@ final class FeedConsumer {
                     - (invalid.covered.time < invalid.beginning.answered ? 120_000 : 0);
     run.story.count("expired_cursors", mayHaveExpired ? 1 : 0);
     if (table.interruptedAt() <= invalid.beginning.leastEpoch
-        && gaps < Math.max(1, fatalGaps)
+        && !lacksQuorum(invalid)
         && !mayHaveExpired) {
       violate("G5", "its cursor is invalid without a cause: " + lastAnswer);
     }
+  }
+
+  /**
+   * Returns whether half of the replicas of some range may have gaps, in any ring since a cursor's
+   * last complete page (F6). Beyond the rings that the metadata keep, each node counts as a replica.
+   */
+  private boolean lacksQuorum(Cursor of) {
+    Set<UUID> suspects = suspects(of);
+    List<Set<UUID>> replicaSets = new ArrayList<>();
+    for (ClusterMetadata ring : clients.ringsSince(of.covered.metadata)) {
+      ring.members().stream().filter(node -> !isNear(node)).forEach(far -> suspects.remove(far.hostId()));
+      for (TokenRange range : ring.ranges(tokens)) {
+        replicaSets.add(near(ring.replicas(FeedTable.KEYSPACE, range.last())));
+        replicaSets.add(near(ring.otherReplicas(FeedTable.KEYSPACE, range.last())));
+      }
+    }
+    replicaSets.removeIf(Set::isEmpty);
+    long since = of.covered.metadata.ownershipEpoch();
+    ClusterMetadata newest = clients.newest();
+    boolean isForgotten = since < Math.min(newest.ownershipEpoch(), newest.feeds().rings().since());
+    return replicaSets.stream()
+        .anyMatch(replicas ->
+            2 * suspects.stream().filter(id -> isForgotten || replicas.contains(id)).count()
+                >= replicas.size());
   }
 
   private boolean isNear(NodeInfo node) {
     return node.datacenter().equals(datacenter);
   }
 
-  /** Returns the replicas of a row in this data centre, before or after a change that runs. */
-  private long fewestReplicas(ClusterMetadata metadata) {
-    return Stream.of(
-            metadata.replicas(FeedTable.KEYSPACE, 0), metadata.otherReplicas(FeedTable.KEYSPACE, 0))
-        .filter(nodes -> !nodes.isEmpty())
-        .mapToLong(nodes -> nodes.stream().filter(this::isNear).count())
-        .min()
-        .orElse(0);
+  private Set<UUID> near(List<NodeInfo> nodes) {
+    return nodes.stream().filter(this::isNear).map(NodeInfo::hostId).collect(Collectors.toSet());
   }
 
   /** Demands complete pages for as long as at most one node is in trouble. */
