@@ -63,6 +63,7 @@ class OldServerTest {
                 () -> session.execute(Statement.of("USE b").withTimeout(Duration.ofMillis(200))))
             .hasMessageContaining("before it was sent");
         assertThat(session.keyspace()).isNull();
+        cluster.node(0).stop(); // or else the session would wait for the answers
       }
     }
   }

@@ -51,8 +51,8 @@ class RetryTest {
 
   @AfterEach
   void close() {
+    cluster.close(); // first, because the session waits for its unanswered writes
     session.close();
-    cluster.close();
   }
 
   private void answerEverywhere(Response response) {
