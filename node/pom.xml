@@ -94,4 +94,12 @@
     </plugins>
   </build>
 
+
+  <profiles>
+    <profile>
+      <!-- The basic tests are too short for C2. -->
+      <id>basic</id>
+      <properties><test.jit>-XX:TieredStopAtLevel=1</test.jit></properties>
+    </profile>
+  </profiles>
 </project>

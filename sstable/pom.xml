@@ -30,6 +30,11 @@
 
   <profiles>
     <profile>
+      <!-- The basic tests are too short for C2. -->
+      <id>basic</id>
+      <properties><test.jit>-XX:TieredStopAtLevel=1</test.jit></properties>
+    </profile>
+    <profile>
       <!-- mvn -Pbenchmark -pl sstable -am verify -DskipTests [-Dbenchmarks=Memtable] -->
       <id>benchmark</id>
       <properties>

@@ -35,8 +35,9 @@ final class GroupBuild {
     // After a failed test the other modules still run. The report then fails the build.
     ProcessBuilder command =
         MavenModule.maven("verify", "-Dmaven.test.failure.ignore", "-Dtest.progress=true");
+    command.command().add("-P" + group);
     if (!group.equals("basic")) {
-      command.command().addAll(List.of("-P" + group, "-T1"));
+      command.command().add("-T1");
     }
     command.command().addAll(options);
     Process maven = command.redirectErrorStream(true).start();

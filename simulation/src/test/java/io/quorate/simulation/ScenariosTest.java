@@ -1,6 +1,8 @@
 package io.quorate.simulation;
 
 import io.quorate.simulation.availability.AvailabilityChecker;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -11,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ScenariosTest {
   @ParameterizedTest
   @EnumSource
+  @Execution(ExecutionMode.CONCURRENT)
   void theFirstSeedPasses(Scenario scenario) {
     ScenarioRuns.pass(scenario, 1, AvailabilityChecker.JUDGED_BESIDE_FAULTS);
   }
