@@ -105,7 +105,10 @@ final class BankClients implements Actor {
   }
 
   private static int balance(String value) {
-    return value.equals("null") ? 0 : Integer.parseInt(value);
+    if (value.equals("null")) {
+      throw new Simulation.Stuck("an account of the bank is missing");
+    }
+    return Integer.parseInt(value);
   }
 
   private static String audit(String keyspace) {

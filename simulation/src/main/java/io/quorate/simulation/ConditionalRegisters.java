@@ -13,7 +13,6 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Md5;
 import io.quorate.protocol.ProtocolVersion;
 import io.quorate.protocol.QueryParameters;
@@ -21,6 +20,7 @@ import io.quorate.protocol.Request;
 import io.quorate.protocol.RequestCodec;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
@@ -95,10 +95,27 @@ public final class ConditionalRegisters implements Actor {
 
   @Override
   public void check(Simulation run) {
+    for (int register = 0; register < REGISTERS; register++) {
+      // The second read would complete an update that is still open.
+      if (readLast(run, register, ConsistencyLevel.QUORUM)
+          != readLast(run, register, ConsistencyLevel.SERIAL)) {
+        run.story.violate("an update of register " + register + " was left open");
+      }
+    }
     List<Operation> anomaly = anomaly();
     if (anomaly != null) {
       run.story.violate("a register of conditional updates is not linearisable: " + anomaly);
     }
+  }
+
+  private long readLast(Simulation run, int register, ConsistencyLevel level) {
+    RecordedOperation read = new RecordedOperation(world, histories.get(register), "last", () -> {});
+    List<List<String>> rows =
+        run.clients.execute(
+            "SELECT v FROM registers.conditional_registers WHERE k = " + register, level);
+    long value = rows.isEmpty() ? 0 : Long.parseLong(rows.getFirst().getFirst());
+    read.end(new Action.Read(value));
+    return value;
   }
 
   @Override
@@ -157,7 +174,10 @@ public final class ConditionalRegisters implements Actor {
               lastSeen[register] = value;
               attempt.end(new Action.Read(value));
             },
-            failure -> attempt.end(null)));
+            failure -> {
+              checkCause(failure);
+              attempt.end(null);
+            }));
     world.after(cluster.limit(TIMEOUT_NANOS), () -> attempt.end(null));
   }
 
@@ -194,17 +214,28 @@ public final class ConditionalRegisters implements Actor {
                 attempt.end(swap);
               } else {
                 long found = Registers.value(outcome.rows().fragment());
+                if (found == statement.expected()) {
+                  cluster.story().violate("wrong rejection: " + statement + " finds its value");
+                }
                 lastSeen[register] = found;
                 attempt.end(new Action.Read(found));
               }
             },
             failure -> {
-              if (failure.response().code() == ErrorCode.INVALID) {
-                throw new IllegalStateException("a valid update was refused: " + failure);
+              checkCause(failure);
+              if (CqlClient.hasNoEffect(failure.response())) {
+                attempt.end(null);
+              } else {
+                attempt.endUnknown(swap);
               }
-              attempt.endUnknown(swap);
             }));
     world.after(cluster.limit(TIMEOUT_NANOS), () -> attempt.endUnknown(swap));
+  }
+
+  private static void checkCause(RequestFailure failure) {
+    if (!CqlClient.isExplainedByFaults(failure.response())) {
+      throw new Simulation.Stuck("unexpected error: " + failure);
+    }
   }
 
   /** Sends a conditional update to a node. */

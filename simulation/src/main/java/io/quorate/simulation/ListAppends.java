@@ -6,6 +6,7 @@ import io.quorate.environment.Randomness;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.model.AppendHistory;
 import io.quorate.simulation.model.AppendHistory.ListKey;
 import io.quorate.simulation.model.AppendHistory.Request;
@@ -165,9 +166,7 @@ final class ListAppends implements Actor {
     String cql = transaction(reads, appends, request.number, guarded);
     List<Integer> writesBefore =
         reads.stream().map(key -> acknowledgedWrites.getOrDefault(key, 0)).toList();
-    boolean isSpread =
-        Stream.concat(reads.stream(), appends.stream()).map(ListKey::partition).distinct().count()
-            > 1;
+    boolean isSpread = isSpread(Stream.concat(reads.stream(), appends.stream()));
     Consumer<Response> answered =
         response -> {
           List<String> values = TransactionClients.rows(response).getFirst();
@@ -192,6 +191,10 @@ final class ListAppends implements Actor {
     } else {
       sendOnce(cql, clients.quorum(), request, isSpread, then, answered);
     }
+  }
+
+  private static boolean isSpread(Stream<ListKey> keys) {
+    return keys.map(ListKey::partition).distinct().count() > 1;
   }
 
   private String transaction(
@@ -239,6 +242,9 @@ final class ListAppends implements Actor {
           List<String> values = TransactionClients.rows(response).getFirst();
           boolean isApplied = values.getFirst().equals("true");
           List<Integer> found = values.size() > 1 ? list(values.getLast()) : List.of();
+          if (!isApplied && found.equals(expected)) {
+            clients.violate("wrong rejection: %s finds %s, as expected".formatted(request, found));
+          }
           clients.count("conditional_updates");
           end(request, Map.of(key, isApplied ? expected : found), isApplied, then);
         });
@@ -256,11 +262,14 @@ final class ListAppends implements Actor {
         cql.toString(),
         clients.quorum(),
         request,
-        false,
+        isSpread(keys.stream()),
         then,
         response -> {
           boolean isApplied = TransactionClients.rows(response).getFirst().contains("true");
           clients.count("conditional_batches");
+          if (!isApplied) {
+            request.refute(guarded, expected);
+          }
           end(request, isApplied ? Map.of(guarded, expected) : Map.of(), isApplied, then);
         });
   }
@@ -308,7 +317,7 @@ final class ListAppends implements Actor {
       Consumer<Response> answered) {
     Consumer<Response.Failure> failed =
         failure -> {
-          if (failure.code() == ErrorCode.UNAVAILABLE) {
+          if (CqlClient.hasNoEffect(failure)) {
             request.end(Map.of(), false);
           } else if (isSpread && failure.code() == ErrorCode.WRITE_TIMEOUT) {
             request.timedOut();
@@ -383,7 +392,7 @@ final class ListAppends implements Actor {
               erasure.end(Map.of(), false);
             }
             clients.count(drops ? "drops" : "truncations");
-          } else if (!drops && failure.code() == ErrorCode.INVALID) {
+          } else if (CqlClient.hasNoEffect(failure) || TransactionClients.isRefusedChange(failure)) {
             history.forget(erasure);
           }
           create.run();
@@ -412,12 +421,23 @@ final class ListAppends implements Actor {
     Map<ListKey, List<Integer>> lists = new LinkedHashMap<>();
     for (Partition partition : partitions) {
       if (!partition.table.equals(ERASABLE)) {
-        Request request = history.begin("last read", true, List.of());
-        request.end(lists(partition, clients.execute(select(partition), clients.serial())), false);
-        lists.putAll(request.reads);
+        lists.putAll(readLast(partition));
       }
     }
+    if (run.has(Setting.ERASURES)) {
+      clients.execute(creation(ERASABLE), clients.quorum());
+      partitions.stream().filter(each -> each.table.equals(ERASABLE)).forEach(this::readLast);
+      // No erasure may leave the table closed to transactions.
+      List<ListKey> keys = inUse.stream().map(each -> each.key(0)).toList();
+      clients.execute(transaction(keys, List.of(), 0, null), clients.quorum());
+    }
     history.anomalies(lists).forEach(clients::violate);
+  }
+
+  private Map<ListKey, List<Integer>> readLast(Partition partition) {
+    Request request = begin("last read", List.of());
+    request.end(lists(partition, clients.execute(select(partition), clients.serial())), false);
+    return request.reads;
   }
 
   /** Returns the history as JSON for {@code elle-cli --model list-append}. */

@@ -16,7 +16,9 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.table.SetAsideWork;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -28,16 +30,19 @@ final class Liveness {
    */
   private static final int UNCONTENDED_LOCK_SECONDS = 300;
 
+  private static final int CRASHES_BEFORE_PAUSE = 3;
   private static final int METADATA_SECONDS = 10;
   private static final int RESTART_SECONDS = 60;
   private static final int REPAIR_SECONDS = 120;
 
   private final Simulation run;
   private final SimulatedCluster cluster;
+  private final Map<String, Integer> starts = new HashMap<>();
 
   Liveness(Simulation run) {
     this.run = run;
     this.cluster = run.cluster;
+    cluster.beforeStart(host -> starts.merge(host.name(), 1, Integer::sum));
   }
 
   /** Waits until the metadata ring has a leader, all nodes serve and no change is under way. */
@@ -206,6 +211,9 @@ final class Liveness {
       if (table != null
           && work.what()
               .matches("(repair rounds are paused|compaction is paused|flushes omit).*")) {
+        if (starts.getOrDefault(host.name(), 0) <= CRASHES_BEFORE_PAUSE) {
+          run.story.violate("paused without crashes: " + host.name() + ", " + work.what());
+        }
         run.story.tell(host.name() + " resumes its paused work");
         engine.maintenance().compact(table, Callback.ended(() -> {}));
       }

@@ -22,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,11 +31,14 @@ import org.jspecify.annotations.Nullable;
  * as invalid.
  */
 final class TransactionClients {
-  /** The table that is truncated and dropped. A statement that names it may be invalid. */
+  /** The table that is truncated and dropped. A statement may find that it is missing. */
   static final String ERASABLE = "lists.erasable";
 
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final Response NO_NODE = new Response.Failure(ErrorCode.UNAVAILABLE, "no node");
+  private static final Pattern MISSING =
+      Pattern.compile("does(n't| not) exist|Undefined column name");
+  private static final Pattern UNCHANGED = Pattern.compile("(?i)nothing was (changed|done|dropped)");
 
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
@@ -180,16 +184,15 @@ final class TransactionClients {
     count("failures_" + failure.code().name().toLowerCase(Locale.ROOT));
     boolean isExpected =
         isOfFault(failure)
+            || (isChangeOfSchema(cql) && isRefusedChange(failure))
             || switch (failure.code()) {
-              case SYNTAX_ERROR -> false;
               case IS_BOOTSTRAPPING -> failure.message().contains("ahead of the other");
-              case SERVER_ERROR -> isChangeOfSchema(cql);
-              default ->
-                  isChangeOfSchema(cql)
-                      || cql.contains(ERASABLE)
-                      || cql.contains(UndoClients.PREFIX)
-                      || (cql.contains(FutureTimestamps.KEYSPACE + ".")
-                          && failure.message().contains("is in the future"));
+              case TRUNCATE_ERROR -> cql.startsWith("TRUNCATE");
+              case INVALID ->
+                  (cql.contains(FutureTimestamps.KEYSPACE + ".")
+                          && failure.message().contains("is in the future"))
+                      || (mayNameMissingObject(cql) && MISSING.matcher(failure.message()).find());
+              default -> false;
             };
     if (!isExpected) {
       throw new Simulation.Stuck(
@@ -205,6 +208,15 @@ final class TransactionClients {
       case READ_FAILURE, WRITE_FAILURE -> true;
       default -> false;
     };
+  }
+
+  /** Returns whether an error says that a change of the schema was not made. */
+  static boolean isRefusedChange(Response.Failure failure) {
+    return UNCHANGED.matcher(failure.message()).find();
+  }
+
+  private static boolean mayNameMissingObject(String cql) {
+    return isChangeOfSchema(cql) || cql.contains(ERASABLE) || cql.contains(UndoClients.PREFIX);
   }
 
   private static boolean isChangeOfSchema(String cql) {
@@ -255,7 +267,7 @@ final class TransactionClients {
     private void compare(Response one, Response other) {
       if (one instanceof Response.Rows && other instanceof Response.Rows) {
         count("repeated_answers");
-        if (!rows(one).equals(rows(other)) && !cql.contains(ERASABLE)) {
+        if (!rows(one).equals(rows(other))) {
           violate("two answers: %s gets %s and %s".formatted(cql, rows(one), rows(other)));
         }
       }

@@ -8,6 +8,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.RandomQuery;
@@ -236,6 +237,9 @@ final class UndoClients implements Actor {
             List<List<String>> rows = TransactionClients.rows(response);
             if (response instanceof Response.Failure failure) {
               checkAvailable(failure);
+              if (CqlClient.hasNoEffect(failure)) {
+                ended.accept(Outcome.NOT_APPLIED);
+              }
             } else if (!rows.isEmpty() && rows.getFirst().getFirst().equals("false")) {
               ended.accept(Outcome.NOT_APPLIED);
             } else {

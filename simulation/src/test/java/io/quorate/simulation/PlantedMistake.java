@@ -79,6 +79,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             FeedMistakes.ALL,
             UndoMistakes.ALL,
             AvailabilityMistakes.ALL,
+            ExcusesTest.mistakes(),
             RareCasesTest.mistakes(),
             LostFilesTest.mistakes(),
             AddressMistakes.ALL,

@@ -103,6 +103,14 @@ public final class CqlClient {
     return EXPECTED.contains(failure.code()) || isOfMetadataRing(failure.message());
   }
 
+  /** Returns whether an error tells the client that nothing was written. Drivers rely on that. */
+  public static boolean hasNoEffect(Response.Failure failure) {
+    return switch (failure.code()) {
+      case UNAVAILABLE, OVERLOADED, IS_BOOTSTRAPPING, INVALID -> !failure.equals(NO_ANSWER);
+      default -> false;
+    };
+  }
+
   /** An old schema excuses only the error that a table does not exist. */
   private static boolean isOfMetadataRing(String message) {
     return message.endsWith(Response.Failure.OLD_METADATA)

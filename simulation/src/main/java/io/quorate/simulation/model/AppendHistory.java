@@ -59,6 +59,9 @@ public final class AppendHistory {
     /** The time by which the request has taken effect for serial requests, if it ever does. */
     private long decided = NEVER;
 
+    /** The value that a list did not have, if the answer says no more than that. */
+    private Map<ListKey, List<Integer>> refuted = Map.of();
+
     private Request(String text, boolean isSerial, List<ListKey> appends) {
       this.text = text;
       this.isSerial = isSerial;
@@ -71,6 +74,11 @@ public final class AppendHistory {
       appends = isApplied ? appends : List.of();
       ended = ++now;
       decided = ended;
+    }
+
+    /** Records that a condition was false: the list had another value than the expected one. */
+    public void refute(ListKey key, List<Integer> expected) {
+      refuted = Map.of(key, expected);
     }
 
     /**
@@ -120,17 +128,23 @@ public final class AppendHistory {
    */
   public List<String> anomalies(Map<ListKey, List<Integer>> lists) {
     List<String> anomalies = new ArrayList<>();
+    List<String> wrongElements = wrongElements(key -> !lists.containsKey(key));
     lists.forEach((key, list) -> checkElements(key, list, anomalies));
     for (Request request : requests) {
       checkAtomicity(request, lists, anomalies);
+      request.refuted.forEach((key, value) -> {
+        if (lists.containsKey(key) && lasts(value, lists.get(key), request)) {
+          anomalies.add("wrong rejection: %s was %s during %s".formatted(key, value, request));
+        }
+      });
       if (!request.isSerial) {
         request.reads = beforeFirstGap(request.reads, lists);
       }
       request.reads.forEach((key, seen) -> {
         List<Integer> last = lists.get(key);
         if (last == null) {
-          checkErasable(request, key, seen, anomalies);
-        } else if (seen.size() > last.size() || !last.subList(0, seen.size()).equals(seen)) {
+          checkElements(key, seen, anomalies);
+        } else if (!isPrefix(seen, last)) {
           anomalies.add("lost version: %s ends as %s, but %s".formatted(key, last, request));
         }
       });
@@ -139,7 +153,18 @@ public final class AppendHistory {
       findCycle(lists, request -> request.isSerial, request -> request.decided, anomalies);
       findCycle(lists, request -> true, request -> request.ended, anomalies);
     }
-    return anomalies;
+    return anomalies.isEmpty() ? wrongElements : anomalies;
+  }
+
+  /** Returns whether a list, which ends as {@code last}, had a value during all of a request. */
+  private boolean lasts(List<Integer> value, List<Integer> last, Request request) {
+    return isPrefix(value, last)
+        && (value.isEmpty() || requests.get(value.getLast()).ended < request.began)
+        && (value.equals(last) || request.ended < requests.get(last.get(value.size())).began);
+  }
+
+  private static boolean isPrefix(List<Integer> start, List<Integer> list) {
+    return start.size() <= list.size() && list.subList(0, start.size()).equals(start);
   }
 
   /**
@@ -186,23 +211,38 @@ public final class AppendHistory {
     }
   }
 
-  /** A list of the erasable table has the elements since the last erasure, and no earlier ones. */
-  private void checkErasable(
-      Request reader, ListKey key, List<Integer> seen, List<String> anomalies) {
-    checkElements(key, seen, anomalies);
-    for (Request writer : requests) {
-      if (writer.ended > reader.began || !writer.appends.contains(key)) {
-        continue;
-      }
-      if (seen.contains(writer.number)) {
-        if (erasures.stream().anyMatch(e -> writer.ended < e.began && e.ended < reader.began)) {
-          anomalies.add("erased element: %s is back in %s".formatted(writer, reader));
-        }
-      } else if (erasures.stream()
-          .allMatch(e -> e.ended < writer.began || reader.ended < e.began)) {
-        anomalies.add("lost update: %s is missing in %s".formatted(writer, reader));
-      }
+  /**
+   * Checks each element on its own. Once a writer is known to be applied, each later read has its
+   * elements, until an erasure removes them. The search for cycles sees neither the erasable table
+   * nor the elements after a gap.
+   */
+  private List<String> wrongElements(Predicate<ListKey> isErasable) {
+    long[] knownAt = requests.stream().mapToLong(each -> each.ended).toArray();
+    Map<ListKey, List<Request>> writers = new HashMap<>();
+    for (Request request : requests) {
+      request.appends.forEach(key -> writers.computeIfAbsent(key, _ -> new ArrayList<>()).add(request));
+      request.reads.values().stream()
+          .flatMap(List::stream)
+          .forEach(element -> knownAt[element] = Math.min(knownAt[element], request.ended));
     }
+    List<String> anomalies = new ArrayList<>();
+    for (Request reader : requests) {
+      reader.reads.forEach((key, seen) -> {
+        List<Request> own = isErasable.test(key) ? erasures : List.of();
+        for (Request writer : writers.getOrDefault(key, List.of())) {
+          long known = knownAt[writer.number];
+          if (seen.contains(writer.number)) {
+            if (own.stream().anyMatch(e -> known < e.began && e.ended < reader.began)) {
+              anomalies.add("erased element: %s is back in %s".formatted(writer, reader));
+            }
+          } else if (known < reader.began
+              && own.stream().allMatch(e -> e.ended < writer.began || reader.ended < e.began)) {
+            anomalies.add("lost update: %s is missing in %s".formatted(writer, reader));
+          }
+        }
+      });
+    }
+    return anomalies;
   }
 
   /** Returns the requests that each request depends on through the lists. */

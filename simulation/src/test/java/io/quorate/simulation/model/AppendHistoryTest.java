@@ -123,6 +123,36 @@ class AppendHistoryTest {
   }
 
   @Test
+  void aTransactionThatWasSeenIsInTheErasableTableToo() {
+    append(X, ERASABLE);
+    read(ERASABLE);
+    read(X, 0);
+    assertThat(anomalies(List.of(0), List.of())).isEmpty();
+    read(ERASABLE);
+    assertThat(anomalies(List.of(0), List.of())).containsExactly("lost update");
+  }
+
+  @Test
+  void anElementAfterAGapDoesNotVanish() {
+    append(X);
+    append(X);
+    history.begin("quorum read", false, List.of()).end(Map.of(X, List.of(1)), false);
+    history.begin("quorum read", false, List.of()).end(Map.of(X, List.of()), false);
+    assertThat(anomalies(List.of(0, 1), List.of())).containsExactly("lost update");
+  }
+
+  @Test
+  void aConditionIsFalseOnlyIfItsListMayHaveHadAnotherValue() {
+    append(X).end(Map.of(), true);
+    append(X);
+    Request batch = append(X, Y);
+    batch.refute(X, List.of(0));
+    batch.end(Map.of(), false);
+    assertThat(anomalies(List.of(0, 1), List.of())).isEmpty();
+    assertThat(anomalies(List.of(0), List.of())).containsExactly("wrong rejection");
+  }
+
+  @Test
   void theHistoryIsExportedForElle() {
     append(X, ERASABLE).end(Map.of(Y, List.of()), true);
     append(Y);
