@@ -8,11 +8,14 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.Story;
+import io.quorate.simulation.model.ModelWrite;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The comparison is exact although writes time out. A partition has one write at a time, which
  * is repeated with later timestamps until a quorum has acknowledged it. So each quorum has the rows
- * of the model, except in partitions with an unfinished write. A comparison leaves out the
- * partitions that had one at any time during the query.
+ * of the model, except for the rows that an unfinished write touches. A comparison leaves out the
+ * rows that had such a write at any time during the query.
  */
 abstract class ModelClients implements Actor {
   /** The number of queries that must be answered after the faults. */
@@ -41,8 +44,8 @@ abstract class ModelClients implements Actor {
   private final CqlClient client;
   private final long[] timestampsMicros;
 
-  /** The partitions with an unfinished write. */
-  private final Set<Integer> writing = new TreeSet<>();
+  /** The unfinished writes, by their partitions. */
+  private final Map<Integer, ModelWrite> writing = new TreeMap<>();
 
   private final List<PagedRead> reads = new ArrayList<>();
 
@@ -56,8 +59,8 @@ abstract class ModelClients implements Actor {
     timestampsMicros = new long[partitions];
   }
 
-  /** Applies a random write to a partition of the model, and returns its statement. */
-  abstract String changeModel(int key);
+  /** Applies a random write to a partition of the model. */
+  abstract ModelWrite changeModel(int key);
 
   @Override
   public void begin(Simulation run) {
@@ -95,9 +98,11 @@ abstract class ModelClients implements Actor {
       return;
     }
     int key = random.nextInt(timestampsMicros.length);
-    if (writing.add(key)) {
-      reads.forEach(read -> read.changing.add(key));
-      write(key, changeModel(key));
+    if (!writing.containsKey(key)) {
+      ModelWrite write = changeModel(key);
+      writing.put(key, write);
+      reads.forEach(read -> read.changing.addAll(write.rows()));
+      write(key, write.cql());
     } else {
       later(100 * run.crowd(), this::write);
     }
@@ -162,8 +167,8 @@ abstract class ModelClients implements Actor {
 
   /** A query in progress. Each page comes from a random node. */
   abstract class PagedRead {
-    /** The partitions that a check leaves out. */
-    final Set<Integer> changing = new TreeSet<>(writing);
+    /** The keys of the rows that a check leaves out. */
+    final Set<List<Integer>> changing = new LinkedHashSet<>();
 
     final List<String> answer = new ArrayList<>();
     byte @Nullable [] pagingState;
@@ -183,6 +188,7 @@ abstract class ModelClients implements Actor {
     /** Reads and checks all pages. {@code ended} receives whether all have come. */
     void start(Consumer<Boolean> ended) {
       then = ended;
+      writing.values().forEach(write -> changing.addAll(write.rows()));
       reads.add(this);
       nextPage();
     }

@@ -6,6 +6,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.model.ModelQuery;
+import io.quorate.simulation.model.ModelWrite;
 import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.TableModel;
 import java.util.LinkedHashSet;
@@ -75,7 +76,7 @@ final class QueryClients<S extends ModelQuery.Searched> extends ModelClients {
   }
 
   @Override
-  String changeModel(int key) {
+  ModelWrite changeModel(int key) {
     return model.write(key);
   }
 
@@ -151,10 +152,10 @@ final class QueryClients<S extends ModelQuery.Searched> extends ModelClients {
       if (pagingState == null) {
         String mistake = query.mistake(answer, model.scan(), changing);
         if (mistake != null) {
-          story.violate("wrong answer: " + this + " " + mistake);
+          story.violate("wrong answer: " + this + " " + mistake + ", apart from rows " + changing);
         }
         query.kinds().forEach(story::count);
-        story.count("compared_rows", RandomQuery.outside(changing, answer).size());
+        story.count("returned_rows", answer.size());
       }
       return pagingState != null;
     }

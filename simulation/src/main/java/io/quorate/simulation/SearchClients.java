@@ -2,17 +2,16 @@ package io.quorate.simulation;
 
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
-import io.quorate.simulation.model.RandomQuery;
+import io.quorate.simulation.model.ModelSearch;
+import io.quorate.simulation.model.ModelSearch.Row;
+import io.quorate.simulation.model.ModelWrite;
 import io.quorate.simulation.model.TableModel;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that write vectors, search for the nearest ones, and drop and create the vector index.
@@ -35,12 +34,6 @@ final class SearchClients extends ModelClients {
 
   /** Coordinates are small integers. So distances are exact, and many are equal. */
   private static final int COORDINATES = 12;
-
-  private record Row(int k, int c, @Nullable List<Float> v, @Nullable Integer tag) {
-    String line() {
-      return k + " | " + c + " | " + tag + " | " + v;
-    }
-  }
 
   /** The rows by {@code k * ROWS + c}. */
   private final TreeMap<Integer, Row> model = new TreeMap<>();
@@ -92,34 +85,35 @@ final class SearchClients extends ModelClients {
   }
 
   @Override
-  String changeModel(int key) {
-    return changeModel(key, random.nextInt(ROWS)).replace("$", TABLE);
-  }
-
-  private String changeModel(int k, int c) {
+  ModelWrite changeModel(int k) {
+    int c = random.nextInt(ROWS);
     int position = k * ROWS + c;
     Row old = model.getOrDefault(position, new Row(k, c, null, null));
     String where = " WHERE k = " + k + " AND c = " + c;
     int kind = random.nextInt(32);
     if (kind == 0) {
-      model.subMap(k * ROWS, (k + 1) * ROWS).clear();
-      return "DELETE FROM $ WHERE k = " + k;
+      return delete(k * ROWS, (k + 1) * ROWS, " WHERE k = " + k);
     } else if (kind == 1) {
-      model.subMap(position, (k + 1) * ROWS).clear();
-      return "DELETE FROM $ WHERE k = " + k + " AND c >= " + c;
+      return delete(position, (k + 1) * ROWS, " WHERE k = " + k + " AND c >= " + c);
     } else if (kind < 5) {
-      model.remove(position);
-      return "DELETE FROM $" + where;
+      return delete(position, position + 1, where);
     }
     // The two columns are often written apart, so that no replica has both newest values.
-    List<Float> v = kind < 7 ? null : kind < 14 ? old.v : vector();
-    Integer tag = kind >= 7 && kind < 24 ? Integer.valueOf(tag()) : old.tag;
+    List<Float> v = kind < 7 ? null : kind < 14 ? old.v() : vector();
+    Integer tag = kind >= 7 && kind < 24 ? Integer.valueOf(tag()) : old.tag();
     model.put(position, new Row(k, c, v, tag));
     String values =
         kind < 7 || kind >= 24
             ? "v = " + v
             : kind < 14 ? "tag = " + tag : "v = " + v + ", tag = " + tag;
-    return "UPDATE $ SET " + values + where;
+    return new ModelWrite("UPDATE " + TABLE + " SET " + values + where, List.of(old.key()));
+  }
+
+  private ModelWrite delete(int first, int end, String where) {
+    Collection<Row> rows = model.subMap(first, end).values();
+    List<List<Integer>> keys = rows.stream().map(Row::key).toList();
+    rows.clear();
+    return new ModelWrite("DELETE FROM " + TABLE + where, keys);
   }
 
   /** Returns a tag. Each is half as frequent as the one before. */
@@ -142,21 +136,21 @@ final class SearchClients extends ModelClients {
     private final int pageSize = random.nextInt(3) > 0 ? 500 : 1 + limit / 3;
     private final boolean isExact = random.nextInt(8) == 0;
     private final List<String> conditions = new ArrayList<>();
-    private Predicate<Row> matches = row -> row.v != null;
+    private Predicate<Row> matches = row -> row.v() != null;
 
     Search() {
       int tag = random.nextInt(4);
       switch (random.nextInt(4)) {
-        case 0 -> restrict("tag = " + tag, row -> row.tag != null && row.tag == tag);
-        case 1 -> restrict("tag >= " + tag, row -> row.tag != null && row.tag >= tag);
+        case 0 -> restrict("tag = " + tag, row -> row.tag() != null && row.tag() == tag);
+        case 1 -> restrict("tag >= " + tag, row -> row.tag() != null && row.tag() >= tag);
         default -> {}
       }
       int k = random.nextInt(PARTITIONS);
       long token = TableModel.token(k);
       switch (random.nextInt(8)) {
-        case 0 -> restrict("k = " + k, row -> row.k == k);
-        case 1 -> restrict("k = " + k + " AND c > 0", row -> row.k == k && row.c > 0);
-        case 2 -> restrict("token(k) > " + token, row -> TableModel.token(row.k) > token);
+        case 0 -> restrict("k = " + k, row -> row.k() == k);
+        case 1 -> restrict("k = " + k + " AND c > 0", row -> row.k() == k && row.c() > 0);
+        case 2 -> restrict("token(k) > " + token, row -> TableModel.token(row.k()) > token);
         default -> {}
       }
     }
@@ -189,50 +183,22 @@ final class SearchClients extends ModelClients {
       if (pagingState != null && page.rowCount() == pageSize && answer.size() < limit) {
         return true;
       }
-      String mistake = page.rowCount() > pageSize || pagingState != null ? "bad pages" : mistake();
-      if (mistake != null) {
+      ModelSearch search =
+          new ModelSearch(query, matches, limit, isExact, model.values(), changing);
+      List<Row> rows = answer.stream().map(Row::parse).toList();
+      String mistake =
+          page.rowCount() > pageSize || pagingState != null
+              ? "bad pages"
+              : search.mistake(rows, rows.size() - page.rowCount());
+      if (mistake == null) {
+        story.count("found_rows", rows.size());
+        story.count("missed_rows", search.nearerRows(rows));
+      } else {
         story.violate(
-            "wrong answer: %s in pages of %d has %s: %s, apart from partitions %s"
+            "wrong answer: %s in pages of %d has %s: %s, apart from rows %s"
                 .formatted(cql(), pageSize, mistake, answer, changing));
       }
       return false;
-    }
-
-    private double distance(String line) {
-      String[] values = line.substring(line.indexOf('[') + 1, line.length() - 1).split(", ", -1);
-      return IntStream.range(0, 3)
-          .mapToDouble(i -> Math.pow(Double.parseDouble(values[i]) - query.get(i), 2))
-          .sum();
-    }
-
-    private @Nullable String mistake() {
-      if (answer.stream().anyMatch(line -> line.endsWith("null")) || answer.size() > limit) {
-        return "a row without a vector, or too many rows";
-      }
-      Comparator<String> nearestFirst = Comparator.comparingDouble(this::distance);
-      if (!answer.stream().sorted(nearestFirst).toList().equals(answer)) {
-        return "a wrong order";
-      }
-      Set<String> missed = new HashSet<>();
-      model.values().stream()
-          .filter(row -> !changing.contains(row.k) && matches.test(row))
-          .forEach(row -> missed.add(row.line()));
-      for (String line : RandomQuery.outside(changing, answer)) {
-        if (!missed.remove(line)) {
-          return "a row that does not exist, does not match or comes twice: " + line;
-        }
-      }
-      double last = answer.isEmpty() ? -1 : distance(answer.getLast());
-      long nearer = missed.stream().filter(line -> distance(line) < last).count();
-      story.count("found_rows", answer.size());
-      story.count("missed_rows", nearer);
-      // A later page cannot return a row that an earlier one has missed, but others may vanish.
-      boolean mayLackNearer = !changing.isEmpty() && answer.size() >= pageSize;
-      boolean lacksRows = missed.stream().anyMatch(line -> !mayLackNearer || distance(line) > last);
-      if (answer.size() < limit && lacksRows) {
-        return "too few rows";
-      }
-      return isExact && nearer > 0 ? "not the nearest rows" : null;
     }
   }
 }

@@ -14,9 +14,10 @@ public interface ModelQuery {
   /**
    * Compares an answer with a full scan. Returns null if it is right, and otherwise the difference.
    *
-   * @param changing partitions that were written during the query. They may have any rows
+   * @param changing the keys of the rows that were written during the query
    */
-  @Nullable String mistake(List<String> answer, List<TableModel.Row> scan, Set<Integer> changing);
+  @Nullable String mistake(
+      List<String> answer, List<TableModel.Row> scan, Set<List<Integer>> changing);
 
   /** Returns the names under which a checked answer is counted. */
   List<String> kinds();

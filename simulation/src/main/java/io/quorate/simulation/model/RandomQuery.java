@@ -4,7 +4,6 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.environment.Randomness;
 import io.quorate.simulation.model.TableModel.Row;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,7 @@ public final class RandomQuery implements ModelQuery {
   private static final String TABLE = KEYSPACE + ".t";
 
   private static final int NO_LIMIT = Integer.MAX_VALUE;
-  private static final Pattern NUMBER = Pattern.compile("\\d+");
+  private static final Pattern VALUE = Pattern.compile("\\d+|null");
 
   /** The refusals of a query whose index does not exist. */
   private static final Pattern NO_INDEX = Pattern.compile("ALLOW FILTERING|LIKE|preceding column");
@@ -188,59 +187,53 @@ public final class RandomQuery implements ModelQuery {
   }
 
   @Override
-  public @Nullable String mistake(List<String> answer, List<Row> scan, Set<Integer> changing) {
-    List<Row> settled = scan.stream().filter(row -> !changing.contains(row.k())).toList();
-    return difference(answer, withoutLimit(settled), limit, changing);
-  }
-
-  /**
-   * Compares an answer with all lines that it would have without its LIMIT; null if it is right.
-   */
-  static @Nullable String difference(
-      List<String> answer, List<String> unlimited, int limit, Set<Integer> changing) {
-    List<String> found = outside(changing, answer);
-    List<String> expected = unlimited;
-    if (answer.size() == limit) {
-      // The rows of changing partitions count towards the limit.
-      expected = expected.subList(0, Math.min(found.size(), expected.size()));
-    }
-    return found.equals(expected) && answer.size() <= limit
-        ? null
-        : "returned " + found + " instead of " + expected + ", apart from partitions " + changing;
-  }
-
-  /** Returns the rows of an answer that are not in some partitions. */
-  public static List<String> outside(Set<Integer> partitions, List<String> answer) {
-    return answer.stream().filter(line -> !partitions.contains(key(line))).toList();
-  }
-
-  private static int key(String line) {
-    return Integer.parseInt(NUMBER.matcher(line).results().findFirst().orElseThrow().group());
-  }
-
-  private List<String> withoutLimit(List<Row> scan) {
-    Map<String, List<Row>> groups = new LinkedHashMap<>();
+  public @Nullable String mistake(
+      List<String> answer, List<Row> scan, Set<List<Integer>> changing) {
+    Predicate<List<Integer>> isChanging =
+        key ->
+            ExpectedLines.anyStartsWith(changing, key)
+                || (readsStatic() && changing.contains(List.of(key.getFirst())));
+    Map<List<Integer>, List<Row>> groups = new LinkedHashMap<>();
     for (Row row : scan) {
       if (conditions.stream().allMatch(condition -> condition.test().test(row))) {
-        groups.computeIfAbsent(group(row), group -> new ArrayList<>()).add(row);
+        groups.computeIfAbsent(group(row.key()), group -> new ArrayList<>()).add(row);
       }
     }
-    Map<Integer, Integer> counts = new HashMap<>();
-    List<String> lines = new ArrayList<>();
-    for (List<Row> group : groups.values()) {
-      if (counts.merge(group.getFirst().k(), 1, Integer::sum) <= partitionLimit) {
-        lines.add(line(group));
-      }
-    }
-    return lines;
+    groups.keySet().removeIf(isChanging);
+    return new ExpectedLines(
+            groups.values().stream().map(this::line).toList(),
+            line -> isChanging.test(group(key(line))),
+            line -> key(line).getFirst(),
+            partitionLimit,
+            limit)
+        .mistake(answer);
+  }
+
+  private boolean selectsAll() {
+    return shape == Shape.ROWS || shape == Shape.JSON;
+  }
+
+  private boolean readsStatic() {
+    return selectsAll() || conditions.stream().anyMatch(each -> each.index() == Index.S);
+  }
+
+  /** Returns the part of the primary key that a line shows. */
+  private List<Integer> key(String line) {
+    return VALUE
+        .matcher(line)
+        .results()
+        .limit(selectsAll() ? 3 : 2)
+        .takeWhile(value -> !value.group().equals("null"))
+        .map(value -> Integer.valueOf(value.group()))
+        .toList();
   }
 
   /** Returns the key of a row's group. Without GROUP BY, each row is a group. */
-  private String group(Row row) {
+  private List<Integer> group(List<Integer> key) {
     return switch (shape) {
-      case ROWS, KEYS, ELEMENTS, JSON -> join(row.k(), row.c(), row.d());
-      case GROUPS_BY_PARTITION -> join(row.k());
-      case GROUPS_BY_CLUSTERING -> join(row.k(), row.c());
+      case ROWS, KEYS, ELEMENTS, JSON -> key;
+      case GROUPS_BY_PARTITION -> ExpectedLines.prefix(key, 1);
+      case GROUPS_BY_CLUSTERING -> ExpectedLines.prefix(key, 2);
     };
   }
 

@@ -7,12 +7,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +56,11 @@ public final class TableModel {
       @Nullable Integer v,
       @Nullable String w,
       SortedSet<Integer> tags,
-      SortedMap<Integer, Integer> m) {}
+      SortedMap<Integer, Integer> m) {
+    List<Integer> key() {
+      return c == null || d == null ? List.of(k) : List.of(k, c, d);
+    }
+  }
 
   private static final class Partition {
     final int key;
@@ -65,6 +71,15 @@ public final class TableModel {
 
     Partition(int key) {
       this.key = key;
+    }
+
+    /** Deletes the rows in a range of positions, and returns their keys. */
+    List<List<Integer>> delete(int first, int end) {
+      Map<Integer, Cells> deleted = rows.subMap(first, end);
+      List<List<Integer>> keys =
+          deleted.keySet().stream().map(at -> List.of(key, at / VALUES, at % VALUES)).toList();
+      deleted.clear();
+      return keys;
     }
   }
 
@@ -148,42 +163,58 @@ public final class TableModel {
     return rows;
   }
 
-  /** Applies a random write to a partition, and returns its statement. It can be repeated. */
-  public String write(int key) {
+  /** Applies a random write to a partition. Its statement can be repeated. */
+  public ModelWrite write(int key) {
     Partition partition = partitions.get(key);
     int c = random.nextInt(VALUES);
     int d = random.nextInt(VALUES);
     int ttl = TTL_SECONDS.get(random.nextInt(TTL_SECONDS.size()));
-    boolean lasts = ttl == 0 || ttl > READ_AHEAD_SECONDS;
-    Cells cells = partition.rows.computeIfAbsent(c * VALUES + d, position -> new Cells());
-    String row = format("k = %d AND c = %d AND d = %d", key, c, d);
-    return switch (random.nextInt(38)) {
+    int position = c * VALUES + d;
+    int kind = random.nextInt(38);
+    List<List<Integer>> staticRow = List.of(List.of(key));
+    return switch (kind) {
       case 0 -> {
-        partition.rows.clear();
         partition.s = null;
-        yield format("DELETE FROM $ WHERE k = %d", key);
+        yield new ModelWrite(
+            format("DELETE FROM $ WHERE k = %d", key),
+            Stream.concat(staticRow.stream(), partition.delete(0, VALUES * VALUES).stream())
+                .toList());
       }
-      case 1 -> {
-        partition.rows.tailMap(c * VALUES, true).clear();
-        yield format("DELETE FROM $ WHERE k = %d AND c >= %d", key, c);
-      }
-      case 2 -> {
-        partition.rows.subMap(c * VALUES, true, c * VALUES + d, true).clear();
-        yield format("DELETE FROM $ WHERE k = %d AND c = %d AND d <= %d", key, c, d);
-      }
-      case 3, 4 -> {
-        partition.rows.remove(c * VALUES + d);
-        yield format("DELETE FROM $ WHERE %s", row);
-      }
+      case 1 ->
+          new ModelWrite(
+              format("DELETE FROM $ WHERE k = %d AND c >= %d", key, c),
+              partition.delete(c * VALUES, VALUES * VALUES));
+      case 2 ->
+          new ModelWrite(
+              format("DELETE FROM $ WHERE k = %d AND c = %d AND d <= %d", key, c, d),
+              partition.delete(c * VALUES, position + 1));
+      case 3, 4 ->
+          new ModelWrite(
+              format("DELETE FROM $ WHERE k = %d AND c = %d AND d = %d", key, c, d),
+              partition.delete(position, position + 1));
       case 5 -> {
         partition.s = null;
-        yield format("DELETE s FROM $ WHERE k = %d", key);
+        yield new ModelWrite(format("DELETE s FROM $ WHERE k = %d", key), staticRow);
       }
       case 6, 7, 8 -> {
-        partition.s = lasts ? c : null;
-        yield format("UPDATE $ USING TTL %d SET s = %d WHERE k = %d", ttl, c, key);
+        partition.s = lasts(ttl) ? c : null;
+        yield new ModelWrite(
+            format("UPDATE $ USING TTL %d SET s = %d WHERE k = %d", ttl, c, key), staticRow);
       }
-      case 20 -> manyRanges(key, c);
+      case 20 -> new ModelWrite(manyRanges(key, c), List.of());
+      default -> new ModelWrite(writeCells(kind, key, c, d, ttl), List.of(List.of(key, c, d)));
+    };
+  }
+
+  private static boolean lasts(int ttl) {
+    return ttl == 0 || ttl > READ_AHEAD_SECONDS;
+  }
+
+  private String writeCells(int kind, int key, int c, int d, int ttl) {
+    boolean lasts = lasts(ttl);
+    Cells cells = partitions.get(key).rows.computeIfAbsent(c * VALUES + d, _ -> new Cells());
+    String row = format("k = %d AND c = %d AND d = %d", key, c, d);
+    return switch (kind) {
       case 21, 22, 23, 24, 25 ->
           format("UPDATE $ USING TTL %d SET %s WHERE %s", ttl, changeBulk(cells, lasts), row);
       case 9, 10, 11, 12 -> format("DELETE %s FROM $ WHERE %s", deleteValue(cells), row);

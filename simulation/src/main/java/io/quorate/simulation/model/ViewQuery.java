@@ -230,22 +230,23 @@ public final class ViewQuery implements ModelQuery {
   }
 
   @Override
-  public @Nullable String mistake(List<String> answer, List<Row> scan, Set<Integer> changing) {
-    List<String> found = RandomQuery.outside(changing, answer);
-    List<String> expected = new ArrayList<>();
-    for (String line : lines(scan.stream().filter(row -> !changing.contains(row.k())).toList())) {
-      // The rows of changing partitions count towards both limits.
-      long ofChanging = inPartitionOf(line, answer) - inPartitionOf(line, found);
-      if (inPartitionOf(line, expected) + ofChanging < partitionLimit) {
-        expected.add(line);
-      }
-    }
-    return RandomQuery.difference(answer, expected, limit, changing);
+  public @Nullable String mistake(
+      List<String> answer, List<Row> scan, Set<List<Integer>> changing) {
+    Predicate<String> isChanging = line -> ExpectedLines.anyStartsWith(changing, keyInTable(line));
+    List<String> settled = lines(scan).stream().filter(isChanging.negate()).toList();
+    return new ExpectedLines(settled, isChanging, line -> value(line, 1), partitionLimit, limit)
+        .mistake(answer);
   }
 
-  private static long inPartitionOf(String line, List<String> lines) {
-    String key = line.split(" \\| ", 3)[1];
-    return lines.stream().filter(other -> other.split(" \\| ", 3)[1].equals(key)).count();
+  /** Returns the primary key of a row, or the partition key of a group. */
+  private List<Integer> keyInTable(String line) {
+    return (isGrouped ? Stream.of(0) : Stream.of(0, 2, 3))
+        .map(column -> Integer.valueOf(value(line, column)))
+        .toList();
+  }
+
+  private static String value(String line, int column) {
+    return line.split("\\|", -1)[column].strip();
   }
 
   /** Returns the answer without its limits. */

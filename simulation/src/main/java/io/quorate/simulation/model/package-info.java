@@ -9,7 +9,8 @@
  *   <li>{@link ElleHistory}: the conditional updates or transactions of a run, as input for {@code
  *       elle-cli}.
  *   <li>{@link TableModel}: the rows that a table must have. A {@link ModelQuery} computes its
- *       answer from them.
+ *       answer from them, except for the rows of an unfinished {@link ModelWrite}.
+ *   <li>{@link ModelSearch}: checks the answer of a vector search.
  *   <li>{@link PartitionModel}: the cells of a {@link RandomSchema} after each {@link RandomWrite}.
  *       A {@link ModelRead} checks them.
  *   <li>{@link OwnershipSteps}: the steps that a change of ownership may take.
