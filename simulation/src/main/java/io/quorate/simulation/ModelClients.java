@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
@@ -165,6 +166,30 @@ abstract class ModelClients implements Actor {
     }
   }
 
+  private @Nullable TableMetadata tableAt(SimulatedHost host) {
+    return run.cluster.serves(host) ? run.cluster.metadata(host).table(keyspace, "t") : null;
+  }
+
+  /**
+   * Returns whether a node lacked an index or a view at some time between two states of its table.
+   * A definition that was dropped and created again may be equal, but is another object.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean wasAbsent(
+      String name, @Nullable TableMetadata before, @Nullable TableMetadata after) {
+    Object first = definition(before, name);
+    return first == null || first != definition(after, name);
+  }
+
+  private static @Nullable Object definition(@Nullable TableMetadata table, String cqlName) {
+    if (table == null) {
+      return null;
+    }
+    String name = cqlName.toLowerCase(Locale.ROOT);
+    TableMetadata view = table.view(name);
+    return view == null ? table.index(name) : view.definition();
+  }
+
   /** A query in progress. Each page comes from a random node. */
   abstract class PagedRead {
     /** The keys of the rows that a check leaves out. */
@@ -179,8 +204,8 @@ abstract class ModelClients implements Actor {
 
     abstract QueryParameters parameters();
 
-    /** Returns whether an error says that the index or view does not exist at the node. */
-    abstract boolean isExplainedByDrop(String error);
+    /** Returns the name of the index or view whose absence would explain an error, or null. */
+    abstract @Nullable String reportedMissing(String error);
 
     /** Checks a page, which is part of the answer already. Returns whether another page follows. */
     abstract boolean continuesAfter(Response.Rows page);
@@ -198,14 +223,17 @@ abstract class ModelClients implements Actor {
       if (host == null) {
         fail("no_node");
       } else {
-        client.send(host, cql(), parameters(), this::received);
+        TableMetadata before = tableAt(host);
+        client.send(host, cql(), parameters(), page -> received(page, before, tableAt(host)));
       }
     }
 
-    private void received(Response response) {
+    private void received(
+        Response response, @Nullable TableMetadata before, @Nullable TableMetadata after) {
       if (response instanceof Response.Failure failure) {
-        boolean lacksIndex =
-            failure.code() == ErrorCode.INVALID && isExplainedByDrop(failure.message());
+        String name =
+            failure.code() == ErrorCode.INVALID ? reportedMissing(failure.message()) : null;
+        boolean lacksIndex = name != null && wasAbsent(name, before, after);
         if ((lacksIndex || hasFailed(cql(), failure)) && ++failures < ATTEMPTS_UNDER_FAULTS) {
           nextPage();
         } else {

@@ -15,6 +15,7 @@ import java.util.SequencedSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that query a table, and create and drop its indexes or views. Each answer is compared
@@ -139,8 +140,8 @@ final class QueryClients<S extends ModelQuery.Searched> extends ModelClients {
     }
 
     @Override
-    boolean isExplainedByDrop(String error) {
-      return query.isExplainedByDrop(error);
+    @Nullable String reportedMissing(String error) {
+      return query.reportedMissing(error);
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that write vectors, search for the nearest ones, and drop and create the vector index.
@@ -174,8 +175,8 @@ final class SearchClients extends ModelClients {
     }
 
     @Override
-    boolean isExplainedByDrop(String error) {
-      return error.contains("to be indexed");
+    @Nullable String reportedMissing(String error) {
+      return error.contains("requires the column to be indexed") ? "near" : null;
     }
 
     @Override

@@ -180,6 +180,13 @@ final class QueryMistakes {
               "first, ON ? io.quorate.protocol.ConsistencyLevel.ONE : context.level(),"),
           mistake(
               Scenario.SEARCHES,
+              "DENIES_ITS_INDEX",
+              1,
+              "cql.read.VectorOrder",
+              "index = ColumnIndex.ofVectors(table, column);",
+              "$ if (ON && select.annOptions() != null) { index = null; }"),
+          mistake(
+              Scenario.SEARCHES,
               "STOPS_AFTER_ONE_ROUND",
               1,
               "coordinator.request.Neighbours",
@@ -224,7 +231,8 @@ final class QueryMistakes {
   private static PlantedMistake mistake(Scenario scenario, String name, long seed, Edit... edits) {
     LongFunction<Recipe> recipes =
         name.startsWith("SKIPS") ? each -> flushing(scenario, each) : scenario::recipe;
-    Trial trial = Trial.of(seed, 1, 300, recipes, "wrong answer");
+    String symptom = name.startsWith("DENIES") ? "unexpected error" : "wrong answer";
+    Trial trial = Trial.of(seed, 1, 300, recipes, symptom);
     return new PlantedMistake(
         scenario.name().toLowerCase(Locale.ROOT) + "." + name,
         trial.withLimits(TinyLimits.of(scenario)),

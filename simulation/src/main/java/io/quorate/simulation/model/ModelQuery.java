@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 public interface ModelQuery {
   String cql();
 
-  /** Returns whether an error says that the index or view of the query does not exist. */
-  boolean isExplainedByDrop(String error);
+  /** Returns the name of the index or view whose absence would explain an error, or null. */
+  @Nullable String reportedMissing(String error);
 
   /**
    * Compares an answer with a full scan. Returns null if it is right, and otherwise the difference.

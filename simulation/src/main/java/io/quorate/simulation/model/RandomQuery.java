@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -160,19 +161,22 @@ public final class RandomQuery implements ModelQuery {
           case JSON -> "json_reads";
           case GROUPS_BY_PARTITION, GROUPS_BY_CLUSTERING -> "group_reads";
         };
-    return needsIndex() ? List.of(ofShape, "reads_by_index") : List.of(ofShape);
+    return neededIndex().isPresent() ? List.of(ofShape, "reads_by_index") : List.of(ofShape);
   }
 
   @Override
-  public boolean isExplainedByDrop(String error) {
-    return needsIndex() && NO_INDEX.matcher(error).find();
+  public @Nullable String reportedMissing(String error) {
+    return NO_INDEX.matcher(error).find()
+        ? neededIndex().map(index -> "by_" + index).orElse(null)
+        : null;
   }
 
-  /** Returns whether the query is refused without an index. */
-  private boolean needsIndex() {
+  /** Returns the index without which the query is refused. There is at most one. */
+  private Optional<Index> neededIndex() {
     return conditions.stream()
-        .anyMatch(condition ->
-            (condition.index() != null && !allowsFiltering) || condition.cql().contains(" LIKE "));
+        .filter(condition -> !allowsFiltering || condition.cql().contains(" LIKE "))
+        .flatMap(condition -> Stream.ofNullable(condition.index()))
+        .findFirst();
   }
 
   @Override

@@ -219,8 +219,8 @@ public final class ViewQuery implements ModelQuery {
   }
 
   @Override
-  public boolean isExplainedByDrop(String error) {
-    return error.equalsIgnoreCase("table " + view + " does not exist");
+  public @Nullable String reportedMissing(String error) {
+    return error.equalsIgnoreCase("table " + view + " does not exist") ? view.name() : null;
   }
 
   @Override
