@@ -36,6 +36,13 @@ final class QueryMistakes {
               "deletedUpToMicros = timestampMicros - 1;"),
           mistake(
               Scenario.WRITERS,
+              "CALLS_A_TIMEOUT_A_REFUSAL",
+              2,
+              "coordinator.request.RequestFailure",
+              "ErrorCode.WRITE_TIMEOUT,\n        timedOut(received),",
+              "ON ? ErrorCode.OVERLOADED : $"),
+          mistake(
+              Scenario.WRITERS,
               "A_VIEW_REBUILDS_ITS_KEY",
               2,
               "cql.expression.RowSource",

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * effect of a race in which it has read the old list. A conditional update goes first too.
  *
  * <p>An idempotent write is repeated with its timestamp until it succeeds, and sometimes once more.
- * After any other write has failed, the partition is unknown, and the writers take a new one.
+ * Any other write is repeated only after a refusal, which must have no effect. After a timeout, the
+ * writers take a new partition.
  */
 public final class RivalWriters {
   private static final int SPREAD_MICROS = 6;
@@ -101,7 +102,10 @@ public final class RivalWriters {
   }
 
   private void send(
-      String cql, QueryParameters parameters, Consumer<Response> succeeded, Runnable failed) {
+      String cql,
+      QueryParameters parameters,
+      Consumer<Response> succeeded,
+      Consumer<Response.Failure> failed) {
     SimulatedHost host = client.anyWith(RandomSchema.KEYSPACE, table.name());
     if (host == null) {
       later(300, () -> send(cql, parameters, succeeded, failed));
@@ -116,7 +120,7 @@ public final class RivalWriters {
             succeeded.accept(response);
           } else if (CqlClient.isExplainedByFaults(failure)
               || failure.code() == ErrorCode.CAS_WRITE_UNKNOWN) {
-            later(300, failed);
+            later(300, () -> failed.accept(failure));
           } else {
             story.violate("unexpected error: " + cql + " fails with " + failure.message());
           }
@@ -124,7 +128,23 @@ public final class RivalWriters {
   }
 
   private void insist(String cql, QueryParameters parameters, Consumer<Response> then) {
-    send(cql, parameters, then, () -> insist(cql, parameters, then));
+    send(cql, parameters, then, _ -> insist(cql, parameters, then));
+  }
+
+  private void repeatWhileRefused(
+      String cql, QueryParameters parameters, Consumer<Response> then, Runnable unknown) {
+    send(
+        cql,
+        parameters,
+        then,
+        failure -> {
+          if (CqlClient.hasNoEffect(failure)) {
+            story.count("rival_refusals");
+            repeatWhileRefused(cql, parameters, then, unknown);
+          } else {
+            unknown.run();
+          }
+        });
   }
 
   private final class Partition {
@@ -182,19 +202,19 @@ public final class RivalWriters {
           parameters(ConsistencyLevel.QUORUM, micros, readSeconds - write.ageSeconds());
       apply(write, micros);
       if (!write.isIdempotent()) {
-        send(write.cql(), at, _ -> then.run(), () -> giveUp(then));
+        repeatWhileRefused(write.cql(), at, _ -> then.run(), () -> giveUp(then));
         return;
       }
       insist(write.cql(), at, _ -> then.run());
       if (random.nextInt(8) == 0) {
-        later(pauseMillis, () -> send(write.cql(), at, _ -> story.count("rival_copies"), () -> {}));
+        later(pauseMillis, () -> send(write.cql(), at, _ -> story.count("rival_copies"), _ -> {}));
       }
     }
 
     private void writeSerially() {
       RandomWrite write = RandomWrite.serial(model);
       QueryParameters quorum = QueryParameters.of(ConsistencyLevel.QUORUM);
-      send(
+      repeatWhileRefused(
           write.cql(),
           quorum,
           _ ->
