@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An idempotent write is repeated with its timestamp until it succeeds, and sometimes once more.
  * Any other write is repeated only after a refusal, which must have no effect. After a timeout, the
- * writers take a new partition.
+ * writers take a new partition, and the last check leaves out the columns of that write.
  */
 public final class RivalWriters {
   private static final int SPREAD_MICROS = 6;
@@ -175,8 +175,8 @@ public final class RivalWriters {
     }
 
     private void end() {
-      story.count(isUnknown ? "unknown_partitions" : "finished_partitions");
-      if (!isUnknown) {
+      story.count(model.knowsRows() ? "finished_partitions" : "unknown_partitions");
+      if (model.knowsRows()) {
         finished.add(this);
       }
       isIdle = !isWorking.getAsBoolean();
@@ -202,7 +202,7 @@ public final class RivalWriters {
           parameters(ConsistencyLevel.QUORUM, micros, readSeconds - write.ageSeconds());
       apply(write, micros);
       if (!write.isIdempotent()) {
-        repeatWhileRefused(write.cql(), at, _ -> then.run(), () -> giveUp(then));
+        repeatWhileRefused(write.cql(), at, _ -> then.run(), () -> giveUp(write, then));
         return;
       }
       insist(write.cql(), at, _ -> then.run());
@@ -220,7 +220,7 @@ public final class RivalWriters {
           _ ->
               insist(
                   write.timestampQuery(), quorum, answer -> follow(write, (Response.Rows) answer)),
-          () -> giveUp(this::round));
+          () -> giveUp(write, this::round));
     }
 
     /** Lets the rivals write around the timestamp that the cluster has given to a write. */
@@ -241,7 +241,8 @@ public final class RivalWriters {
       write.applyAt(micros);
     }
 
-    private void giveUp(Runnable then) {
+    private void giveUp(RandomWrite write, Runnable then) {
+      write.markUnknown();
       isUnknown = true;
       then.run();
     }
@@ -262,11 +263,13 @@ public final class RivalWriters {
 
     /** The part comes first, because the read of the whole partition may repair the replicas. */
     void check(Runnable then) {
-      read(
-          ModelRead.part(model),
-          null,
-          new ArrayList<>(),
-          () -> read(ModelRead.whole(model), null, new ArrayList<>(), then));
+      Runnable readWhole = () -> read(ModelRead.whole(model), null, new ArrayList<>(), then);
+      if (isUnknown) {
+        story.count("partly_known_partitions");
+        readWhole.run();
+      } else {
+        read(ModelRead.part(model), null, new ArrayList<>(), readWhole);
+      }
     }
 
     private void read(

@@ -58,11 +58,11 @@ public final class ModelRead {
     }
   }
 
-  /** Reads all values, forwards, backwards or as a scan. */
+  /** Reads all known columns, forwards, backwards or as a scan. */
   public static ModelRead whole(PartitionModel model) {
     ModelRead read = new ModelRead(model);
     RandomSchema table = model.table;
-    table.columns.forEach(read::select);
+    table.columns.stream().filter(model::knows).forEach(read::select);
     if (read.rows.isEmpty() && model.exists(STATIC_ROW)) {
       read.rows = List.of(STATIC_ROW);
     }

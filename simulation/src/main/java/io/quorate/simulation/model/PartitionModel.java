@@ -88,6 +88,9 @@ public final class PartitionModel {
    */
   final Map<Slot, List<Integer>> lastOrders = new HashMap<>();
 
+  /** The slots of the writes whose outcome is unknown. */
+  final List<Slot> unknown = new ArrayList<>();
+
   private final Map<Slot, List<Cell>> cells = new HashMap<>();
   private final List<Deletion> deletions = new ArrayList<>();
 
@@ -124,7 +127,19 @@ public final class PartitionModel {
   }
 
   boolean exists(int row) {
-    return cells.keySet().stream().anyMatch(slot -> slot.row == row && !visible(slot).isEmpty());
+    return cells.keySet().stream()
+        .anyMatch(slot -> slot.row == row && !unknown.contains(slot) && !visible(slot).isEmpty());
+  }
+
+  /** Returns false if an unknown write decides which rows a read returns. */
+  public boolean knowsRows() {
+    boolean hasRows = table.rows().stream().anyMatch(this::exists);
+    return unknown.stream()
+        .allMatch(slot -> exists(slot.row) || (slot.row == STATIC_ROW && hasRows));
+  }
+
+  boolean knows(Column column) {
+    return unknown.stream().noneMatch(slot -> slot.column.equals(column));
   }
 
   /** Returns whether an element of a list must come before another one. */

@@ -32,6 +32,8 @@ public final class RandomWrite {
   /** Each takes the timestamp of the write. */
   private final List<LongConsumer> effects = new ArrayList<>();
 
+  private final List<Slot> slots = new ArrayList<>();
+
   private boolean mayRead;
   private boolean mayAdd = true;
   private boolean readsList;
@@ -102,6 +104,11 @@ public final class RandomWrite {
 
   public void applyAt(long micros) {
     effects.forEach(effect -> effect.accept(micros));
+  }
+
+  /** Notes that this write of cells may take effect at any time, or never. */
+  public void markUnknown() {
+    model.unknown.addAll(slots);
   }
 
   private String statement() {
@@ -258,6 +265,7 @@ public final class RandomWrite {
 
   /** Returns a whole value. That of a collection deletes only the cells with lower timestamps. */
   private String assign(Slot slot) {
+    slots.add(slot);
     boolean isNull = random.nextInt(8) == 0;
     if (slot.column().type().isMultiCell()) {
       effects.add(micros -> model.delete(slot, null, micros - 1));
@@ -302,11 +310,13 @@ public final class RandomWrite {
   }
 
   private String put(Slot slot, int path, CqlType type, int value) {
+    slots.add(slot);
     effects.add(micros -> model.put(slot, new Cell(path, type, value, micros, ttlSeconds)));
     return literal(type, value);
   }
 
   private void delete(Slot slot, @Nullable Integer path) {
+    slots.add(slot);
     effects.add(micros -> model.delete(slot, path, micros));
   }
 }
