@@ -239,7 +239,9 @@ public final class RandomSchema {
       case ASCII, TEXT -> text;
       case BLOB -> JavaValues.encode(Scalar.TEXT, text.replace('x', '\0'));
       case BOOLEAN -> number > 0;
-      case TINYINT, SMALLINT, INT, BIGINT, COUNTER, FLOAT, DOUBLE -> signed;
+      // It overflows only as the key of a map in a list, where the value tells the maps apart.
+      case TINYINT -> (byte) signed;
+      case SMALLINT, INT, BIGINT, COUNTER, FLOAT, DOUBLE -> signed;
       case VARINT -> BigInteger.valueOf(signed).shiftLeft(70);
       case DECIMAL -> BigDecimal.valueOf(signed).setScale((number + 2) % 3);
       case DATE -> LocalDate.ofEpochDay(signed);
