@@ -174,7 +174,7 @@ final class QueryMistakes {
           mistake(
               Scenario.VIEWS,
               "SEEKS_BACKWARDS_BY_POSTINGS",
-              1,
+              2,
               "sstable.index.OrderedSearch",
               "passed == null ? bound : passed",
               "bound"),
@@ -216,14 +216,14 @@ final class QueryMistakes {
           mistake(
               Scenario.SEARCHES,
               "SKIPS_SSTABLES_OLDER_THAN_THE_INDEX",
-              19,
+              21,
               "sstable.file.SSTable",
               "CodeSearch.ofRows(scanCursor(bytes -> {}))",
               "any -> true"),
           mistake(
               Scenario.SEARCHES,
               "SKIPS_MEMTABLES_THAT_ARE_FLUSHED",
-              76,
+              84,
               "sstable.VectorReader",
               "vectors = vectors.andThen(frozen.vectors(signature));",
               "{}"));
