@@ -109,7 +109,8 @@ public final class ConditionalRegisters implements Actor {
   }
 
   private long readLast(Simulation run, int register, ConsistencyLevel level) {
-    RecordedOperation read = new RecordedOperation(world, histories.get(register), "last", () -> {});
+    RecordedOperation read =
+        new RecordedOperation(world, histories.get(register), "last", () -> {});
     List<List<String>> rows =
         run.clients.execute(
             "SELECT v FROM registers.conditional_registers WHERE k = " + register, level);

@@ -415,13 +415,16 @@ final class FeedConsumer {
 
   /**
    * Returns whether half of the replicas of some range may have gaps, in any ring since a cursor's
-   * last complete page (F6). Beyond the rings that the metadata keep, each node counts as a replica.
+   * last complete page (F6). Beyond the rings that the metadata keep, each node counts as a
+   * replica.
    */
   private boolean lacksQuorum(Cursor of) {
     Set<UUID> suspects = suspects(of);
     List<Set<UUID>> replicaSets = new ArrayList<>();
     for (ClusterMetadata ring : clients.ringsSince(of.covered.metadata)) {
-      ring.members().stream().filter(node -> !isNear(node)).forEach(far -> suspects.remove(far.hostId()));
+      ring.members().stream()
+          .filter(node -> !isNear(node))
+          .forEach(far -> suspects.remove(far.hostId()));
       for (TokenRange range : ring.ranges(tokens)) {
         replicaSets.add(near(ring.replicas(FeedTable.KEYSPACE, range.last())));
         replicaSets.add(near(ring.otherReplicas(FeedTable.KEYSPACE, range.last())));

@@ -392,7 +392,8 @@ final class ListAppends implements Actor {
               erasure.end(Map.of(), false);
             }
             clients.count(drops ? "drops" : "truncations");
-          } else if (CqlClient.hasNoEffect(failure) || TransactionClients.isRefusedChange(failure)) {
+          } else if (CqlClient.hasNoEffect(failure)
+              || TransactionClients.isRefusedChange(failure)) {
             history.forget(erasure);
           }
           create.run();

@@ -38,7 +38,8 @@ final class TransactionClients {
   private static final Response NO_NODE = new Response.Failure(ErrorCode.UNAVAILABLE, "no node");
   private static final Pattern MISSING =
       Pattern.compile("does(n't| not) exist|Undefined column name");
-  private static final Pattern UNCHANGED = Pattern.compile("(?i)nothing was (changed|done|dropped)");
+  private static final Pattern UNCHANGED =
+      Pattern.compile("(?i)nothing was (changed|done|dropped)");
 
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;

@@ -59,7 +59,8 @@ class AvailabilityCheckerTest {
    * proposer whose time is disputed, a cold near replica during a join, and two silent replicas.
    */
   @ParameterizedTest
-  @ValueSource(longs = {5000110, 5000390, 5001171, 7001838, 9000936, 10001270, 10001333, 104240, 104305})
+  @ValueSource(
+      longs = {5000110, 5000390, 5001171, 7001838, 9000936, 10001270, 10001333, 104240, 104305})
   @Tag("soak")
   void pastFailuresStayFixed(long seed) {
     assertThat(Simulation.run(Scenario.AVAILABILITY.recipe(seed)).violations()).isEmpty();

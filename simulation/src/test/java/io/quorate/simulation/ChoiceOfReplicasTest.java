@@ -109,7 +109,10 @@ class ChoiceOfReplicasTest {
   @Test
   void aSickReplicaDoesNotHideASilentOneFromAScan() {
     StoryCluster story = withOneNeighbour(4);
-    story.world.links().delay(story.cluster.hosts().get(1).name(), TimeUnit.MILLISECONDS.toNanos(90));
+    story
+        .world
+        .links()
+        .delay(story.cluster.hosts().get(1).name(), TimeUnit.MILLISECONDS.toNanos(90));
     story.runFor(5);
     story.world.links().cutOneWay(story.last.name(), story.first.name());
     assertThat(millisOf(story, story.first, "SELECT v FROM k.t")).isLessThan(400);

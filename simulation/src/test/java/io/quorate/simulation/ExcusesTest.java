@@ -40,7 +40,8 @@ class ExcusesTest {
 
     cluster.hosts().getLast().pause(SECONDS.toNanos(5));
     for (int k = 0; k < 12; k++) {
-      clients.send("INSERT INTO ks.t (k) VALUES (" + k + ") IF NOT EXISTS", clients.quorum(), _ -> {});
+      clients.send(
+          "INSERT INTO ks.t (k) VALUES (" + k + ") IF NOT EXISTS", clients.quorum(), _ -> {});
     }
     cluster.world().runFor(SECONDS.toNanos(3));
     checker.report();

@@ -333,7 +333,7 @@ final class Allowance {
             .flatMap(owners -> owners.nodes.stream())
             .filter(node -> counts(request.levels.getFirst(), datacenter, node))
             .filter(node -> !sets.getFirst().lacking.contains(node.hostId()))
-            .filter(node -> 
+            .filter(node ->
                 health.host(node) == coordinator // it asks itself without a message
                     || request.hasAskedToLead(table, token, node.hostId()))
             .filter(node -> !health.isKnownGone(coordinator, health.host(node), sinceNanos))

@@ -220,7 +220,8 @@ public final class AppendHistory {
     long[] knownAt = requests.stream().mapToLong(each -> each.ended).toArray();
     Map<ListKey, List<Request>> writers = new HashMap<>();
     for (Request request : requests) {
-      request.appends.forEach(key -> writers.computeIfAbsent(key, _ -> new ArrayList<>()).add(request));
+      request.appends.forEach(
+          key -> writers.computeIfAbsent(key, _ -> new ArrayList<>()).add(request));
       request.reads.values().stream()
           .flatMap(List::stream)
           .forEach(element -> knownAt[element] = Math.min(knownAt[element], request.ended));

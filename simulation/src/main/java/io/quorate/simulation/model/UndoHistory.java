@@ -127,6 +127,8 @@ public final class UndoHistory {
   private boolean isMissing(Write write, Map<Integer, Integer> rows) {
     return write.outcome == Outcome.APPLIED
         && write.keys.stream()
-            .anyMatch(key -> !rows.containsKey(key) && deletions.getOrDefault(key, Outcome.NOT_APPLIED) == Outcome.NOT_APPLIED);
+            .anyMatch(key ->
+                !rows.containsKey(key)
+                    && deletions.getOrDefault(key, Outcome.NOT_APPLIED) == Outcome.NOT_APPLIED);
   }
 }
