@@ -129,7 +129,19 @@ final class TransitionRules {
     }
     return !begun.dead().isEmpty()
         && (running.kind() == Kind.JOIN
-            || obstacle(running, hostId -> begun.dead().contains(hostId)) != null);
+            || obstacle(running, hostId -> isDeadFor(begun, hostId)) != null);
+  }
+
+  /**
+   * Returns whether a change takes a node for dead. A removal cannot be one change with a
+   * replacement, and each may need the other's node. So the removal goes first, without both.
+   */
+  private boolean isDeadFor(Transition transition, UUID hostId) {
+    return transition.dead().contains(hostId)
+        || (transition.kind() == Kind.REMOVE
+            && features.contains(Feature.SEPARATE_REMOVALS)
+            && topology.newcomers().values().stream()
+                .anyMatch(each -> hostId.equals(each.replaced())));
   }
 
   private Outcome started(Transition begun) {
@@ -382,8 +394,10 @@ final class TransitionRules {
       return waits + "; start it, or cancel the change";
     }
     Transition next = now.leavingOut(hostId);
+    Predicate<UUID> isDead = id -> isDeadFor(now, id);
     return moving.stream()
         .filter(range -> range.hostIds().anyMatch(hostId::equals) && !range.hasQuorums(next))
+        .filter(range -> !(isDead.test(hostId) && range.lacksOnlyDead(next, isDead)))
         .findFirst()
         .map(range ->
             waits

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -212,6 +213,13 @@ class AbsentNodesTest {
       run.cluster.retire(hosts.get(node));
     }
 
+    void remove(int node) {
+      NodeInfo info = NodeLookup.find(run.metadata(), hosts.get(node).name());
+      run.registers.change(MetadataChange.BeginTransition.removal(List.of(info), false, false));
+      run.await("it is removed", () -> run.metadata().isRemoved(info.hostId()));
+      run.cluster.retire(hosts.get(node));
+    }
+
     void alter(int factor) {
       run.registers.change(
           new MetadataChange.AlterKeyspace(
@@ -311,6 +319,24 @@ class AbsentNodesTest {
   @EnumSource
   void noReadIsStale(Scenario scenario) {
     assertThat(staleReads(scenario)).isEmpty();
+  }
+
+  /** The rows are written to the last three nodes. Only the two changes copy them to the others. */
+  @Test
+  void aDeadNodeIsRemovedWhileASecondOfFourReplicasIsReplaced() {
+    Play play = new Play();
+    play.alter(4);
+    play.writeOnlyToSome();
+    play.stop(3);
+    play.stop(4);
+    play.run.cluster.start(play.run.cluster.addReplacement(play.hosts.get(3)));
+    play.remove(4);
+    play.awaitEnd();
+    play.stop(2);
+    play.read(ConsistencyLevel.QUORUM);
+
+    assertThat(play.answered).isPositive();
+    assertThat(play.stale).isEmpty();
   }
 
   static List<PlantedMistake> mistakes() {

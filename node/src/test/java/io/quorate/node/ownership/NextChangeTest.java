@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.AcknowledgeStep;
 import io.quorate.metadata.MetadataChange.AddNewcomer;
@@ -27,6 +28,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.Test;
 /** If this breaks, a change of ownership that is due waits until an operator steps in. */
 class NextChangeTest {
   private final Set<UUID> down = new TreeSet<>();
+  private final SortedSet<String> features = new TreeSet<>();
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
 
   /** Node 1 has the token 1,000, node 2 the token 2,000, and so on. */
@@ -53,7 +56,7 @@ class NextChangeTest {
             false));
   }
 
-  private static NodeInfo node(int number, long token) {
+  private NodeInfo node(int number, long token) {
     String host = "10.0.0." + number;
     return new NodeInfo(
         id(number),
@@ -62,7 +65,9 @@ class NextChangeTest {
         "dc",
         "r",
         "5",
-        List.of(token));
+        List.of(token),
+        features,
+        "");
   }
 
   private static UUID id(int number) {
@@ -119,6 +124,39 @@ class NextChangeTest {
     change(ofLeader().orElseThrow());
 
     replace(2);
+    runToTheEnd();
+
+    assertThat(metadata.removed()).containsExactly(id(1), id(2));
+  }
+
+  /** These two cannot be one change. Seed 104208 of SWARM has found this. */
+  @Test
+  void aRemovalAndAReplacementDoNotWaitForEachOther() {
+    features.add(Feature.SEPARATE_REMOVALS);
+    startSevenNodes(4);
+    down.add(id(1));
+    change(BeginTransition.removal(List.of(node(1, 1_000)), false, false));
+    down.add(id(2));
+    runToTheEnd();
+    assertThat(metadata.removed()).as("while node 2 may come back").isEmpty();
+
+    replace(2);
+    runToTheEnd();
+
+    assertThat(metadata.removed()).containsExactly(id(1), id(2));
+  }
+
+  /** The decommission has left out node 1, and waits for node 2. */
+  @Test
+  void aDecommissionGivesWayToARemovalThatAReplacementWaitsFor() {
+    features.add(Feature.SEPARATE_REMOVALS);
+    startSevenNodes(4);
+    change(BeginTransition.of(Transition.Kind.LEAVE, node(3, 3_000), false));
+    down.add(id(1));
+    replace(2);
+    runToTheEnd();
+
+    change(BeginTransition.removal(List.of(node(1, 1_000)), false, false));
     runToTheEnd();
 
     assertThat(metadata.removed()).containsExactly(id(1), id(2));
