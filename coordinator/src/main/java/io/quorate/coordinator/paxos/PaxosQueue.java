@@ -580,17 +580,6 @@ final class PaxosQueue {
     return node.replicas().roundTimeoutNanos(quorum, ROUND_NANOS);
   }
 
-  /**
-   * Returns the time for a round that only saves other rounds. The timeout of a silent replica
-   * doubles with each loss, so the usual time of a majority limits the wait.
-   */
-  private long shortcutNanos(Owners owners, RequestQuorum asked) {
-    return Math.clamp(
-        2 * node.replicas().roundNanos(owners.deciding()),
-        SHORT_ROUND_NANOS,
-        node.replicas().roundTimeoutNanos(asked, SHORT_ROUND_NANOS));
-  }
-
   /** Asks all replicas. Continues when a majority has granted the request. */
   private void ask(
       Owners owners,
@@ -725,7 +714,7 @@ final class PaxosQueue {
     new QuietRead(node, deciding, confirmed -> step(owners, () -> then.accept(confirmed)))
         .start(
             new PaxosRequest.Peek(partition, new Evidence(batch.rows(), List.of(), own.digest())),
-            shortcutNanos(owners, deciding));
+            node.replicas().roundTimeoutNanos(deciding, SHORT_ROUND_NANOS));
   }
 
   // ---- prepare
@@ -927,6 +916,9 @@ final class PaxosQueue {
       return;
     }
     RequestQuorum all = owners.allOf(confirming);
+    // A majority can stand in for a silent replica, whose own timeout doubles with each loss.
+    long usualNanos =
+        Math.min(node.replicas().roundNanos(all), node.replicas().roundNanos(owners.deciding()));
     new PaxosRound(
             node,
             shard,
@@ -934,7 +926,7 @@ final class PaxosQueue {
             new PaxosRequest.Check(partition, ballot(), predecessor(), proof.evidence()),
             chosen,
             confirming.subList(0, 1),
-            shortcutNanos(owners, all),
+            Math.max(SHORT_ROUND_NANOS, 2 * usualNanos),
             new PaxosRound.Listener() {
               @Override
               public void granted(Map<NodeInfo, PaxosReply> replies) {

@@ -309,7 +309,8 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
       for (ReadProgress range : all) {
         for (NodeInfo replica : range.awaited()) {
           if (!replicas.isLocal(replica)
-              && now - beganNanos > replicas.overdueAfterNanos(MIN_EARLY_NANOS, List.of(replica))) {
+              && now - beganNanos
+                  > replicas.overdueAfterNanos(Replicas.MIN_OVERDUE_NANOS, List.of(replica))) {
             slowReplicas().overdue(replica, now, beganNanos);
           }
         }
