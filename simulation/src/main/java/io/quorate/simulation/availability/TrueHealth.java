@@ -6,6 +6,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.RunningNode;
+import io.quorate.node.state.NodeState;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.EngineStatus;
 import java.util.Comparator;
@@ -97,6 +98,10 @@ final class TrueHealth {
     @Nullable RunningNode process;
     long epoch;
     long firstEpoch;
+
+    /** The last time at which the node was joining. It then serves no clients, but may lead. */
+    long joiningAtNanos;
+
     long behindAtNanos;
     long slowDiskAtNanos;
     long clockApartAtNanos;
@@ -143,6 +148,9 @@ final class TrueHealth {
         state.outage.forgottenNanos = now + RETURN_NANOS;
       }
       state.outage.note(process == null || host.pausedUntilNanos() > now, now);
+      if (host.isUp() && cluster.state(host) == NodeState.JOINING) {
+        state.joiningAtNanos = now;
+      }
       state.halfAlive.note(isHalfAlive.test(host), now);
       state.stepNanos.put(
           isDamaged.test(host) || state.halfAlive.lasts
@@ -189,7 +197,7 @@ final class TrueHealth {
           boolean isApart =
               Math.abs(host.clockOffsetMicros() - reading.offsetMicros) > APART_MICROS;
           apart += isApart ? 1 : 0;
-          reached += !isApart && reading.atNanos == now ? 1 : 0;
+          reached += isApart ? 0 : 1;
         }
         if (world.links().isCongested(host.name(), other.name())) {
           world.links().noteTrouble(host.name(), other.name(), RETURN_NANOS);
@@ -257,8 +265,10 @@ final class TrueHealth {
     long nanos =
         sinceNanos
             - RETURN_ROUND_TRIPS * world.links().longestRoundTripNanos(from.name(), to.name());
+    boolean isOut =
+        state(to).isKnownOutAt(nanos) && state(to).joiningAtNanos + DETECTION_NANOS < nanos;
     return state(from).outage.lastNanos + DETECTION_NANOS < nanos
-        && (state(to).isKnownOutAt(nanos) || state(from).cut(to.name()).isKnownAt(nanos));
+        && (isOut || state(from).cut(to.name()).isKnownAt(nanos));
   }
 
   /** Returns whether a node has had the time to fetch the metadata of another one, and has not. */
