@@ -115,8 +115,9 @@
     <test.junit>junit.jupiter.testmethod.order.default=org.junit.jupiter.api.MethodOrderer$MethodName</test.junit>
     <!-- Most tests are short, so compiling them with C2 costs more than it gives. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- Each growth of a small metaspace costs a full collection. -->
     <!-- The export lets the simulator pause a task in the middle: see Coroutine. -->
-    <test.jvm.arguments>-Xmx1g -XX:+UseSerialGC -ea --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-exports=java.base/jdk.internal.vm=ALL-UNNAMED</test.jvm.arguments>
+    <test.jvm.arguments>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -ea --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-exports=java.base/jdk.internal.vm=ALL-UNNAMED</test.jvm.arguments>
   </properties>
 
   <dependencyManagement>

@@ -16,8 +16,6 @@
   <properties>
     <!-- One cluster at a time: its nodes have time limits. -->
     <test.jvms>1</test.jvms>
-    <!-- The tests load many classes. Each growth of a small metaspace costs a full collection. -->
-    <test.jit>-XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m</test.jit>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
