@@ -176,7 +176,7 @@ final class FeedClients implements Actor {
     return newest;
   }
 
-  /** Returns some metadata, and those of each later ownership. */
+  /** Returns {@code first}, and then the last metadata of each ownership epoch since. */
   List<ClusterMetadata> ringsSince(ClusterMetadata first) {
     List<ClusterMetadata> all = new ArrayList<>(rings.tailMap(first.ownershipEpoch()).values());
     all.addFirst(first);

@@ -415,8 +415,8 @@ final class FeedConsumer {
 
   /**
    * Returns whether half of the replicas of some range may have gaps, in any ring since a cursor's
-   * last complete page (F6). Beyond the rings that the metadata keep, each node counts as a
-   * replica.
+   * last complete page (F6). If the cursor is older than all stored rings, a gap on any node
+   * counts.
    */
   private boolean lacksQuorum(Cursor of) {
     Set<UUID> suspects = suspects(of);

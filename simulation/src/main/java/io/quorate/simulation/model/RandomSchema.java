@@ -239,7 +239,7 @@ public final class RandomSchema {
       case ASCII, TEXT -> text;
       case BLOB -> JavaValues.encode(Scalar.TEXT, text.replace('x', '\0'));
       case BOOLEAN -> number > 0;
-      // It overflows only as the key of a map in a list, where the value tells the maps apart.
+      // Only keys of maps inside lists exceed a byte. Those maps still differ in their values.
       case TINYINT -> (byte) signed;
       case SMALLINT, INT, BIGINT, COUNTER, FLOAT, DOUBLE -> signed;
       case VARINT -> BigInteger.valueOf(signed).shiftLeft(70);

@@ -44,7 +44,7 @@ public final class ScriptFiles {
     return String.valueOf(file.getFileName());
   }
 
-  /** Fails unless a script has a line. Lines count from 1, and an empty script has one. */
+  /** Fails if a line, counted from 1, is beyond the end of a script. */
   public static void requireLine(Path file, int line) {
     // This charset accepts all bytes. The shell reports a wrong encoding, with its line.
     try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
