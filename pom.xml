@@ -107,6 +107,8 @@
     <test.coverage/>
     <!-- The JVM option for the directory of temporary files. ".ci/in-memory" sets it. -->
     <test.files/>
+    <!-- The JVM option for huge pages. "./test" sets it where the kernel offers them. -->
+    <test.pages/>
     <!-- The number of JVMs that run test classes side by side. -->
     <test.jvms>2</test.jvms>
     <!-- In this order most of the long test classes come first. So no JVM runs one alone at the end. -->
@@ -236,7 +238,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.arguments} ${test.jit} ${test.files} @{test.coverage}</argLine>
+            <argLine>${test.jvm.arguments} ${test.jit} ${test.pages} ${test.files} @{test.coverage}</argLine>
             <excludedGroups>${test.excluded}</excludedGroups>
             <forkCount>${test.jvms}</forkCount>
             <runOrder>${test.order}</runOrder>

@@ -39,6 +39,9 @@ final class GroupBuild {
     if (!group.equals("basic")) {
       command.command().add("-T1");
     }
+    String pages = offersHugePages() ? "-XX:+UseTransparentHugePages" : "";
+    command.command().add("-Dtest.pages=" + pages);
+    command.environment().putIfAbsent("MAVEN_OPTS", "-XX:+UseSerialGC -Xmn400m " + pages);
     command.command().addAll(options);
     Process maven = command.redirectErrorStream(true).start();
     try (PrintWriter out = new PrintWriter(Files.newBufferedWriter(log), true)) {
@@ -58,6 +61,14 @@ final class GroupBuild {
     errors.stream().skip(Math.max(0, errors.size() - MAX_ERROR_LINES)).forEach(IO::println);
     IO.println("FAILED: Maven has not completed the build; see " + log);
     return false;
+  }
+
+  /**
+   * Returns whether Linux gives huge pages on request. They spare each new JVM many page faults.
+   */
+  private static boolean offersHugePages() throws IOException {
+    Path setting = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+    return Files.isReadable(setting) && Files.readString(setting).contains("[madvise]");
   }
 
   private void follow(String line) {
