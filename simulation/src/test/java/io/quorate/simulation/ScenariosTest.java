@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.simulation.availability.AvailabilityChecker;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,10 +11,19 @@ import org.junit.jupiter.params.provider.EnumSource;
  * If this breaks, a cluster breaks a promise under faults. The soak runs further seeds of each
  * scenario, and the negative controls of its checkers.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class ScenariosTest {
+  private static final String LONG = "QUERIES|VIEWS|SEARCHES|WRITERS|BACKUPS|SWARM";
+
   @ParameterizedTest
-  @EnumSource
-  @Execution(ExecutionMode.CONCURRENT)
+  @EnumSource(names = LONG, mode = EnumSource.Mode.MATCH_ALL)
+  @Tag("ci")
+  void theFirstSeedOfALongScenarioPasses(Scenario scenario) {
+    theFirstSeedPasses(scenario);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = LONG, mode = EnumSource.Mode.MATCH_NONE)
   void theFirstSeedPasses(Scenario scenario) {
     ScenarioRuns.pass(scenario, 1, AvailabilityChecker.JUDGED_BESIDE_FAULTS);
   }

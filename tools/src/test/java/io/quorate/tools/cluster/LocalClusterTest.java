@@ -163,6 +163,7 @@ class LocalClusterTest {
   }
 
   @Test
+  @Tag("ci")
   void aPortInUsePreventsTheStart() throws Exception {
     assumeTrue(HAS_ADDRESSES, "needs more loopback addresses than 127.0.0.1");
     try (ServerSocket _ = taken("127.0.0.2")) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ class TransitionWatchTest {
 
   @ParameterizedTest
   @ValueSource(strings = {LEAVES, HAS_LEFT_AT_ONCE})
+  @Tag("ci")
   void aDecommissionAwaitsTheDrainAndFailsWhileTheArchiveIsLate(String begun) throws IOException {
     String[] states = {"NORMAL", "NORMAL", "DRAINING", "DECOMMISSIONED"};
     assertThat(decommission(begun, Alert.DISK_SPACE_LOW, states)).contains("it can be stopped");
