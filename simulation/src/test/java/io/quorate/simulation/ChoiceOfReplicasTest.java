@@ -118,6 +118,27 @@ class ChoiceOfReplicasTest {
     assertThat(millisOf(story, story.first, "SELECT v FROM k.t")).isLessThan(400);
   }
 
+  /** The second node is the relay for some rows. The last one is alone in a third data centre. */
+  @Test
+  void aSlowDatacenterDoesNotProlongTheWaitForTheRelayOfAnother() {
+    StoryCluster story =
+        new StoryCluster(
+                5,
+                nodes -> {
+                  nodes.hosts().subList(1, 4).forEach(it -> nodes.setDatacenter(it, "far"));
+                  nodes.setDatacenter(nodes.hosts().getLast(), "slow");
+                })
+            .withTable(5, "");
+    story.world.links().delay(story.last.name(), TimeUnit.MILLISECONDS.toNanos(200));
+    story.runFor(5);
+    story.cluster.hosts().get(1).crash();
+    for (int k = 0; k < 10; k++) {
+      assertThat(millisOf(story, story.first, "UPDATE k.t SET v = 1 WHERE k = " + k))
+          .as("write %d", k)
+          .isLessThan(150);
+    }
+  }
+
   /** Returns five replicas, of which three are in another data centre than the first node. */
   private static StoryCluster withOneNeighbour(int farNodes) {
     StoryCluster story =

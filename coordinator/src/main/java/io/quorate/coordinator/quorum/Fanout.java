@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Owned by the calling shard.
  */
-public final class Fanout extends TimeoutWheel.Entry {
+public final class Fanout {
   private final Replicas replicas;
   private final SharedRequest request;
   private final BooleanSupplier isAwaited;
@@ -54,7 +54,6 @@ public final class Fanout extends TimeoutWheel.Entry {
         Comparator.comparing((Target each) -> each.replica.datacenter())
             .thenComparing(each -> internode.peers().isCutOff(each.replica))
             .thenComparing(each -> internode.peers().isSick(each.replica)));
-    long writeNanos = 0;
     for (int first = 0, end = 1; first < targets.size(); end++) {
       if (end == targets.size()
           || end - first == Internode.MAX_RELAYED
@@ -64,22 +63,25 @@ public final class Fanout extends TimeoutWheel.Entry {
             group.stream().map(each -> each.replica.address()).toList(),
             request,
             group.stream().map(Target::answer).toList());
-        // The fastest replica sets the wait: a slow relay must not prolong it.
-        long leastNanos = Long.MAX_VALUE;
-        for (Target each : group) {
-          leastNanos = Math.min(leastNanos, usualNanos(each.replica));
+        if (targets.size() > 1 && isAwaited.getAsBoolean()) {
+          internode.timeouts().enter(new Repetition(group), overdueAtNanos(group));
         }
-        writeNanos = Math.max(writeNanos, leastNanos);
         first = end;
       }
     }
-    if (targets.size() > 1 && isAwaited.getAsBoolean()) {
-      long now = replicas.nowNanos();
-      long overdueNanos = 2 * writeNanos + Replicas.MIN_OVERDUE_NANOS;
-      internode
-          .timeouts()
-          .enter(this, now + Math.min(overdueNanos, (request.deadlineNanos() - now) / 2));
+  }
+
+  /**
+   * The fastest replica sets the wait. Neither a slow relay nor another data centre prolongs it.
+   */
+  private long overdueAtNanos(List<Target> group) {
+    long leastNanos = Long.MAX_VALUE;
+    for (Target each : group) {
+      leastNanos = Math.min(leastNanos, usualNanos(each.replica));
     }
+    long now = replicas.nowNanos();
+    long waitNanos = 2 * leastNanos + Replicas.MIN_OVERDUE_NANOS;
+    return now + Math.min(waitNanos, (request.deadlineNanos() - now) / 2);
   }
 
   private String datacenter(int index) {
@@ -91,11 +93,20 @@ public final class Fanout extends TimeoutWheel.Entry {
     return Math.max(internode.peers().writeNanos(node), internode.usualNanos(node, request.verb()));
   }
 
-  @Override
-  public void timedOut() {
-    for (Target each : targets) {
-      if (each.answer.isOpen() && isAwaited.getAsBoolean()) {
-        replicas.internode().repeat(request, each.answer);
+  /** Sends the request straight to the overdue replicas of one relay. */
+  private final class Repetition extends TimeoutWheel.Entry {
+    private final List<Target> group;
+
+    Repetition(List<Target> group) {
+      this.group = group;
+    }
+
+    @Override
+    public void timedOut() {
+      for (Target each : group) {
+        if (each.answer.isOpen() && isAwaited.getAsBoolean()) {
+          replicas.internode().repeat(request, each.answer);
+        }
       }
     }
   }
