@@ -183,11 +183,19 @@ final class NetworkFaults {
 
   void loseDistantWrites() {
     run.story.tell("writes stay in their data centre");
-    rules.add(sent ->
-        MessageTap.isWriteOrHint(sent.bytes)
-            && cluster.hosts().stream()
-                .filter(host -> host.name().equals(sent.toHost))
-                .anyMatch(to -> !cluster.datacenter(to).equals(cluster.datacenter(sent.from))));
+    rules.add(sent -> {
+      List<String> distant =
+          cluster.hosts().stream()
+              .filter(host -> !cluster.datacenter(host).equals(cluster.datacenter(sent.from)))
+              .map(SimulatedHost::name)
+              .toList();
+      boolean isLost = MessageTap.isWriteOrHint(sent.bytes) && distant.contains(sent.toHost);
+      if (isLost && !MessageTap.isHint(sent.bytes)) {
+        // The replicas behind a relay get no message, but their links are just as broken.
+        distant.forEach(host -> run.world.links().noteTrouble(sent.from.name(), host, 0));
+      }
+      return isLost;
+    });
   }
 
   void leaveBareQuorums(SimulatedHost victim, Randomness random) {
