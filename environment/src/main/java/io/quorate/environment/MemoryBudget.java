@@ -41,6 +41,11 @@ public final class MemoryBudget {
 
     private Account() {}
 
+    /** Opens another account of the same budget. */
+    public Account openSibling() {
+      return open();
+    }
+
     /** The most bytes that this account may hold now, including those that it holds already. */
     public long limitBytes() {
       return Math.max(0, totalBytes - usedBytes.get() + heldBytes.get()) / 2;

@@ -75,6 +75,7 @@ public final class Replicas {
   private final Hints hints;
   private final Predicate<UUID> liveness;
   private final MemoryBudget.Account memory;
+  private final MemoryBudget.Account repairMemory;
   private final ReplicaWaits waits = new ReplicaWaits(this);
   private final Predicate<NodeInfo> alive = this::isAlive;
   private final LongAdder mismatches = new LongAdder();
@@ -107,6 +108,7 @@ public final class Replicas {
     this.hints = hints;
     this.liveness = liveness;
     this.memory = memory;
+    this.repairMemory = memory.openSibling();
     ring.onMetadata(internode.tableEpochs()::follow);
   }
 
@@ -414,6 +416,11 @@ public final class Replicas {
   /** The memory for the rows that reads under way have from replicas. */
   public MemoryBudget.Account memory() {
     return memory;
+  }
+
+  /** The same for anti-entropy repair, whose large pages must not fill the account of clients. */
+  public MemoryBudget.Account repairMemory() {
+    return repairMemory;
   }
 
   /** Counts a read whose replicas differed. */

@@ -121,7 +121,8 @@ public final class RangeCoordination {
     this.metadata = metadata;
     this.read = read;
     this.context = context;
-    this.held = new MemoryHold(replicas.memory());
+    this.held =
+        new MemoryHold(repairs == Repairs.ALWAYS ? replicas.repairMemory() : replicas.memory());
     this.answer = answer.runningFirst(held::release);
     this.rowsLeft = read.rowLimit();
     this.reduces = read.reduction() != null;
