@@ -217,15 +217,54 @@ class VotersTest {
       List<SimulatedHost> hosts = rivals.hosts();
       for (SimulatedHost host : seed % 2 == 0 ? hosts : hosts.reversed()) {
         rivals.start(host);
-        other.runFor(TimeUnit.MILLISECONDS.toNanos(seed / 2 % 32 * 70));
+        other.runFor(TimeUnit.MILLISECONDS.toNanos(seed / 2 % 32 * 350));
       }
-      other.runUntil(() -> hosts.stream().allMatch(rivals::serves), TimeUnit.MINUTES.toNanos(1));
-      other.runFor(TimeUnit.SECONDS.toNanos(1));
-      assertThat(hosts)
-          .as("seed %d", seed)
-          .allMatch(rivals::serves)
-          .allMatch(host -> rivals.node(host).coordinator().metadata().members().size() == 3);
+      assertOneCluster(other, rivals);
     }
+  }
+
+  /** The first connection takes seconds if the seed is far away, or if the machine is busy. */
+  @Test
+  void aNodeThatIsItsOwnFirstVoterWaitsForALateSeed() {
+    SimulatedWorld other = new SimulatedWorld(1);
+    SimulatedCluster rivals = new SimulatedCluster(other, 2);
+    rivals.makeEachItsOwnVoter();
+    rivals.start(rivals.hosts().getFirst());
+    other.runFor(TimeUnit.SECONDS.toNanos(30));
+    other.links().cut(rivals.hosts().getFirst().name(), rivals.hosts().getLast().name());
+    rivals.start(rivals.hosts().getLast());
+    other.runFor(TimeUnit.SECONDS.toNanos(6));
+    other.links().heal();
+
+    assertOneCluster(other, rivals);
+  }
+
+  /** The second node has the lower address, so it would go first among undecided nodes. */
+  @Test
+  void aFirstVoterThatIsStillRecordingItsDecisionGoesFirst() {
+    SimulatedWorld other = new SimulatedWorld(1);
+    SimulatedCluster rivals = new SimulatedCluster(other, 2);
+    rivals.makeEachItsOwnVoter();
+    rivals.start(rivals.hosts().getLast());
+    other.runFor(TimeUnit.SECONDS.toNanos(1));
+    rivals.hosts().getLast().hangDisk(TimeUnit.SECONDS.toNanos(30));
+    other.runFor(TimeUnit.SECONDS.toNanos(12));
+    rivals.start(rivals.hosts().getFirst());
+    other.runFor(TimeUnit.SECONDS.toNanos(1));
+    rivals.hosts().getFirst().hangDisk(TimeUnit.SECONDS.toNanos(17));
+
+    assertOneCluster(other, rivals);
+  }
+
+  private static void assertOneCluster(SimulatedWorld world, SimulatedCluster cluster) {
+    List<SimulatedHost> hosts = cluster.hosts();
+    world.runUntil(() -> hosts.stream().allMatch(cluster::serves), TimeUnit.MINUTES.toNanos(1));
+    world.runFor(TimeUnit.SECONDS.toNanos(1));
+    assertThat(hosts)
+        .as("seed %d", world.seed())
+        .allMatch(cluster::serves)
+        .extracting(host -> cluster.node(host).coordinator().metadata().members().size())
+        .containsOnly(hosts.size());
   }
 
   /** To the other members, a node at the address of a dead voter is that voter. */

@@ -66,6 +66,8 @@ public final class MetadataRecovery {
   /** Open polls by question ID. */
   private final Map<Long, Poll> polls = new TreeMap<>();
 
+  private boolean isSilent;
+
   /** One question that is sent to several nodes. */
   private final class Poll {
     final long question = environment.random().nextLong();
@@ -163,7 +165,18 @@ public final class MetadataRecovery {
     }
   }
 
+  /**
+   * Stops or resumes the answers. A node that has decided to form the ring alone gives none until
+   * it may vote, because a rival would take it for undecided. Called on the shard.
+   */
+  void setSilent(boolean isSilent) {
+    this.isSilent = isSilent;
+  }
+
   private void handle(PeerId from, RecoveryMessage message) {
+    if (isSilent && message.body() instanceof RecoveryMessage.Ask) {
+      return;
+    }
     switch (message.body()) {
       case RecoveryMessage.Ask ask ->
           raft.evidence(evidence ->

@@ -45,6 +45,12 @@ final class RingBootstrap {
    */
   private static final long LISTEN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /**
+   * The same for a node with other seeds. They may have formed the ring without knowing of it, and
+   * a first connection can take seconds. It cannot wait for them: they may start only after it.
+   */
+  private static final long LISTEN_TO_SEEDS_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /** A node that seems silent may be far away, so some questions stay open for this long. */
@@ -62,6 +68,7 @@ final class RingBootstrap {
   private final Supplier<Set<PeerId>> liveMembers;
   private final Runnable founded;
   private final Backoff backoff;
+  private final long listenNanos;
   private int rounds;
   private boolean isDecided;
 
@@ -89,6 +96,9 @@ final class RingBootstrap {
     this.liveMembers = liveMembers;
     this.founded = founded;
     this.backoff = Backoff.afterRefusal(core.environment().random());
+    boolean isOnlySeed =
+        core.config().seeds().stream().map(RaftNames::ofAddress).allMatch(self::equals);
+    this.listenNanos = isOnlySeed ? LISTEN_NANOS : LISTEN_TO_SEEDS_NANOS;
   }
 
   /**
@@ -102,7 +112,7 @@ final class RingBootstrap {
   /** Asks the other nodes until there is a decision. */
   void start() {
     if (others.isEmpty()) {
-      shard.schedule(LISTEN_NANOS, this::ask);
+      shard.schedule(listenNanos, this::ask);
     } else {
       ask();
     }
@@ -148,6 +158,7 @@ final class RingBootstrap {
     missing = silent;
     if (silent.isEmpty()) {
       isDecided = true;
+      recovery.setSilent(others.isEmpty());
       founded.run();
     }
   }

@@ -162,6 +162,7 @@ public final class VotingRight {
               .run(() -> {
                 isEligible = true;
                 updateVote();
+                recovery.setSilent(false);
               }));
     }
   }
