@@ -63,7 +63,7 @@ public final class Fanout {
             group.stream().map(each -> each.replica.address()).toList(),
             request,
             group.stream().map(Target::answer).toList());
-        if (targets.size() > 1 && isAwaited.getAsBoolean()) {
+        if (group.size() > 1 && isAwaited.getAsBoolean()) {
           internode.timeouts().enter(new Repetition(group), overdueAtNanos(group));
         }
         first = end;
