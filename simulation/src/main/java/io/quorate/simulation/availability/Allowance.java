@@ -406,12 +406,13 @@ final class Allowance {
 
   private boolean hasFirstEpochs(SimulatedHost host) {
     long epoch = request.metadata.getOrDefault(host, ClusterMetadata.EMPTY).epoch();
-    // An increment or a serial request is planned again by its leader. For a feed, each node
+    // An increment or a serial request is planned again by its leader. For a feed, each near node
     // checks the coordinator.
-    boolean hasLeader = request.kind.isSerial() || request.kind == Kind.INCREMENT;
     return epoch >= health.firstEpoch(coordinator)
-        && (!(hasLeader || request.kind == Kind.FEED)
-            || present.keySet().stream().allMatch(each -> epoch >= health.firstEpoch(each)));
+        && metadata.members().stream()
+            .filter(node ->
+                request.kind == Kind.FEED ? isNear(node) : request.hasAskedToLead(node.hostId()))
+            .allMatch(node -> epoch >= health.firstEpoch(health.host(node)));
   }
 
   private boolean agrees(@Nullable ClusterMetadata other, TableMetadata table) {

@@ -148,10 +148,11 @@ final class TrueHealth {
         state.outage.forgottenNanos = now + RETURN_NANOS;
       }
       state.outage.note(process == null || host.pausedUntilNanos() > now, now);
-      if (host.isUp() && cluster.state(host) == NodeState.JOINING) {
+      state.halfAlive.note(isHalfAlive.test(host), now);
+      boolean isRunning = host.isUp() && host.pausedUntilNanos() <= now && !state.halfAlive.lasts;
+      if (isRunning && cluster.state(host) == NodeState.JOINING) {
         state.joiningAtNanos = now;
       }
-      state.halfAlive.note(isHalfAlive.test(host), now);
       state.stepNanos.put(
           isDamaged.test(host) || state.halfAlive.lasts
               ? NEVER

@@ -130,6 +130,12 @@ final class WatchedRequest {
     return leaders.contains(new Leader(new NamedPartition(table.id(), token), hostId));
   }
 
+  /** Returns whether a node was asked to lead any partition of this request. */
+  boolean hasAskedToLead(UUID hostId) {
+    return rows.stream()
+        .anyMatch(each -> hasAskedToLead(each.table(), each.tokens.first(), hostId));
+  }
+
   boolean hasEnded() {
     return endNanos != Long.MAX_VALUE;
   }
