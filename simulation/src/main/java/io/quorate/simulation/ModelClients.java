@@ -102,7 +102,7 @@ abstract class ModelClients implements Actor {
     if (!writing.containsKey(key)) {
       ModelWrite write = changeModel(key);
       writing.put(key, write);
-      reads.forEach(read -> read.changing.addAll(write.rows()));
+      reads.forEach(read -> read.meet(write));
       write(key, write.cql());
     } else {
       later(100 * run.crowd(), this::write);
@@ -210,10 +210,15 @@ abstract class ModelClients implements Actor {
     /** Checks a page, which is part of the answer already. Returns whether another page follows. */
     abstract boolean continuesAfter(Response.Rows page);
 
+    /** Notes an unfinished write. The model has had no later write of its partition. */
+    void meet(ModelWrite write) {
+      changing.addAll(write.rows());
+    }
+
     /** Reads and checks all pages. {@code ended} receives whether all have come. */
     void start(Consumer<Boolean> ended) {
       then = ended;
-      writing.values().forEach(write -> changing.addAll(write.rows()));
+      writing.values().forEach(this::meet);
       reads.add(this);
       nextPage();
     }

@@ -8,7 +8,10 @@ import io.quorate.simulation.model.ModelWrite;
 import io.quorate.simulation.model.TableModel;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -38,6 +41,9 @@ final class SearchClients extends ModelClients {
 
   /** The rows by {@code k * ROWS + c}. */
   private final TreeMap<Integer, Row> model = new TreeMap<>();
+
+  /** Each row before its last write, by its key. */
+  private final Map<List<Integer>, Row> previous = new HashMap<>();
 
   SearchClients(Simulation run) {
     super(run, "searches", PARTITIONS);
@@ -102,6 +108,7 @@ final class SearchClients extends ModelClients {
     // The two columns are often written apart, so that no replica has both newest values.
     List<Float> v = kind < 7 ? null : kind < 14 ? old.v() : vector();
     Integer tag = kind >= 7 && kind < 24 ? Integer.valueOf(tag()) : old.tag();
+    previous.put(old.key(), old);
     model.put(position, new Row(k, c, v, tag));
     String values =
         kind < 7 || kind >= 24
@@ -113,6 +120,7 @@ final class SearchClients extends ModelClients {
   private ModelWrite delete(int first, int end, String where) {
     Collection<Row> rows = model.subMap(first, end).values();
     List<List<Integer>> keys = rows.stream().map(Row::key).toList();
+    rows.forEach(row -> previous.put(row.key(), row));
     rows.clear();
     return new ModelWrite("DELETE FROM " + TABLE + where, keys);
   }
@@ -137,6 +145,7 @@ final class SearchClients extends ModelClients {
     private final int pageSize = random.nextInt(3) > 0 ? 500 : 1 + limit / 3;
     private final boolean isExact = random.nextInt(8) == 0;
     private final List<String> conditions = new ArrayList<>();
+    private final List<Row> replaced = new ArrayList<>();
     private Predicate<Row> matches = row -> row.v() != null;
 
     Search() {
@@ -159,6 +168,12 @@ final class SearchClients extends ModelClients {
     private void restrict(String cql, Predicate<Row> test) {
       conditions.add(cql);
       matches = matches.and(test);
+    }
+
+    @Override
+    void meet(ModelWrite write) {
+      super.meet(write);
+      write.rows().forEach(key -> replaced.add(Objects.requireNonNull(previous.get(key))));
     }
 
     @Override
@@ -185,7 +200,7 @@ final class SearchClients extends ModelClients {
         return true;
       }
       ModelSearch search =
-          new ModelSearch(query, matches, limit, isExact, model.values(), changing);
+          new ModelSearch(query, matches, limit, pageSize, isExact, model.values(), replaced);
       List<Row> rows = answer.stream().map(Row::parse).toList();
       String mistake =
           page.rowCount() > pageSize || pagingState != null

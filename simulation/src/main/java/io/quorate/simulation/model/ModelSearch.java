@@ -4,8 +4,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,15 +15,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param matches the filter, which accepts only rows with a vector
  * @param table all rows at the end of the search
- * @param changing the keys of the rows that were written during the search
+ * @param replaced the old row of each write during the search. A new row was empty before
  */
 public record ModelSearch(
     List<Float> query,
     Predicate<Row> matches,
     int limit,
+    int pageSize,
     boolean isExact,
     Collection<Row> table,
-    Set<List<Integer>> changing) {
+    Collection<Row> replaced) {
 
   public record Row(int k, int c, @Nullable List<Float> v, @Nullable Integer tag) {
     /** Parses a line with k, c, tag and v, such as {@code 1 | 2 | null | [3.0, 4.0]}. */
@@ -51,6 +52,10 @@ public record ModelSearch(
       return "a row that does not match, or too many rows";
     } else if (!answer.stream().distinct().sorted(order()).toList().equals(answer)) {
       return "a wrong order, or a row twice";
+    } else if (answer.stream()
+        .gather(Gatherers.windowFixed(pageSize))
+        .anyMatch(ModelSearch::repeatsKey)) {
+      return "a key twice in one page";
     } else if (!answer.stream().filter(this::isSettled).allMatch(table::contains)) {
       return "a row that does not exist";
     } else if (answer.size() < limit
@@ -58,6 +63,10 @@ public record ModelSearch(
       return "too few rows";
     }
     return isExact && nearerRows(answer) > 0 ? "not the nearest rows" : null;
+  }
+
+  private static boolean repeatsKey(List<Row> page) {
+    return page.stream().map(Row::key).distinct().count() < page.size();
   }
 
   /**
@@ -68,7 +77,16 @@ public record ModelSearch(
     return !isExact
         && earlierRows > 0
         && order().compare(row, answer.get(earlierRows - 1)) < 0
-        && answer.size() + changing.size() >= limit;
+        && answer.size() + changingMatches() >= limit;
+  }
+
+  /** Counts the written rows that have matched at some time during the search. */
+  private long changingMatches() {
+    return Stream.concat(replaced.stream(), table.stream().filter(row -> !isSettled(row)))
+        .filter(matches)
+        .map(Row::key)
+        .distinct()
+        .count();
   }
 
   /** Counts the missed rows that are nearer than the last row of an answer. */
@@ -82,7 +100,7 @@ public record ModelSearch(
   }
 
   private boolean isSettled(Row row) {
-    return !changing.contains(row.key());
+    return replaced.stream().noneMatch(old -> old.key().equals(row.key()));
   }
 
   private Comparator<Row> order() {

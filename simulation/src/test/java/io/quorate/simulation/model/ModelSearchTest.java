@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.simulation.model.ModelSearch.Row;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, an unfinished write hides the wrong answer of a vector search. */
@@ -15,10 +14,31 @@ class ModelSearchTest {
   private static final Row CHANGING = Row.parse("2 | 1 | 1 | [4.0]");
 
   private static String mistake(int limit, int earlierRows, Row... answer) {
-    List<Row> table = List.of(NEAR, MIDDLE, FAR, CHANGING);
+    return search(limit, 9, CHANGING, CHANGING).mistake(List.of(answer), earlierRows);
+  }
+
+  /** Returns a search during which one row is written. */
+  private static ModelSearch search(int limit, int pageSize, Row before, Row after) {
+    List<Row> table = List.of(NEAR, MIDDLE, FAR, after);
     return new ModelSearch(
-            List.of(0f), row -> row.tag() == 1, limit, false, table, Set.of(CHANGING.key()))
-        .mistake(List.of(answer), earlierRows);
+        List.of(0f), row -> row.tag() == 1, limit, pageSize, false, table, List.of(before));
+  }
+
+  @Test
+  void aMovedRowMayComeTwiceOnlyInTwoPages() {
+    Row before = Row.parse("2 | 1 | 1 | [0.0]");
+    List<Row> answer = List.of(before, CHANGING);
+    assertThat(search(2, 1, before, CHANGING).mistake(answer, 1)).isNull();
+    assertThat(search(2, 2, before, CHANGING).mistake(answer, 0)).contains("twice in one page");
+  }
+
+  @Test
+  void aRowThatNeverMatchesExcusesNoShortAnswer() {
+    Row other = Row.parse("2 | 1 | 0 | [4.0]");
+    List<Row> answer = List.of(MIDDLE, FAR);
+    assertThat(search(3, 1, CHANGING, other).mistake(answer, 1)).isNull();
+    assertThat(search(3, 1, other, CHANGING).mistake(answer, 1)).isNull();
+    assertThat(search(3, 1, other, other).mistake(answer, 1)).contains("too few");
   }
 
   @Test
