@@ -5,6 +5,7 @@ import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.model.ModelQuery;
 import io.quorate.simulation.model.ModelWrite;
 import io.quorate.simulation.model.RandomQuery;
@@ -149,6 +150,10 @@ final class QueryClients<S extends ModelQuery.Searched> extends ModelClients {
       if (page.rowCount() > pageSize || ++pages > MAX_PAGES) {
         story.violate("bad pages: " + this + " has " + page.rowCount() + " rows in page " + pages);
         return false;
+      }
+      String mistakeInPage = query.mistakeInPage(CqlClient.lines(page));
+      if (mistakeInPage != null) {
+        story.violate("wrong answer: " + this + " " + mistakeInPage);
       }
       if (pagingState == null) {
         String mistake = query.mistake(answer, model.scan(), changing);

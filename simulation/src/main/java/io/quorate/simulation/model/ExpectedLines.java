@@ -33,6 +33,17 @@ record ExpectedLines(
     return key.subList(0, Math.min(key.size(), mostColumns));
   }
 
+  /** Returns null if all lines of a page match, and no two have the same key. */
+  static @Nullable String mistakeInPage(
+      List<String> page, Predicate<String> matches, Function<String, Object> key) {
+    if (!page.stream().allMatch(matches)) {
+      return "returned a row that does not match: " + page;
+    }
+    return page.stream().map(key).distinct().count() < page.size()
+        ? "returned a key twice in one page: " + page
+        : null;
+  }
+
   /** Returns null if an answer is right, and otherwise the difference. */
   @Nullable String mistake(List<String> answer) {
     return allows(answer) ? null : "returned " + answer + " instead of " + settled;

@@ -19,6 +19,12 @@ public interface ModelQuery {
   @Nullable String mistake(
       List<String> answer, List<TableModel.Row> scan, Set<List<Integer>> changing);
 
+  /**
+   * Checks the rules that no write excuses: the rows of a page match, and have distinct keys.
+   * Returns null if the page is right. A line may show too few columns for these checks.
+   */
+  @Nullable String mistakeInPage(List<String> page);
+
   /** Returns the names under which a checked answer is counted. */
   List<String> kinds();
 

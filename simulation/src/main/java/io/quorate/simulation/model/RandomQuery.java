@@ -199,7 +199,7 @@ public final class RandomQuery implements ModelQuery {
                 || (readsStatic() && changing.contains(List.of(key.getFirst())));
     Map<List<Integer>, List<Row>> groups = new LinkedHashMap<>();
     for (Row row : scan) {
-      if (conditions.stream().allMatch(condition -> condition.test().test(row))) {
+      if (matches(row)) {
         groups.computeIfAbsent(group(row.key()), group -> new ArrayList<>()).add(row);
       }
     }
@@ -211,6 +211,23 @@ public final class RandomQuery implements ModelQuery {
             partitionLimit,
             limit)
         .mistake(answer);
+  }
+
+  @Override
+  public @Nullable String mistakeInPage(List<String> page) {
+    return switch (shape) {
+      case ROWS -> ExpectedLines.mistakeInPage(page, line -> matches(Row.parse(line)), this::key);
+      case JSON ->
+          ExpectedLines.mistakeInPage(
+              page, line -> matches(Row.parse(line.replaceAll("^\\{|\"[a-z]+\":", ""))), this::key);
+      case GROUPS_BY_PARTITION, GROUPS_BY_CLUSTERING ->
+          ExpectedLines.mistakeInPage(page, _ -> true, line -> group(key(line)));
+      case KEYS, ELEMENTS -> null;
+    };
+  }
+
+  private boolean matches(Row row) {
+    return conditions.stream().allMatch(condition -> condition.test().test(row));
   }
 
   private boolean selectsAll() {

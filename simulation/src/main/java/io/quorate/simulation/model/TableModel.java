@@ -12,6 +12,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -57,6 +59,38 @@ public final class TableModel {
       @Nullable String w,
       SortedSet<Integer> tags,
       SortedMap<Integer, Integer> m) {
+    private static final Pattern VALUE = Pattern.compile("\\[.*?]|\\{.*?}|\\w+");
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
+
+    /**
+     * Parses a line with all components, such as {@code 5 | 2 | 0 | null | 1 | b | [1] | {0=2}}.
+     */
+    static Row parse(String line) {
+      List<String> values = VALUE.matcher(line).results().map(MatchResult::group).toList();
+      List<Integer> entries = numbers(values.get(7));
+      SortedMap<Integer, Integer> m = new TreeMap<>();
+      for (int i = 0; i < entries.size(); i += 2) {
+        m.put(entries.get(i), entries.get(i + 1));
+      }
+      return new Row(
+          Integer.parseInt(values.get(0)),
+          number(values.get(1)),
+          number(values.get(2)),
+          number(values.get(3)),
+          number(values.get(4)),
+          values.get(5).equals("null") ? null : values.get(5),
+          new TreeSet<>(numbers(values.get(6))),
+          m);
+    }
+
+    private static @Nullable Integer number(String value) {
+      return value.equals("null") ? null : Integer.valueOf(value);
+    }
+
+    private static List<Integer> numbers(String value) {
+      return NUMBER.matcher(value).results().map(each -> Integer.valueOf(each.group())).toList();
+    }
+
     List<Integer> key() {
       return c == null || d == null ? List.of(k) : List.of(k, c, d);
     }

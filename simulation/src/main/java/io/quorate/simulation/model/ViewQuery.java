@@ -238,6 +238,23 @@ public final class ViewQuery implements ModelQuery {
         .mistake(answer);
   }
 
+  @Override
+  public @Nullable String mistakeInPage(List<String> page) {
+    return isGrouped
+        ? null
+        : ExpectedLines.mistakeInPage(page, line -> matches(row(line)), this::keyInTable);
+  }
+
+  private boolean matches(Row row) {
+    return view.has(row) && tests.stream().allMatch(test -> test.test(row));
+  }
+
+  /** Parses a line. It has the view's partition key after k, and no static value after d. */
+  private static Row row(String line) {
+    String[] values = line.split("\\|", 5);
+    return Row.parse(String.join("|", values[0], values[2], values[3], "null", values[4]));
+  }
+
   /** Returns the primary key of a row, or the partition key of a group. */
   private List<Integer> keyInTable(String line) {
     return (isGrouped ? Stream.of(0) : Stream.of(0, 2, 3))
@@ -260,7 +277,7 @@ public final class ViewQuery implements ModelQuery {
     }
     Map<List<Integer>, List<Row>> groups = new LinkedHashMap<>();
     scan.stream()
-        .filter(row -> view.has(row) && tests.stream().allMatch(test -> test.test(row)))
+        .filter(this::matches)
         .sorted(order)
         .forEach(row ->
             groups

@@ -54,6 +54,37 @@ class ModelQueryTest {
   }
 
   @Test
+  void noWriteExcusesAWrongPageOfATable() {
+    Supplier<ModelQuery> queries = () -> new RandomQuery(random, List.of());
+    String end = "tags, m FROM queries.t WHERE m[0] = 2 ALLOW FILTERING";
+    checksItsPages(
+        endingWith("SELECT k, c, d, s, v, w, " + end, queries),
+        "5 | 2 | 0 | null | %d | b | [0, 1] | {0=%d, 1=1}");
+    checksItsPages(
+        endingWith("JSON k, c, d, s, v, w, " + end, queries),
+        """
+        {"k": 5, "c": 2, "d": 0, "s": null, "v": %d, "w": "b", "tags": null, "m": {"0": %d}}\
+        """);
+  }
+
+  @Test
+  void noWriteExcusesAWrongPageOfAView() {
+    checksItsPages(
+        endingWith(
+            "m FROM views.BY_V WHERE tags CONTAINS 2 ALLOW FILTERING",
+            () -> new ViewQuery(random, List.of())),
+        "5 | %1$d | 2 | 0 | %1$d | b | [%2$d] | null");
+  }
+
+  /** The format of the line takes v, and then a value that matches only if it is 2. */
+  private static void checksItsPages(ModelQuery query, String line) {
+    assertThat(query.mistakeInPage(List.of(line.formatted(0, 2)))).isNull();
+    assertThat(query.mistakeInPage(List.of(line.formatted(0, 1)))).contains("does not match");
+    assertThat(query.mistakeInPage(List.of(line.formatted(0, 2), line.formatted(1, 2))))
+        .contains("twice");
+  }
+
+  @Test
   void aChangingRowCountsTowardsTheLimitOfItsPartition() {
     ExpectedLines expected =
         new ExpectedLines(List.of("a2", "b1"), "a1"::equals, line -> line.charAt(0), 1, 9);
