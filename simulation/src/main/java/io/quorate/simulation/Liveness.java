@@ -211,6 +211,7 @@ final class Liveness {
       if (table != null
           && work.what()
               .matches("(repair rounds are paused|compaction is paused|flushes omit).*")) {
+        // No run stops a node in an orderly way, so each start but the first follows a crash.
         if (starts.getOrDefault(host.name(), 0) <= CRASHES_BEFORE_PAUSE) {
           run.story.violate("paused without crashes: " + host.name() + ", " + work.what());
         }

@@ -80,6 +80,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             UndoMistakes.ALL,
             AvailabilityMistakes.ALL,
             ExcusesTest.mistakes(),
+            RareViolationsTest.mistakes(),
             RareCasesTest.mistakes(),
             LostFilesTest.mistakes(),
             AddressMistakes.ALL,
