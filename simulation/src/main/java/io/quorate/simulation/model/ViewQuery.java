@@ -242,7 +242,12 @@ public final class ViewQuery implements ModelQuery {
   public @Nullable String mistakeInPage(List<String> page) {
     return isGrouped
         ? null
-        : ExpectedLines.mistakeInPage(page, line -> matches(row(line)), this::keyInTable);
+        : ExpectedLines.mistakeInPage(page, line -> matches(row(line)), this::keyInView);
+  }
+
+  /** A row that moves during a read may come at both places, but at each only once (K6v). */
+  private List<Integer> keyInView(String line) {
+    return view.key.stream().map(column -> column.number(row(line))).toList();
   }
 
   private boolean matches(Row row) {

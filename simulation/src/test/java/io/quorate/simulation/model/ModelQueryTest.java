@@ -73,10 +73,13 @@ class ModelQueryTest {
         endingWith(
             "m FROM views.BY_V WHERE tags CONTAINS 2 ALLOW FILTERING",
             () -> new ViewQuery(random, List.of())),
-        "5 | %1$d | 2 | 0 | %1$d | b | [%2$d] | null");
+        "5 | 1 | 2 | 0 | 1 | b | [%2$d] | {0=%1$d}");
   }
 
-  /** The format of the line takes v, and then a value that matches only if it is 2. */
+  /**
+   * The format of the line takes a value outside the key, and then a value that matches only if it
+   * is 2.
+   */
   private static void checksItsPages(ModelQuery query, String line) {
     assertThat(query.mistakeInPage(List.of(line.formatted(0, 2)))).isNull();
     assertThat(query.mistakeInPage(List.of(line.formatted(0, 1)))).contains("does not match");
