@@ -77,7 +77,11 @@ public final class Simulation {
     liveness = new Liveness(this);
     availability =
         new AvailabilityChecker(
-            cluster, faults.disks::lacksRows, faults.halfAlive::is, faults.network::isRaftSilent);
+            cluster,
+            faults.disks::lacksRows,
+            faults.disks::hasDamagedFeed,
+            faults.halfAlive::is,
+            faults.network::isRaftSilent);
   }
 
   /**

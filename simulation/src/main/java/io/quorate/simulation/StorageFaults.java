@@ -210,11 +210,10 @@ final class StorageFaults {
 
   /** Returns whether a node has a damaged file, or has yet to restore the rows of one. */
   boolean lacksRows(SimulatedHost host) {
-    return hasDamagedFeed(host)
-        || (flipped.containsKey(host)
-            && (isDamaged(host)
-                || !cluster.serves(host)
-                || !cluster.node(host).engine().repairState().damagedTokens().isEmpty()));
+    return flipped.containsKey(host)
+        && (isDamaged(host)
+            || !cluster.serves(host)
+            || !cluster.node(host).engine().repairState().damagedTokens().isEmpty());
   }
 
   /** Returns whether all nodes serve, and none knows of damage. */

@@ -29,7 +29,7 @@ class ExcusesTest {
     cluster.stretchTimeLimits(10); // so that no request turns to a second leader
     cluster.filterMessaging(
         (_, real) -> new MessageTap(real, (_, message) -> MessageTap.isToProposer(message)));
-    var checker = new AvailabilityChecker(cluster, _ -> false, _ -> false, () -> false);
+    var checker = new AvailabilityChecker(cluster, _ -> false, _ -> false, _ -> false, () -> false);
     TransactionClients clients = clientsOfFirstNode(cluster);
     cluster.startAll();
     clients.execute("CREATE KEYSPACE ks" + RaceCluster.replication(3), ConsistencyLevel.ONE);

@@ -385,6 +385,9 @@ final class Allowance {
   }
 
   private long stepNanos(SimulatedHost from, SimulatedHost to) {
+    if (request.kind == Kind.FEED && health.hasDamagedFeed(to)) {
+      return NEVER;
+    }
     // Like a write, a causal read and the repair of a read wait for the commit log.
     return !readsOneReplica(request) && health.isBehind(to, sinceNanos)
         ? NEVER

@@ -86,17 +86,19 @@ public final class AvailabilityChecker implements RequestWatch {
   /**
    * @param cluster its nodes must not have started yet
    * @param isDamaged tells whether a host has a damaged file, or has yet to restore its rows
+   * @param hasDamagedFeed tells the same for its change feed, which no other request needs
    * @param isRaftSilent tells whether a fault keeps nodes from exchanging their metadata
    */
   public AvailabilityChecker(
       SimulatedCluster cluster,
       Predicate<SimulatedHost> isDamaged,
+      Predicate<SimulatedHost> hasDamagedFeed,
       Predicate<SimulatedHost> isHalfAlive,
       BooleanSupplier isRaftSilent) {
     this.cluster = cluster;
     this.world = cluster.world();
     this.story = cluster.story();
-    this.health = new TrueHealth(cluster, isDamaged, isHalfAlive, isRaftSilent);
+    this.health = new TrueHealth(cluster, isDamaged, hasDamagedFeed, isHalfAlive, isRaftSilent);
     cluster.filterMessaging((host, real) ->
         new MessageTap(
             real,

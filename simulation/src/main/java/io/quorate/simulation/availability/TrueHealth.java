@@ -51,6 +51,7 @@ final class TrueHealth {
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
   private final Predicate<SimulatedHost> isDamaged;
+  private final Predicate<SimulatedHost> hasDamagedFeed;
   private final Predicate<SimulatedHost> isHalfAlive;
   private final BooleanSupplier isRaftSilent;
   private final Map<String, HostState> states = new LinkedHashMap<>();
@@ -123,12 +124,14 @@ final class TrueHealth {
   TrueHealth(
       SimulatedCluster cluster,
       Predicate<SimulatedHost> isDamaged,
+      Predicate<SimulatedHost> hasDamagedFeed,
       Predicate<SimulatedHost> isHalfAlive,
       BooleanSupplier isRaftSilent) {
     this.isRaftSilent = isRaftSilent;
     this.cluster = cluster;
     this.world = cluster.world();
     this.isDamaged = isDamaged;
+    this.hasDamagedFeed = hasDamagedFeed;
     this.isHalfAlive = isHalfAlive;
   }
 
@@ -212,6 +215,10 @@ final class TrueHealth {
 
   private HostState state(SimulatedHost host) {
     return states.computeIfAbsent(host.name(), _ -> new HostState(host));
+  }
+
+  boolean hasDamagedFeed(SimulatedHost host) {
+    return hasDamagedFeed.test(host);
   }
 
   SimulatedHost host(NodeInfo node) {
