@@ -11,8 +11,8 @@ public enum Exemption {
   METADATA(
       "A replica counts only if it agrees with the coordinator on the table, the owners, the feeds"
           + " and the state of transactions. It must have the epoch of the last start or installed"
-          + " snapshot of the coordinator, the leader and a feed's local nodes, and not have fenced"
-          + " the coordinator's present one (C5b). Connected nodes have 6 s to agree",
+          + " snapshot of the coordinator, the leading replica and a feed's local nodes, and not"
+          + " have fenced the coordinator's present one (C5b). Connected nodes have 6 s to agree",
       "Otherwise two quorums might not overlap, or a write might bring a purged row back. A store"
           + " that kept the history of each table could narrow this rule, but not drop it"),
   LEADER(
