@@ -40,6 +40,7 @@ class DescribeReplayTest {
 
   @ParameterizedTest
   @MethodSource("words")
+  @Tag("soak")
   void eachWordCanBeAName(String word) {
     Cql cql = new Cql();
     run(

@@ -21,6 +21,7 @@ class ReducedScansTest {
   private final Random random = new Random(51);
 
   @Test
+  @Tag("ci")
   void reducedRowsGiveTheSameAnswers() {
     for (String statics : List.of("s int", "s int static")) {
       fillWithAllKindsOfRows(statics);

@@ -66,6 +66,7 @@ class RandomRoundsTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @Tag("seeded")
+  @Tag("ci")
   void noHorizonPassesItsProofAndAllHoldsEnd(long seed) {
     random = Seeds.random(seed);
     LongStream.range(0, 25).forEach(i -> proofs.put(i * TOKENS / 25, new Proof()));

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a role keeps a right that it has lost, or loses one in a restart. */
@@ -75,6 +76,7 @@ class RolesTest {
 
   /** Each role of a chain inherits from all earlier ones, so their accesses add up to a square. */
   @Test
+  @Tag("soak")
   void theRememberedAccessesAreBounded() {
     Roles roles = Roles.NONE.with(ANNA, 1);
     for (int i = 0; i < 1_000; i++) {

@@ -23,6 +23,7 @@ class ShardBalanceTest {
   private static final int SAMPLES = 8;
 
   @Test
+  @Tag("ci")
   void theFullestShardHasAtMostAQuarterMoreRowsThanTheMean() {
     check(3, 6, 24);
   }

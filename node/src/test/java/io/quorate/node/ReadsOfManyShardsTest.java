@@ -7,6 +7,7 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a scan or a search costs more on a large server than on a small one. */
@@ -23,6 +24,7 @@ class ReadsOfManyShardsTest {
           "SELECT k FROM t ORDER BY v ANN OF [3, 1] LIMIT 3");
 
   @Test
+  @Tag("ci")
   void scansAndSearchesReadAsManyBlocksWith64ShardsAsWith2() {
     SimulatedNode small = filled(2);
     SimulatedNode large = filled(64);

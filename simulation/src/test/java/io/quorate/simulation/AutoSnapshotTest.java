@@ -88,6 +88,7 @@ class AutoSnapshotTest {
   }
 
   @Test
+  @Tag("soak")
   void aRestoreNeedsNoRoomForACopy() {
     start(2, 1, "");
     story.run("ALTER TABLE k.t ADD old int");
@@ -101,6 +102,7 @@ class AutoSnapshotTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("soak")
   void aStartOnAFullDiskKeepsTheSnapshotThatIsBeingRestored(boolean canReadItsName) {
     start(3, 1, "");
     story.run("DROP TABLE k.t");

@@ -35,6 +35,7 @@ class AvailabilityCheckerTest {
 
   /** The negative control: the checker does not know that these messages are lost. */
   @Test
+  @Tag("ci")
   void aWaitWithoutAFaultIsAViolation() {
     Verdict verdict =
         Simulation.run(

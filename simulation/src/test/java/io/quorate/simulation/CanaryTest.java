@@ -47,6 +47,7 @@ class CanaryTest {
   }
 
   @Test
+  @Tag("soak")
   void aClusterOfAnySizeIsTested() {
     for (int nodes : List.of(1, 2, 5)) {
       SimulatedCluster cluster = start(nodes, nodes);

@@ -15,6 +15,7 @@ import io.quorate.simulation.availability.AvailabilityChecker;
 import io.quorate.simulation.cluster.MessageTap;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -76,6 +77,7 @@ class ExcusesTest {
   }
 
   @Test
+  @Tag("soak")
   void aMissingAccountIsNoEmptyAccount() {
     assertThat(violationsAfter(Workload.BANK, "DELETE FROM bank.savings WHERE k = 0"))
         .containsExactly("an account of the bank is missing");

@@ -29,6 +29,7 @@ class FeedSimulationTest {
   }
 
   @Test
+  @Tag("ci")
   void aConsumerThatStoresItsCursorBeforeTheRowsMissesSome() {
     ScenarioRuns.detect(
         "G1",

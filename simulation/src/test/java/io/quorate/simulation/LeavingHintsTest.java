@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -116,6 +117,7 @@ class LeavingHintsTest {
 
   /** Only the leaving node knows that another one lacks writes. So all replicas are compared. */
   @Test
+  @Tag("soak")
   void writesWithoutHintsAreRepairedAlsoWhenTheirCoordinatorHasLeft() {
     leaving.disk().fail(Operation.WRITE, "hints");
     writeWithoutTheTarget();

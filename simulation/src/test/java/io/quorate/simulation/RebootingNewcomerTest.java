@@ -11,6 +11,7 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.StalledFetches;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -29,6 +30,7 @@ class RebootingNewcomerTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("ci")
   void theJoinOfTheOtherNodeGoesOn(Return back) {
     StoryCluster story =
         new StoryCluster(

@@ -164,6 +164,7 @@ class ReplicationFactorTest {
   }
 
   @Test
+  @Tag("soak")
   void aReplacementGivesUpTheOnlyReplicaOnlyWithConsent() {
     StoryCluster nodes =
         new StoryCluster(3, cluster -> cluster.setReplaceAcceptsDataLoss(false)).withTable(1, "");

@@ -246,6 +246,7 @@ class RestoreCrashTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("soak")
   void aRestoreDoesNotWaitForEverForADeadNode(boolean isPartial) {
     begin(isPartial);
     awaitStep(Step.VERIFYING);

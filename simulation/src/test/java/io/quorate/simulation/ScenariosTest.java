@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Execution(ExecutionMode.CONCURRENT)
 class ScenariosTest {
-  private static final String LONG = "QUERIES|VIEWS|SEARCHES|WRITERS|BACKUPS|SWARM";
+  private static final String LONG =
+      "CHANGING|DELETES|QUERIES|VIEWS|SEARCHES|WRITERS|BACKUPS|UNDO|SLOW_WORLD|LASTING|SWARM";
 
   @ParameterizedTest
   @EnumSource(names = LONG, mode = EnumSource.Mode.MATCH_ALL)

@@ -117,6 +117,7 @@ class UndoTest {
   }
 
   @Test
+  @Tag("soak")
   void theFirstSeedPasses() {
     Verdict verdict = Simulation.run(Scenario.UNDO.recipe(0));
     assertThat(verdict.violations()).isEmpty();

@@ -263,6 +263,7 @@ class WrongClockTest {
   }
 
   @Test
+  @Tag("ci")
   void aClockThatIsBehindShortensNoLifetime() {
     StoryCluster nodes = three("");
     nodes.last.jumpClock(-ERROR_MICROS);
@@ -394,6 +395,7 @@ class WrongClockTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"cut off", "before its start", "after its start"})
+  @Tag("soak")
   void aNodeThatHearsNoClockShortensNoLifetime(String when) {
     StoryCluster nodes =
         new StoryCluster(3, cluster -> cluster.setRepairInterval(6_000)).withTable(3, "");
@@ -442,6 +444,7 @@ class WrongClockTest {
   }
 
   @Test
+  @Tag("soak")
   void aClockThatIsDaysAheadDropsNoHint() {
     StoryCluster nodes =
         new StoryCluster(3, cluster -> cluster.setHintWindow(3_600_000)).withTable(1, "");
@@ -499,6 +502,7 @@ class WrongClockTest {
   }
 
   @Test
+  @Tag("soak")
   void theTimeoutOfARetryableUpdateNamesTheClockOfItsOnlyReplica() {
     RegionsCluster regions = new RegionsCluster(3, 1);
     regions.change("CREATE KEYSPACE solo" + RaceCluster.replication(1));

@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,6 +146,7 @@ class StorageEngineThreadsTest {
   }
 
   @Test
+  @Tag("ci")
   void readsSeeTheLatestWriteDuringFlushesAndCompactions(@TempDir Path directory) throws Exception {
     CountedEvents events = new CountedEvents();
     try (RealEnvironment real =

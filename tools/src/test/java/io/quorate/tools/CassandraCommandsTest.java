@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,6 +33,7 @@ class CassandraCommandsTest {
   private final CommandLine quorate = Quorate.commandLine();
 
   @Test
+  @Tag("ci")
   void everyCommandAndOptionWorksOrIsExplained() throws IOException {
     Map<String, Integer> counts = new TreeMap<>();
     for (String line : Files.readAllLines(Path.of("src/test/resources/cassandra-commands.txt"))) {

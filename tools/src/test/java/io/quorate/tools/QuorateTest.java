@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -83,6 +84,7 @@ class QuorateTest {
   }
 
   @Test
+  @Tag("ci")
   void everyCommandHasHelp() {
     assertHelp(Quorate.commandLine(), List.of());
     assertThat(err.toString()).isEmpty();

@@ -325,6 +325,7 @@ public class ConditionalUpdatesTest {
    * those that did not apply get the rows of today.
    */
   @Test
+  @Tag("soak")
   void manyRepeatedStatementsOnALargeRowAreNotAppliedTwice() {
     int bytes = nodes.peer(1).local.maxMutationBytes() / 2;
     begin(proposer(), 1, bytes);

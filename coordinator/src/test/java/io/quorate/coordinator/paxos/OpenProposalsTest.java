@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -81,6 +82,7 @@ class OpenProposalsTest {
 
   /** Then it is not in their memory that an update is open. */
   @Test
+  @Tag("soak")
   void alsoAfterTheyHaveRestarted() throws IOException {
     for (long micros = 0; micros < 8_000; micros += 200) {
       failsAfter(micros, true);

@@ -33,6 +33,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -140,6 +141,7 @@ public class WaitingRequestsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"PAXOS", "SERIAL_STATEMENT", "READ", "READ_DIGEST", "READ_RANGE"})
+  @Tag("ci")
   void requestsThatWaitForAnEpochCountWithTheirSize(Verb verb) {
     for (int i = 0; i < 40; i++) {
       send(verb, nodes.metadata().epoch() + 1, out -> writeLarge(verb, out));

@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -153,6 +154,7 @@ class IndexedReadTest {
 
   @ParameterizedTest
   @ValueSource(ints = {30, 300, 3_000})
+  @Tag("soak")
   void aLargeRingReturnsEachRowOnce(int count) throws IOException {
     startLargeRing();
     // The last owner lacks the row, so that the answers differ.

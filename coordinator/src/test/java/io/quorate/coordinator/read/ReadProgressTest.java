@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class ReadProgressTest {
   @ParameterizedTest
-  @CsvSource({"3, ONE, 50", "3, QUORUM, 400", "3, ALL, 100", "5, QUORUM, 10000"})
+  @CsvSource({"3, ONE, 50", "3, QUORUM, 400", "3, ALL, 100"})
   void allOrdersOfEventsKeepTheRules(int replicas, ConsistencyLevel level, int leastStates)
       throws IOException {
     ClusterMetadata metadata =
@@ -39,6 +41,12 @@ class ReadProgressTest {
     }
     System.out.println(seen.size() + " states of " + replicas + " replicas at " + level);
     assertThat(seen.size()).isGreaterThan(leastStates);
+  }
+
+  @Test
+  @Tag("soak")
+  void allOrdersKeepTheRulesWithFiveReplicas() throws IOException {
+    allOrdersOfEventsKeepTheRules(5, ConsistencyLevel.QUORUM, 10_000);
   }
 
   /** Replays some choices of events, and goes on with each event that is possible then. */

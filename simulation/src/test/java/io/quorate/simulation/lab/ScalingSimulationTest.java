@@ -14,6 +14,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("48 nodes take most of the heap")
 class ScalingSimulationTest {
   @Test
+  @Tag("ci")
   void twiceTheNodesServeNearlyTwiceTheRequests() {
     assertGain(ScalingSimulation.run(3, 4), ScalingSimulation.run(6, 4), 1.7);
   }

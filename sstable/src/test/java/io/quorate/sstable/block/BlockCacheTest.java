@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, reads return rows of another block, or the cache outgrows its memory. */
@@ -218,6 +219,7 @@ class BlockCacheTest {
 
   /** Each block has one value in all its bytes, so a mixture of two is noticed. */
   @Test
+  @Tag("ci")
   void aReaderNeverSeesBytesOfAnotherBlock() throws Exception {
     BlockCache cache = new BlockCache(30 * BLOCK_BYTES);
     BlockCache.OfTable table = cache.ofTable(BLOCKS);

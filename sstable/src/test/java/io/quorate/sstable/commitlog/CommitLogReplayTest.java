@@ -82,6 +82,7 @@ class CommitLogReplayTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @Tag("seeded")
+  @Tag("ci")
   void intactRecordsAreReplayedOnceAndDamagedOnesReportedOnce(long seed) throws IOException {
     random.setSeed(seed);
     Environment environment = new SimulatedWorld(seed).addHost("node", 1).boot();

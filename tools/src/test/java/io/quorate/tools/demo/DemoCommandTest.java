@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ class DemoCommandTest {
   @TempDir Path home;
 
   @Test
+  @Tag("ci")
   void theNodesEndWithTheCommand() throws Exception {
     // These nodes never become ready.
     Path launcher =
