@@ -90,6 +90,13 @@ class StorageEngineModelTest {
         .isPositive();
   }
 
+  /** With this seed, the disk gets room just after a scrub has found too little. */
+  @Test
+  @Tag("soak")
+  void aRequestWaitsOnlyForTheSpaceOfRunningJobs() {
+    hold(1799033431000103L, EngineModel.Setting.DAMAGING);
+  }
+
   @Test
   @Tag("seeded")
   @Tag("soak")

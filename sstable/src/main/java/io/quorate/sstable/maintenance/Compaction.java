@@ -731,14 +731,15 @@ public final class Compaction {
 
   private boolean mustWait(Running asked) {
     CompactionJob job = asked.job;
-    boolean lacksSpace = job.spaceBytes() > usableBytes(job.table);
+    long usable = usableBytes(job.table);
+    boolean lacksSpace = job.spaceBytes() > usable;
     return running.stream().anyMatch(each -> each.request == asked.request)
         ? lacksSpace || job.followsEarlierJobs()
-        : lacksSpace && mayAwaitSpace(asked);
+        : lacksSpace && mayAwaitSpace(asked, usable);
   }
 
   /** The wait is limited, because due merges may never all end, and other requests wait behind. */
-  private boolean mayAwaitSpace(Running asked) {
+  private boolean mayAwaitSpace(Running asked, long usableBytes) {
     if (!asked.equals(awaitingSpace)) {
       awaitingSpace = asked;
       spaceDeadlineNanos = clock.nanos() + REST_NANOS;
@@ -746,7 +747,7 @@ public final class Compaction {
     }
     long bytes = asked.job.spaceBytes();
     return bytes > 0
-        && bytes <= usableBytes(asked.job.table) + takenBytes()
+        && bytes <= usableBytes + takenBytes()
         && !asked.job.isCancelled()
         && spaceDeadlineNanos - clock.nanos() > 0;
   }
