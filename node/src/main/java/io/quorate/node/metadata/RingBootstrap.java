@@ -46,8 +46,9 @@ final class RingBootstrap {
   private static final long LISTEN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /**
-   * The same for a node with other seeds. They may have formed the ring without knowing of it, and
-   * a first connection can take seconds. It cannot wait for them: they may start only after it.
+   * The time for which the only voter listens if it has other seeds. One of these may have formed
+   * the ring already, and a first connection can take seconds. The wait has a limit, because the
+   * other seeds may start only after this node. A seed that stays silent for longer is missed.
    */
   private static final long LISTEN_TO_SEEDS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
