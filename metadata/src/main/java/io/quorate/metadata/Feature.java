@@ -135,9 +135,6 @@ public final class Feature {
   /** The pattern of a constraint can have escapes of Java that RE2 lacks. */
   public static final String JAVA_PATTERNS = "java-patterns";
 
-  /** The removal of a dead node does not wait for another one that is to be replaced. */
-  public static final String SEPARATE_REMOVALS = "separate-removals";
-
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -168,7 +165,6 @@ public final class Feature {
                   REGIONS,
                   RESTORES,
                   CLOCK_REWINDS,
-                  SEPARATE_REMOVALS,
                   SERIAL_REASONS,
                   SUPERSEDED_LOGS,
                   CHANGE_FEED,

@@ -137,29 +137,20 @@ record MovingRange(
     if (isUnowned) {
       return present(old, transition).size() == old.size();
     }
-    return hasQuorums(old, transition, false) && hasQuorums(next, transition, false);
-  }
-
-  private boolean hasQuorums(List<NodeInfo> replicas, Transition transition, boolean isHalfEnough) {
-    for (NodeInfo node : replicas) {
-      String datacenter = node.datacenter();
-      boolean changes = !in(datacenter, givers()).isEmpty() || !in(datacenter, takers()).isEmpty();
-      if (changes && !hasQuorum(in(datacenter, replicas), transition, isHalfEnough)) {
+    for (List<NodeInfo> replicas : List.of(old, next)) {
+      if (!hasQuorum(replicas, transition)) {
         return false;
       }
+      for (NodeInfo node : replicas) {
+        String datacenter = node.datacenter();
+        boolean changes =
+            !in(datacenter, givers()).isEmpty() || !in(datacenter, takers()).isEmpty();
+        if (changes && !hasQuorum(in(datacenter, replicas), transition)) {
+          return false;
+        }
+      }
     }
-    return hasQuorum(replicas, transition, isHalfEnough);
-  }
-
-  /**
-   * Returns whether a removal can continue although only half of the old replicas are present. Each
-   * quorum contains one of these. But the other half could still answer at TWO of four replicas, so
-   * an operator must have declared all of them dead.
-   */
-  boolean lacksOnlyDead(Transition removal, Predicate<UUID> isDead) {
-    return without(old, present(old, removal)).stream().map(NodeInfo::hostId).allMatch(isDead)
-        && hasQuorums(old, removal, true)
-        && hasQuorums(next, removal, false);
+    return true;
   }
 
   /**
@@ -179,9 +170,8 @@ record MovingRange(
   }
 
   /** One of two replicas is enough too, because each quorum contains it. */
-  private boolean hasQuorum(List<NodeInfo> replicas, Transition transition, boolean isHalfEnough) {
-    int count = replicas.size();
-    int needed = isHalfEnough || count == 2 ? Math.ceilDiv(count, 2) : count / 2 + 1;
+  private boolean hasQuorum(List<NodeInfo> replicas, Transition transition) {
+    int needed = replicas.size() == 2 ? 1 : replicas.size() / 2 + 1;
     return replicas.isEmpty() || present(replicas, transition).size() >= needed;
   }
 

@@ -129,19 +129,7 @@ final class TransitionRules {
     }
     return !begun.dead().isEmpty()
         && (running.kind() == Kind.JOIN
-            || obstacle(running, hostId -> isDeadFor(begun, hostId)) != null);
-  }
-
-  /**
-   * Returns whether a change takes a node for dead. A removal cannot be one change with a
-   * replacement, and each may need the other's node. So the removal goes first, without both.
-   */
-  private boolean isDeadFor(Transition transition, UUID hostId) {
-    return transition.dead().contains(hostId)
-        || (transition.kind() == Kind.REMOVE
-            && features.contains(Feature.SEPARATE_REMOVALS)
-            && topology.newcomers().values().stream()
-                .anyMatch(each -> hostId.equals(each.replaced())));
+            || obstacle(running, hostId -> begun.dead().contains(hostId)) != null);
   }
 
   private Outcome started(Transition begun) {
@@ -394,17 +382,21 @@ final class TransitionRules {
       return waits + "; start it, or cancel the change";
     }
     Transition next = now.leavingOut(hostId);
-    Predicate<UUID> isDead = id -> isDeadFor(now, id);
+    // A removal and a replacement are never one change, and each would wait for the other's node.
+    String remedy =
+        now.dead().isEmpty()
+            ? "start it, replace it (replace_node), or remove it (nodetool removenode)"
+            : "start it, or replace all dead nodes (replace_node), or remove all of them with one"
+                + " 'nodetool removenode'";
     return moving.stream()
         .filter(range -> range.hostIds().anyMatch(hostId::equals) && !range.hasQuorums(next))
-        .filter(range -> !(isDead.test(hostId) && range.lacksOnlyDead(next, isDead)))
         .findFirst()
         .map(range ->
             waits
                 + ": without it, rows of keyspace "
                 + range.keyspace()
-                + " have no quorum; start it, replace it (replace_node), or remove it (nodetool"
-                + " removenode)")
+                + " have no quorum; "
+                + remedy)
         .orElse(null);
   }
 

@@ -117,6 +117,29 @@ class AbsentNodesTest {
         play.read(ConsistencyLevel.ALL);
       }
     },
+    /**
+     * Two of four replicas have a write at TWO. One is removed. The other one is to be replaced,
+     * but comes back, because its replacement dies.
+     */
+    HALF_OF_THE_REPLICAS_ARE_DOWN(
+        new Edit(
+            "metadata.MovingRange", "replicas.size() == 2 ? 1", "ON ? replicas.size() / 2 : $")) {
+      @Override
+      void play(Play play) {
+        play.alter(4);
+        play.cutOff(3, 4);
+        play.write(3, ConsistencyLevel.TWO);
+        play.stop(3);
+        play.stop(4);
+        play.heal();
+        play.beginRemoval(4);
+        play.killAfterRemoval(play.replace(3));
+        play.start(3);
+        play.awaitEnd();
+        play.stop(3);
+        play.read(ConsistencyLevel.QUORUM);
+      }
+    },
     /** A keyspace gets more replicas while one of those that have a write is absent. */
     THE_REPLICATION_CHANGES(
         new Edit(
@@ -213,11 +236,23 @@ class AbsentNodesTest {
       run.cluster.retire(hosts.get(node));
     }
 
-    void remove(int node) {
+    void beginRemoval(int node) {
       NodeInfo info = NodeLookup.find(run.metadata(), hosts.get(node).name());
       run.registers.change(MetadataChange.BeginTransition.removal(List.of(info), false, false));
-      run.await("it is removed", () -> run.metadata().isRemoved(info.hostId()));
-      run.cluster.retire(hosts.get(node));
+    }
+
+    SimulatedHost replace(int node) {
+      SimulatedHost newcomer = run.cluster.addReplacement(hosts.get(node));
+      run.cluster.start(newcomer);
+      return newcomer;
+    }
+
+    /** Kills a newcomer as soon as a node has been removed, or after half a minute. */
+    void killAfterRemoval(SimulatedHost newcomer) {
+      run.world.runUntil(() -> !run.metadata().removed().isEmpty(), TimeUnit.SECONDS.toNanos(30));
+      newcomer.crash();
+      run.cluster.retire(newcomer);
+      run.await("the newcomer is dropped", () -> run.metadata().newcomers().isEmpty());
     }
 
     void alter(int factor) {
@@ -321,20 +356,25 @@ class AbsentNodesTest {
     assertThat(staleReads(scenario)).isEmpty();
   }
 
-  /** The rows are written to the last three nodes. Only the two changes copy them to the others. */
+  /** The rows are written to the last three nodes. Only the replacement copies them to others. */
   @Test
-  void aDeadNodeIsRemovedWhileASecondOfFourReplicasIsReplaced() {
+  void twoOfFourReplicasAreReplacedAfterTheRemovalOfOneHasBegun() {
     Play play = new Play();
     play.alter(4);
     play.writeOnlyToSome();
     play.stop(3);
     play.stop(4);
-    play.run.cluster.start(play.run.cluster.addReplacement(play.hosts.get(3)));
-    play.remove(4);
+    play.beginRemoval(4);
+    play.replace(3);
+    play.runSeconds(30);
+    assertThat(play.run.metadata().removed()).isEmpty();
+
+    play.replace(4);
     play.awaitEnd();
     play.stop(2);
     play.read(ConsistencyLevel.QUORUM);
 
+    assertThat(play.run.metadata().removed()).hasSize(2);
     assertThat(play.answered).isPositive();
     assertThat(play.stale).isEmpty();
   }

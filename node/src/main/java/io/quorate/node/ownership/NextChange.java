@@ -146,7 +146,6 @@ public final class NextChange {
         metadata.ownershipEpoch(),
         metadata.transitions(),
         metadata.schemaVersion(),
-        metadata.features(),
         policy,
         passedLimits,
         metadata.newcomers().keySet().stream().filter(this::isOverdue).toList());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.AcknowledgeStep;
 import io.quorate.metadata.MetadataChange.AddNewcomer;
@@ -28,7 +27,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
@@ -37,7 +35,6 @@ import org.junit.jupiter.api.Test;
 /** If this breaks, a change of ownership that is due waits until an operator steps in. */
 class NextChangeTest {
   private final Set<UUID> down = new TreeSet<>();
-  private final SortedSet<String> features = new TreeSet<>();
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
 
   /** Node 1 has the token 1,000, node 2 the token 2,000, and so on. */
@@ -56,7 +53,7 @@ class NextChangeTest {
             false));
   }
 
-  private NodeInfo node(int number, long token) {
+  private static NodeInfo node(int number, long token) {
     String host = "10.0.0." + number;
     return new NodeInfo(
         id(number),
@@ -65,9 +62,7 @@ class NextChangeTest {
         "dc",
         "r",
         "5",
-        List.of(token),
-        features,
-        "");
+        List.of(token));
   }
 
   private static UUID id(int number) {
@@ -129,34 +124,51 @@ class NextChangeTest {
     assertThat(metadata.removed()).containsExactly(id(1), id(2));
   }
 
-  /** These two cannot be one change. Seed 104208 of SWARM has found this. */
-  @Test
-  void aRemovalAndAReplacementDoNotWaitForEachOther() {
-    features.add(Feature.SEPARATE_REMOVALS);
+  /** The two may have the only copies of a write at TWO, and the replacement may yet fail. */
+  private void holdUpARemovalAndAReplacement() {
     startSevenNodes(4);
     down.add(id(1));
     change(BeginTransition.removal(List.of(node(1, 1_000)), false, false));
-    down.add(id(2));
-    runToTheEnd();
-    assertThat(metadata.removed()).as("while node 2 may come back").isEmpty();
-
     replace(2);
+    runToTheEnd();
+
+    assertThat(metadata.removed()).isEmpty();
+    assertThat(metadata.obstacle(metadata.transitions().getFirst(), down::contains))
+        .contains("10.0.0.2:7000", "replace all dead nodes", "remove all of them");
+  }
+
+  @Test
+  void aRemovalThatWaitsForAReplacementGivesWayToTheReplacementOfBothNodes() {
+    holdUpARemovalAndAReplacement();
+
+    replace(1);
     runToTheEnd();
 
     assertThat(metadata.removed()).containsExactly(id(1), id(2));
   }
 
-  /** The decommission has left out node 1, and waits for node 2. */
   @Test
-  void aDecommissionGivesWayToARemovalThatAReplacementWaitsFor() {
-    features.add(Feature.SEPARATE_REMOVALS);
+  void aRemovalThatWaitsForAReplacementGivesWayToTheRemovalOfBothNodes() {
+    holdUpARemovalAndAReplacement();
+
+    change(BeginTransition.removal(List.of(node(1, 1_000), node(2, 2_000)), false, false));
+    runToTheEnd();
+
+    assertThat(metadata.removed()).containsExactly(id(1), id(2));
+  }
+
+  /** The decommission has left out node 1, and waits for node 2, as in seed 104208 of SWARM. */
+  @Test
+  void aDecommissionGivesWayToTheReplacementOfTwoOfFourReplicas() {
     startSevenNodes(4);
     change(BeginTransition.of(Transition.Kind.LEAVE, node(3, 3_000), false));
     down.add(id(1));
     replace(2);
     runToTheEnd();
+    assertThat(NextChange.whyWaiting(metadata, metadata.newcomers().get(id(12)), down::contains))
+        .contains("10.0.0.1:7000", "replace all dead nodes");
 
-    change(BeginTransition.removal(List.of(node(1, 1_000)), false, false));
+    replace(1);
     runToTheEnd();
 
     assertThat(metadata.removed()).containsExactly(id(1), id(2));

@@ -8,6 +8,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TokenAllocation;
 import io.quorate.metadata.Transition;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -239,6 +241,7 @@ public final class Operator {
           .transitions()
           .forEach(each -> story.count("together", together.add(each.number()) ? 1 : 0));
     }
+    replaceAllIfHeldUp(metadata);
     for (Plan plan : List.copyOf(plans)) {
       advance(plan, via);
     }
@@ -529,6 +532,31 @@ public final class Operator {
       replacements.add(plan);
     }
     return replacements;
+  }
+
+  /**
+   * Follows the advice of a replacement that needs a node which is to be removed. The removal
+   * cannot go first if it, or a change before it, needs the node that is to be replaced.
+   */
+  private void replaceAllIfHeldUp(ClusterMetadata metadata) {
+    Plan removal = removal();
+    List<Newcomer> replacing =
+        metadata.newcomers().values().stream().filter(each -> each.replaced() != null).toList();
+    if (removal == null || replacing.isEmpty()) {
+      return;
+    }
+    Set<UUID> dead = dead(removal, metadata);
+    Predicate<UUID> isReplaced = id -> replacing.stream().anyMatch(n -> id.equals(n.replaced()));
+    boolean isHeldUp =
+        metadata.transitions().stream()
+                .anyMatch(each -> metadata.obstacle(each, isReplaced) != null)
+            && metadata.obstacle(MetadataChange.BeginTransition.of(replacing), dead::contains)
+                != null;
+    if (isHeldUp) {
+      finish(removal, "given up");
+      plans.addAll(
+          replace(removal.hosts.stream().filter(host -> info(host, metadata) != null).toList()));
+    }
   }
 
   private PeerId peer(SimulatedHost host) {
