@@ -150,8 +150,9 @@ require_security() {
 
 # Quorate's seeds all have to run at the first start. But with Cassandra, each container often waits
 # until the one before it is healthy. So the first seed forms the cluster alone, and the others join.
+# Its node waits for the seeds that come before its own address, in case they have a cluster already.
 follow_seeds() {
-  local seed host found own full_name given seeds=()
+  local seed host found own full_name given voter='' awaited=() skipped=()
   [ -z "${QUORATE_SEEDS+set}" ] || return 0
   read -r -a given < <(echo "${CASSANDRA_SEEDS:-}" | tr ",\"'\n" '    '; echo)
   if [ ${#given[@]} -eq 0 ]; then
@@ -163,24 +164,66 @@ follow_seeds() {
   fi
   own=" $QUORATE_BROADCAST_ADDRESS $HOSTNAME 127.0.0.1 $(hostname -I) $(addresses "$QUORATE_BROADCAST_ADDRESS") "
   full_name=$(hostname -f 2> /dev/null || true) # a pod may have no DNS entry before it is ready
+  given=("${given[@]%:7000}")
   for seed in "${given[@]}"; do
-    host=${seed%:7000}
-    found=$(addresses "$host")
-    if [[ $found == *' '* ]]; then # a service with several containers
-      for host in $found; do
-        [[ $own != *" $host "* ]] || host=$QUORATE_BROADCAST_ADDRESS
-        seeds+=("$host")
-      done
-    elif [[ $own == *" $host "* || $own == *" ${found:-unknown} "* || $full_name. == "${host%.}".* ]]; then
-      seeds+=("$QUORATE_BROADCAST_ADDRESS")
+    found=$(addresses "$seed")
+    if [[ $found == *' '* ]]; then
+      : # a service with several containers
+    elif [[ $own == *" ${found:-unknown} "* || $full_name. == "${seed%.}".* ]]; then
+      found=$QUORATE_BROADCAST_ADDRESS
     else
-      seeds+=("$host")
+      found=$seed
     fi
+    for host in $found; do
+      [[ $own != *" $host "* ]] || host=$QUORATE_BROADCAST_ADDRESS
+      voter=${voter:-$host}
+      if [[ $voter == "$QUORATE_BROADCAST_ADDRESS" ]] &&
+        { [ "$host" = "$voter" ] || may_skip "$seed" "$host" "${given[0]}"; }; then
+        skipped+=("$host")
+      else
+        awaited+=("$host")
+      fi
+    done
   done
-  [ "${seeds[0]}" = "$QUORATE_BROADCAST_ADDRESS" ] || first_seed=${seeds[0]}
-  printf -v seed '"%s", ' "${seeds[@]}"
+  [ "$voter" = "$QUORATE_BROADCAST_ADDRESS" ] || first_seed=$voter
+  printf -v seed '"%s", ' "${awaited[@]}" "${skipped[@]}"
   default SEEDS "[${seed%, }]"
-  default METADATA_VOTERS "[\"${seeds[0]}\"]"
+  default METADATA_VOTERS "[\"$voter\"]"
+}
+
+# may_skip SEED HOST FIRST_SEED: may the first seed form a cluster without this host? Only if
+# it does not run, and has a higher name. So of two first seeds, one waits for the other.
+may_skip() {
+  ! grep -qsx 'state member' "$data/data/identity" || return 0 # a member forms no cluster
+  [ "$1" != "$3" ] && ! may_run "$2" || return 1
+  ! is_lower "$3" "$1" || return 0
+  echo "waiting for the seed $1, which may have formed the cluster already." \
+    "If it starts only after this container, give this one CASSANDRA_SEEDS=$3" >&2
+  return 1
+}
+
+# Compares two host names or two addresses. Any other pair may have the opposite order elsewhere.
+is_lower() {
+  local ip='^[0-9.:]+$'
+  [[ $1 != localhost && $1 != 127.* ]] || return 1
+  [[ ($1 =~ $ip && $2 =~ $ip) || ! ($1 =~ $ip || $2 =~ $ip) ]] || return 1
+  printf '%s\n' "$1" "$2" | LC_ALL=C sort -CV
+}
+
+# may_run HOST: fails if for 10 s the name is unknown, or the network rejects each connection. A host
+# that is silent may run, so a slow link only makes the first seed wait.
+may_run() {
+  local port=${QUORATE_INTERNODE_PORT:-7000} host=$1 deadline=$((SECONDS + 10)) status
+  [[ $host != *:* ]] || port=${host##*:} host=${host%:*}
+  while true; do
+    status=0
+    # shellcheck disable=SC2016 # the inner shell expands them
+    [ -n "$(addresses "$host")" ] && timeout 5 bash -c ': <> "/dev/tcp/$0/$1"' "$host" "$port" 2> /dev/null ||
+      status=$?
+    [ $status = 1 ] || return 0
+    [ $SECONDS -lt $deadline ] || return 1
+    sleep 0.2
+  done
 }
 
 # Prints the IPv4 addresses of a host, the lowest first; none if its container does not run yet.

@@ -79,7 +79,10 @@ class ClusterStartTest {
     cluster.start(cluster.hosts().get(1));
     world.runFor(TimeUnit.SECONDS.toNanos(20));
     assertThat(cluster.hosts()).noneMatch(cluster::serves);
-    assertThat(problems(cluster)).singleElement().asString().contains("missing: [10.0.0.3:7000]");
+    assertThat(problems(cluster))
+        .singleElement()
+        .asString()
+        .contains("needs an answer from [10.0.0.3:7000]");
     cluster.start(late);
     assertThat(world.runUntil(() -> allServe(cluster), TimeUnit.SECONDS.toNanos(10))).isTrue();
     assertThat(problems(cluster)).isEmpty();

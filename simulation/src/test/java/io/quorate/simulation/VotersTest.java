@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -29,6 +30,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, the metadata ring tolerates fewer failures than possible, or stops when its first
@@ -213,8 +216,11 @@ class VotersTest {
     for (long seed : Seeds.of(8)) {
       SimulatedWorld other = new SimulatedWorld(seed);
       SimulatedCluster rivals = new SimulatedCluster(other, 3);
-      rivals.makeEachItsOwnVoter();
       List<SimulatedHost> hosts = rivals.hosts();
+      for (int i = 0; i < hosts.size(); i++) {
+        String own = hosts.get(i).name();
+        rivals.setVoterAndSeeds(hosts.get(i), own, hosts.get((i + 1) % 3).name(), own);
+      }
       for (SimulatedHost host : seed % 2 == 0 ? hosts : hosts.reversed()) {
         rivals.start(host);
         other.runFor(TimeUnit.MILLISECONDS.toNanos(seed / 2 % 32 * 350));
@@ -223,35 +229,63 @@ class VotersTest {
     }
   }
 
-  /** The first connection takes seconds if the seed is far away, or if the machine is busy. */
+  /** The list names the seed by a host name, and the seed answers under its address. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOnlyVoterWaitsForAnEarlierSeedHoweverLongItIsSilent(boolean hasRing) {
+    SimulatedWorld other = new SimulatedWorld(1);
+    SimulatedCluster pair = new SimulatedCluster(other, 2);
+    SimulatedHost seed = pair.hosts().getFirst();
+    SimulatedHost voter = pair.hosts().getLast();
+    other.links().setRecord("seed", seed.name());
+    pair.setVoterAndSeeds(seed, (hasRing ? seed : voter).name(), seed.name());
+    pair.setVoterAndSeeds(voter, voter.name(), "seed", voter.name());
+    other.links().cut(seed.name(), voter.name());
+    pair.hosts().forEach(pair::start);
+    other.runFor(TimeUnit.MINUTES.toNanos(2));
+    assertThat(pair.state(voter)).isEqualTo(NodeState.JOINING);
+    other.links().heal();
+
+    assertOneCluster(other, pair);
+  }
+
+  /** The first node overtakes the second one, which has skipped it and hears no gossip. */
   @Test
-  void aNodeThatIsItsOwnFirstVoterWaitsForALateSeed() {
+  void anOnlyVoterWaitsForARivalThatHasAskedIt() {
     SimulatedWorld other = new SimulatedWorld(1);
     SimulatedCluster rivals = new SimulatedCluster(other, 2);
-    rivals.makeEachItsOwnVoter();
-    rivals.start(rivals.hosts().getFirst());
-    other.runFor(TimeUnit.SECONDS.toNanos(30));
-    other.links().cut(rivals.hosts().getFirst().name(), rivals.hosts().getLast().name());
-    rivals.start(rivals.hosts().getLast());
-    other.runFor(TimeUnit.SECONDS.toNanos(6));
-    other.links().heal();
+    SimulatedHost asker = rivals.hosts().getFirst();
+    SimulatedHost asked = rivals.hosts().getLast();
+    rivals.setVoterAndSeeds(asker, asker.name(), asked.name(), asker.name());
+    rivals.setVoterAndSeeds(asked, asked.name(), asked.name(), asker.name());
+    LostMessages messages = new LostMessages();
+    rivals.filterMessaging(messages::filter);
+    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.GOSSIP, Verb.RAFT));
+    rivals.start(asker);
+    other.runFor(TimeUnit.SECONDS.toNanos(1));
+    rivals.start(asked);
+    other.runFor(TimeUnit.SECONDS.toNanos(20));
+    messages.heal();
 
     assertOneCluster(other, rivals);
   }
 
-  /** The second node has the lower address, so it would go first among undecided nodes. */
+  /** The voter does not wait for its later seed, which starts while its disk hangs. */
   @Test
-  void aFirstVoterThatIsStillRecordingItsDecisionGoesFirst() {
+  void anOnlyVoterThatIsStillRecordingItsDecisionGoesFirst() {
     SimulatedWorld other = new SimulatedWorld(1);
     SimulatedCluster rivals = new SimulatedCluster(other, 2);
-    rivals.makeEachItsOwnVoter();
-    rivals.start(rivals.hosts().getLast());
+    SimulatedHost early = rivals.hosts().getLast();
+    SimulatedHost late = rivals.hosts().getFirst();
+    rivals.setVoterAndSeeds(early, early.name(), early.name(), late.name());
+    rivals.setVoterAndSeeds(late, late.name(), late.name());
+    rivals.start(early);
     other.runFor(TimeUnit.SECONDS.toNanos(1));
-    rivals.hosts().getLast().hangDisk(TimeUnit.SECONDS.toNanos(30));
+    early.hangDisk(TimeUnit.SECONDS.toNanos(30));
     other.runFor(TimeUnit.SECONDS.toNanos(12));
-    rivals.start(rivals.hosts().getFirst());
+    rivals.start(late);
     other.runFor(TimeUnit.SECONDS.toNanos(1));
-    rivals.hosts().getFirst().hangDisk(TimeUnit.SECONDS.toNanos(17));
+    late.hangDisk(TimeUnit.SECONDS.toNanos(17));
 
     assertOneCluster(other, rivals);
   }

@@ -2,6 +2,7 @@ package io.quorate.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.Endpoint;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.cluster.InstalledNode;
 import java.io.IOException;
@@ -52,6 +53,7 @@ class EntrypointTest {
         case $2 in
           own) echo '10.9.8.7 STREAM own'; echo '10.9.8.7 DGRAM' ;;
           other) echo '10.9.8.6 STREAM other' ;;
+          port-*) echo '10.9.8.5 STREAM' ;;
           scaled) echo '10.9.8.10 STREAM scaled'; echo '10.9.8.7 STREAM'; echo '10.9.8.6 STREAM' ;;
           *) exit 2 ;;
         esac
@@ -133,9 +135,6 @@ class EntrypointTest {
 
   @Test
   void theFirstSeedFormsTheCluster() throws Exception {
-    NodeConfig first = start(OPEN, "CASSANDRA_SEEDS=own, later");
-    assertThat(first.seeds()).hasToString("[10.9.8.7:7000, later:7000]");
-    assertThat(first.metadataVoters()).containsExactly(first.internode());
     assertThat(start(OPEN, "CASSANDRA_SEEDS=\"other:7000,own\"").metadataVoters())
         .hasToString("[other:7000]");
     assertThat(start(OPEN, "CASSANDRA_SEEDS=later").metadataVoters()).hasToString("[later:7000]");
@@ -145,6 +144,50 @@ class EntrypointTest {
             start(OPEN, "CASSANDRA_SEEDS=own", "CASSANDRA_BROADCAST_ADDRESS=10.1.1.1")
                 .metadataVoters())
         .hasToString("[10.1.1.1:7000]");
+  }
+
+  /** The node waits for the seeds before its own address. */
+  @Test
+  void theFirstSeedSkipsOnlySeedsWithHigherNamesThatDoNotRun() throws Exception {
+    probeSeedsOnce();
+    program(
+        "timeout", "#!/bin/sh\ncase $5 in port-open) ;; port-cut) exit 124 ;; *) exit 1 ;; esac\n");
+
+    NodeConfig first =
+        start(OPEN, "CASSANDRA_SEEDS=own, absent, unknown, port-closed, port-open, port-cut");
+
+    assertThat(first.metadataVoters()).containsExactly(first.internode());
+    assertThat(first.seeds())
+        .extracting(Endpoint::host)
+        .containsExactly("absent", "port-open", "port-cut", "10.9.8.7", "unknown", "port-closed");
+  }
+
+  /** The other container may have another spelling of these names, and so the opposite order. */
+  @Test
+  void aFirstSeedSkipsNoSeedThatItCannotCompareWithItself() throws Exception {
+    probeSeedsOnce();
+    for (String seeds : List.of("10.9.8.7,unknown", "127.0.0.1,172.18.0.3")) {
+      assertThat(start(OPEN, "CASSANDRA_SEEDS=" + seeds).seeds())
+          .last()
+          .hasToString("10.9.8.7:7000");
+    }
+  }
+
+  @Test
+  void aFirstSeedSaysHowToStartWithoutASeedUntilItIsAMember() throws Exception {
+    probeSeedsOnce();
+    write("var/lib/quorate/data/identity", "version 7\nstate new\n");
+    start(OPEN, "CASSANDRA_SEEDS=own,child");
+    assertThat(output).contains("waiting for the seed child", "CASSANDRA_SEEDS=own\n");
+
+    write("var/lib/quorate/data/identity", "version 7\nstate member\n");
+    start(OPEN, "CASSANDRA_SEEDS=own,child");
+    assertThat(output).doesNotContain("waiting");
+  }
+
+  private void probeSeedsOnce() throws IOException {
+    Path script = root.resolve("bin/cassandra.sh");
+    Files.writeString(script, Files.readString(script).replace("SECONDS + 10", "SECONDS"));
   }
 
   @Test

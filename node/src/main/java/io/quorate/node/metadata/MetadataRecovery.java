@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -66,6 +67,7 @@ public final class MetadataRecovery {
   /** Open polls by question ID. */
   private final Map<Long, Poll> polls = new TreeMap<>();
 
+  private final Set<PeerId> askers = new TreeSet<>();
   private boolean isSilent;
 
   /** One question that is sent to several nodes. */
@@ -75,6 +77,9 @@ public final class MetadataRecovery {
     final Map<PeerId, RecoveryMessage.Body> answers = new TreeMap<>();
     final Consumer<Poll> done;
     private @Nullable Timer timer;
+
+    /** Whether one address is asked, so that an answer under any name counts. */
+    boolean takesAnyName;
 
     Poll(Set<PeerId> asked, Consumer<Poll> done) {
       this.open = new TreeSet<>(asked);
@@ -96,9 +101,9 @@ public final class MetadataRecovery {
     }
 
     void answered(PeerId from, RecoveryMessage.Body answer) {
-      if (open.remove(from)) {
+      if (open.remove(from) || takesAnyName) {
         answers.put(from, answer);
-        if (open.isEmpty()) {
+        if (open.isEmpty() || takesAnyName) {
           end();
         }
       }
@@ -173,14 +178,23 @@ public final class MetadataRecovery {
     this.isSilent = isSilent;
   }
 
+  /** Returns the nodes that have asked this one before it knew any member. Called on the shard. */
+  Set<PeerId> askers() {
+    return Set.copyOf(askers);
+  }
+
   private void handle(PeerId from, RecoveryMessage message) {
     if (isSilent && message.body() instanceof RecoveryMessage.Ask) {
       return;
     }
     switch (message.body()) {
-      case RecoveryMessage.Ask ask ->
-          raft.evidence(evidence ->
-              answer(from, message.question(), new RecoveryMessage.Answer(evidence, living())));
+      case RecoveryMessage.Ask ask -> {
+        if (ring.metadata().members().isEmpty() && !from.equals(names.own())) {
+          askers.add(from);
+        }
+        raft.evidence(evidence ->
+            answer(from, message.question(), new RecoveryMessage.Answer(evidence, living())));
+      }
       case RecoveryMessage.Begin begin ->
           raft.beginRing(
               begin.ring(),
@@ -232,6 +246,17 @@ public final class MetadataRecovery {
     }
     new Poll(peers, poll -> then.accept(evidence(poll)))
         .start(new RecoveryMessage.Ask(), timeoutNanos);
+  }
+
+  /**
+   * Asks the node at an address, which may go by another name. Called on the shard.
+   *
+   * @param then receives its name and its answer, if that arrives in time
+   */
+  void askAt(PeerId address, long timeoutNanos, BiConsumer<PeerId, RingEvidence> then) {
+    Poll poll = new Poll(Set.of(address), ended -> evidence(ended).forEach(then));
+    poll.takesAnyName = true;
+    poll.start(new RecoveryMessage.Ask(), timeoutNanos);
   }
 
   private static Map<PeerId, RingEvidence> evidence(Poll poll) {

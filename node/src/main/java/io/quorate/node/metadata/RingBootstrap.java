@@ -1,6 +1,7 @@
 package io.quorate.node.metadata;
 
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Clock;
 import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Shard;
 import io.quorate.node.core.NodeCore;
@@ -26,9 +27,13 @@ import org.slf4j.LoggerFactory;
  * the metadata include it, and votes only then.
  *
  * <p>A node that is the only configured voter has no other voter to ask. This is the case for the
- * first node of a cluster that has grown from one node. Such a node first listens to gossip, and
- * then asks the members that it has heard. If one of them is its own only voter too, the node that
- * has already decided forms the ring, or else the one with the lower address.
+ * first node of a cluster that has grown from one node. Such a node needs the answers of the seeds
+ * that are listed before it, however long that takes. A later seed might not start until this node
+ * is ready. So the node only listens to gossip for these, and asks the nodes that it has heard.
+ *
+ * <p>One of these nodes may be a rival, which is its own only voter too. Then the node that has
+ * already decided forms the ring, or else the one with the lower address. A node that has told
+ * another one that it is undecided needs that node's answer too, so both cannot go first.
  *
  * <p>All voters are needed before the first one has started the ring; afterwards a majority is
  * enough. The decision is recorded on disk ({@link MembershipRecord}) before the first vote.
@@ -45,13 +50,6 @@ final class RingBootstrap {
    */
   private static final long LISTEN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /**
-   * The time for which the only voter listens if it has other seeds. One of these may have formed
-   * the ring already, and a first connection can take seconds. The wait has a limit, because the
-   * other seeds may start only after this node. A seed that stays silent for longer is missed.
-   */
-  private static final long LISTEN_TO_SEEDS_NANOS = TimeUnit.SECONDS.toNanos(10);
-
   private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /** A node that seems silent may be far away, so some questions stay open for this long. */
@@ -59,9 +57,10 @@ final class RingBootstrap {
 
   private static final int ROUNDS_PER_LONG_QUESTION = 5;
 
-  private static final int ROUNDS_PER_LOG_LINE = 25;
+  private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Shard shard;
+  private final Clock clock;
   private final MetadataRecovery recovery;
   private final RaftNames names;
   private final PeerId self;
@@ -69,8 +68,13 @@ final class RingBootstrap {
   private final Supplier<Set<PeerId>> liveMembers;
   private final Runnable founded;
   private final Backoff backoff;
-  private final long listenNanos;
+  private final List<PeerId> earlierSeeds;
+
+  /** The earlier seeds and askers that have no ring, and let this node go first. */
+  private final Set<PeerId> consenting = new TreeSet<>();
+
   private int rounds;
+  private long nextLogNanos;
   private boolean isDecided;
 
   /** Nodes that have not answered while this node waits to form the ring. Read by any thread. */
@@ -90,6 +94,7 @@ final class RingBootstrap {
       Supplier<Set<PeerId>> liveMembers,
       Runnable founded) {
     this.shard = core.shard();
+    this.clock = core.clock();
     this.names = core.raftNames();
     this.self = self;
     this.recovery = recovery;
@@ -97,9 +102,12 @@ final class RingBootstrap {
     this.liveMembers = liveMembers;
     this.founded = founded;
     this.backoff = Backoff.afterRefusal(core.environment().random());
-    boolean isOnlySeed =
-        core.config().seeds().stream().map(RaftNames::ofAddress).allMatch(self::equals);
-    this.listenNanos = isOnlySeed ? LISTEN_NANOS : LISTEN_TO_SEEDS_NANOS;
+    this.earlierSeeds =
+        core.config().seeds().stream()
+            .map(RaftNames::ofAddress)
+            .takeWhile(seed -> !seed.equals(self))
+            .toList();
+    this.nextLogNanos = clock.nanos() + LOG_INTERVAL_NANOS;
   }
 
   /**
@@ -113,7 +121,7 @@ final class RingBootstrap {
   /** Asks the other nodes until there is a decision. */
   void start() {
     if (others.isEmpty()) {
-      shard.schedule(listenNanos, this::ask);
+      shard.schedule(LISTEN_NANOS, this::ask);
     } else {
       ask();
     }
@@ -121,6 +129,7 @@ final class RingBootstrap {
 
   private void ask() {
     Set<PeerId> asked = others.isEmpty() ? liveMembers.get() : others;
+    askAwaited(TIMEOUT_NANOS);
     recovery.ask(
         asked,
         TIMEOUT_NANOS,
@@ -133,13 +142,44 @@ final class RingBootstrap {
   }
 
   private void askAgain(Set<PeerId> asked) {
-    if (rounds % ROUNDS_PER_LONG_QUESTION == 0) {
+    if (rounds++ % ROUNDS_PER_LONG_QUESTION == 0) {
+      askAwaited(LONG_TIMEOUT_NANOS);
       recovery.ask(asked, LONG_TIMEOUT_NANOS, answers -> decide(asked, answers));
     }
-    if (++rounds % ROUNDS_PER_LOG_LINE == 0) {
-      log.info("waiting for all configured voters to form the metadata ring; missing: {}", missing);
+    if (clock.nanos() - nextLogNanos >= 0) {
+      nextLogNanos = clock.nanos() + LOG_INTERVAL_NANOS;
+      log.info(
+          "forming the metadata ring needs an answer from {}: start them. If they are neither"
+              + " seeds nor voters, you can restart this node instead",
+          missing);
     }
     shard.schedule(backoff.nextNanos(), this::ask);
+  }
+
+  /** Returns the nodes for which the only voter waits, even if gossip does not know them. */
+  private Set<PeerId> awaited() {
+    Set<PeerId> awaited = new TreeSet<>();
+    if (others.isEmpty()) {
+      awaited.addAll(earlierSeeds);
+      awaited.addAll(recovery.askers());
+      awaited.removeAll(consenting);
+    }
+    return awaited;
+  }
+
+  private void askAwaited(long timeoutNanos) {
+    for (PeerId node : awaited()) {
+      recovery.askAt(
+          node,
+          timeoutNanos,
+          (peer, evidence) -> {
+            if (!hasNothing(evidence)) {
+              ringExists();
+            } else if (consents(peer, evidence)) {
+              consenting.add(node);
+            }
+          });
+    }
   }
 
   private void decide(Set<PeerId> asked, Map<PeerId, RingEvidence> answers) {
@@ -152,10 +192,11 @@ final class RingBootstrap {
     }
     Set<PeerId> silent = new TreeSet<>(asked);
     answers.forEach((peer, evidence) -> {
-      if (evidence.failure() == null && !goesFirst(peer, evidence)) {
+      if (consents(peer, evidence)) {
         silent.remove(peer);
       }
     });
+    silent.addAll(awaited());
     missing = silent;
     if (silent.isEmpty()) {
       isDecided = true;
@@ -164,12 +205,14 @@ final class RingBootstrap {
     }
   }
 
-  /** Returns whether a node is about to form the ring alone, so that this one has to wait. */
-  private boolean goesFirst(PeerId peer, RingEvidence evidence) {
+  /** Returns whether a node without a log runs, and is no rival for which this one has to wait. */
+  private boolean consents(PeerId peer, RingEvidence evidence) {
     NodeAddress address = names.addressOf(peer);
     PeerId name = address == null ? peer : RaftNames.ofAddress(address.endpoint());
-    return evidence.voters().equals(List.of(name))
-        && (!others.isEmpty() || !evidence.withholdsVote() || name.compareTo(self) < 0);
+    boolean goesFirst =
+        evidence.voters().equals(List.of(name))
+            && (!others.isEmpty() || !evidence.withholdsVote() || name.compareTo(self) < 0);
+    return evidence.failure() == null && !goesFirst;
   }
 
   /** Ends the questions, because the ring has been formed. */

@@ -311,7 +311,7 @@ public final class ProblemWatch {
     if (!missing.isEmpty()) {
       problems.add(
           Alert.NODE_NOT_READY.because(
-              "waiting for all configured voters to form the metadata ring; missing: " + missing));
+              "forming the metadata ring needs an answer from " + missing));
     }
     if (node.life().isNormal() && !parts.isServing()) {
       problems.add(

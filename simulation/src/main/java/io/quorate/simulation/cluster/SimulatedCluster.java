@@ -92,7 +92,8 @@ public final class SimulatedCluster {
   private int tokens = 8;
   private int timeFactor = 1;
   private boolean areVotersTheSeeds;
-  private boolean isEachItsOwnVoter;
+  private final Map<String, List<Endpoint>> givenVoters = new TreeMap<>();
+  private final Map<String, List<Endpoint>> givenSeeds = new TreeMap<>();
   private long memtableBytes = BYTES;
 
   /** Short, so that flushes happen during the faults of a simulated minute. */
@@ -250,9 +251,10 @@ public final class SimulatedCluster {
     areVotersTheSeeds = true;
   }
 
-  /** Configures each node with itself as the only first voter. Call this before a node starts. */
-  public void makeEachItsOwnVoter() {
-    isEachItsOwnVoter = true;
+  /** Gives a node its only first voter and its seeds, by name or address, before it starts. */
+  public void setVoterAndSeeds(SimulatedHost host, String voter, String... seeds) {
+    givenVoters.put(host.name(), List.of(new Endpoint(voter, 7000)));
+    givenSeeds.put(host.name(), Stream.of(seeds).map(seed -> new Endpoint(seed, 7000)).toList());
   }
 
   /** Sets how long the cluster waits for nodes that are down. Call this before a node starts. */
@@ -523,7 +525,7 @@ public final class SimulatedCluster {
         datacenters.getOrDefault(address, "datacenter1"),
         racks.getOrDefault(address, "rack1"),
         alone.contains(address) ? List.of() : seeds(address),
-        isEachItsOwnVoter ? List.of(new Endpoint(address, 7000)) : voters,
+        givenVoters.getOrDefault(address, voters),
         voterPolicy,
         metadataSnapshotEntries,
         witnesses.contains(address),
@@ -567,7 +569,9 @@ public final class SimulatedCluster {
 
   /** The seeds of a node. For a later node these are all nodes, because the first may be gone. */
   private List<Endpoint> seeds(String address) {
-    if (!advertised.isEmpty()) {
+    if (givenSeeds.containsKey(address)) {
+      return givenSeeds.get(address);
+    } else if (!advertised.isEmpty()) {
       return hosts.stream()
           .map(host -> new Endpoint(advertised.getOrDefault(host.name(), host.name()), 7000))
           .toList();
