@@ -246,7 +246,11 @@ public final class Joining {
 
   private void askForTokens(ClusterMetadata metadata) {
     if (isBegun) {
-      refuse("joining was cancelled; restart this node to join again");
+      refuse(
+          "joining was cancelled; restart this node to join again"
+              + (core.config().replaceNode() == null
+                  ? ""
+                  : ". If the node in replace_node has been removed, delete that key first"));
       return;
     }
     NodeInfo predecessor;
