@@ -69,7 +69,7 @@ final class FeedConsumer {
    * @param metadata of the coordinator
    * @param ageMillis grows at least as fast as the stamps of any node
    */
-  private record Moment(long time, ClusterMetadata metadata, long ageMillis) {}
+  private record Moment(long time, ClusterMetadata metadata, long elapsedNanos, long ageMillis) {}
 
   /**
    * The first page of a cursor.
@@ -135,9 +135,9 @@ final class FeedConsumer {
       run.after(200, this::poll);
       return;
     }
-    long ageMillis =
-        TimeUnit.NANOSECONDS.toMillis(run.world.elapsedNanos()) + START_MILLIS * clients.starts();
-    Moment asked = new Moment(clients.tick(), run.cluster.metadata(host), ageMillis);
+    long elapsedNanos = run.world.elapsedNanos();
+    long ageMillis = TimeUnit.NANOSECONDS.toMillis(elapsedNanos) + START_MILLIS * clients.starts();
+    Moment asked = new Moment(clients.tick(), run.cluster.metadata(host), elapsedNanos, ageMillis);
     boolean isNow = cursor == null && habit == Habit.FROM_NOW;
     boolean isSmall = habit == Habit.ERRATIC && !clients.isResting();
     int limit = isSmall ? RandomQuery.any(List.of(1, 2, 3, 8, 40), random) : 1_000;
@@ -385,7 +385,7 @@ final class FeedConsumer {
         .forEach(suspects::add);
     for (NodeInfo node : newest.members()) {
       SimulatedHost host = hostOf(node);
-      if (host != null && run.faults.disks.hasDamagedFeed(host)) {
+      if (host != null && run.faults.disks.hadDamagedFeed(host, of.covered.elapsedNanos)) {
         suspects.add(node.hostId());
       }
     }

@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import io.quorate.coordinator.feed.FeedState;
 import io.quorate.environment.Callback;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.Randomness;
@@ -21,25 +22,52 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The faults of disks, files and the store of backups. {@link Fault} describes each of them. */
 final class StorageFaults {
+  /** A node counts as lost for two margins, and notices the damage within seconds. */
+  private static final long LOST_FEED_SECONDS =
+      TimeUnit.NANOSECONDS.toSeconds(2 * FeedState.MARGIN_NANOS) + 15;
+
   private final Simulation run;
   private final SimulatedCluster cluster;
   private final Story story;
   private final Map<SimulatedHost, List<Path>> flipped = new HashMap<>();
-  private final Set<SimulatedHost> damagedFeeds = new HashSet<>();
+  private final List<FeedDamage> feedDamages = new ArrayList<>();
   private int usualSlowdown = 1;
   private int storeRefusals;
   private int storeLossPercent;
   private boolean isStoreSpared;
+
+  /** Lasts until its node has replaced the file, and has then served for four minutes. */
+  private final class FeedDamage {
+    final SimulatedHost host;
+    final BooleanSupplier isReplaced;
+    long servedSeconds;
+    long endNanos = Long.MAX_VALUE;
+
+    FeedDamage(SimulatedHost host, BooleanSupplier isReplaced) {
+      this.host = host;
+      this.isReplaced = isReplaced;
+    }
+
+    void count() {
+      servedSeconds += cluster.serves(host) && isReplaced.getAsBoolean() ? 1 : 0;
+      if (servedSeconds < LOST_FEED_SECONDS) {
+        run.after(1_000, this::count);
+      } else {
+        endNanos = run.world.elapsedNanos();
+        story.count("recovered_feeds");
+      }
+    }
+  }
 
   StorageFaults(Simulation run) {
     this.run = run;
@@ -157,7 +185,9 @@ final class StorageFaults {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    damagedFeeds.add(victim);
+    FeedDamage damage = new FeedDamage(victim, () -> isState || !victim.disk().exists(file));
+    feedDamages.add(damage);
+    damage.count();
     story.count("damaged_feeds");
     story.tell("a bit flips in " + file + " of " + victim.name());
     if (isState) {
@@ -168,7 +198,14 @@ final class StorageFaults {
   }
 
   boolean hasDamagedFeed(SimulatedHost host) {
-    return damagedFeeds.contains(host);
+    return hadDamagedFeed(host, run.world.elapsedNanos());
+  }
+
+  /**
+   * @param sinceNanos since the start of the world
+   */
+  boolean hadDamagedFeed(SimulatedHost host, long sinceNanos) {
+    return feedDamages.stream().anyMatch(each -> each.host == host && each.endNanos > sinceNanos);
   }
 
   /** Flips a bit in an SSTable. Does nothing if the victim may have the last copy of a row. */

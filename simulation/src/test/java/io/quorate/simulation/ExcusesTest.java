@@ -141,7 +141,22 @@ class ExcusesTest {
             Fault.DAMAGED_FEEDS,
             Setting.DOUBLE_DAMAGE,
             Setting.MANY_NODES,
-            Setting.SPARSE_RING));
+            Setting.SPARSE_RING),
+        new PlantedMistake(
+            "excuses.A_DAMAGED_FEED_IS_LOST_FOR_SIX_MINUTES",
+            Trial.of(1, 1, 10, ExcusesTest::earlyDamage, "K8|invalid without a cause"),
+            new Edit("node.data.FeedUpkeep", "floorOfDamage = ", "$(ON ? marginNanos() : 0) + ")));
+  }
+
+  /** With two replicas, each page needs the node whose feed is damaged. */
+  private static Recipe earlyDamage(long seed) {
+    return new Recipe(
+        seed,
+        320,
+        0,
+        1,
+        List.of(Workload.CHANGES, Fault.DAMAGED_FEEDS, Setting.TWO_REPLICAS),
+        FaultSelection.parse("DAMAGED_FEEDS:4,DAMAGED_FEEDS:5,DAMAGED_FEEDS:6,DAMAGED_FEEDS:7"));
   }
 
   private static PlantedMistake mistake(
