@@ -135,6 +135,9 @@ public final class Feature {
   /** The pattern of a constraint can have escapes of Java that RE2 lacks. */
   public static final String JAVA_PATTERNS = "java-patterns";
 
+  /** A change of the replication fetches from each replica that goes, not only from a majority. */
+  public static final String FORMER_REPLICAS = "former-replicas";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -149,6 +152,7 @@ public final class Feature {
                   DISTINCT_LISTS,
                   PAUSED_SCHEDULES,
                   PEER_CATCH_UP,
+                  FORMER_REPLICAS,
                   GRACE_PERIODS,
                   HOST_IDS,
                   JAVA_PATTERNS,

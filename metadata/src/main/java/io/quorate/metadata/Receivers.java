@@ -46,13 +46,18 @@ public final class Receivers {
     this.transition = transition;
   }
 
-  /** Returns the fetches of a change. They differ after another node was left out of it. */
-  static List<Fetch> fetches(Transition transition, List<MovingRange> moving, Topology topology) {
+  /**
+   * Returns the fetches of a change. They differ after another node was left out of it.
+   *
+   * @param asksAllGivers whether {@link Feature#FORMER_REPLICAS} is enabled
+   */
+  static List<Fetch> fetches(
+      Transition transition, List<MovingRange> moving, Topology topology, boolean asksAllGivers) {
     Receivers receivers = new Receivers(transition);
     for (MovingRange range : moving) {
       switch (transition.kind()) {
         case JOIN, LEAVE, REMOVE, REPLACE, MOVE -> receivers.addPairs(range);
-        case REPLICATION -> receivers.addAltered(range);
+        case REPLICATION -> receivers.addAltered(range, asksAllGivers);
         case CATCH_UP -> receivers.addMissed(range, topology.missed());
       }
     }
@@ -104,19 +109,31 @@ public final class Receivers {
    *   <li>If a data centre gets fewer replicas, each replica that stays fetches from a majority of
    *       those that go. Example: A, B and C have been replicas, and only A stays. A write may be
    *       on B and C alone, so A asks both.
+   *   <li>One replica also fetches from all that go. Each may have the only copy of a write at ONE.
    *   <li>If an old replica is absent, each of these fetches from all the others.
    *   <li>If there was no replica, each new one fetches from all other nodes.
    * </ul>
    */
-  private void addAltered(MovingRange range) {
+  private void addAltered(MovingRange range, boolean asksAllGivers) {
     List<NodeInfo> presentOld = range.present(range.old(), transition);
-    for (NodeInfo replica : range.present(range.next(), transition)) {
+    List<NodeInfo> presentNext = range.present(range.next(), transition);
+    List<NodeInfo> takers = range.present(range.takers(), transition);
+    NodeInfo heir = (takers.isEmpty() ? presentNext : takers).stream().findFirst().orElse(null);
+    for (NodeInfo replica : presentNext) {
       List<NodeInfo> sources = sources(replica, range.old(), range.next());
       if (range.isUnowned() || !presentOld.containsAll(sources)) {
         sources = MovingRange.without(presentOld, List.of(replica));
       }
       if (!sources.isEmpty()) {
         add(range, replica, sources, true);
+      }
+      if (asksAllGivers && replica.equals(heir)) {
+        // A fetch of its own, because replicas share only fetches with the same sources.
+        List<NodeInfo> rest =
+            MovingRange.without(range.present(range.givers(), transition), sources);
+        if (!rest.isEmpty()) {
+          add(range, replica, rest, true);
+        }
       }
     }
   }

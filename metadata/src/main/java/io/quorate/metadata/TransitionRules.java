@@ -140,7 +140,7 @@ final class TransitionRules {
           "too few replicas would have the rows: " + MissedRanges.catchUpFirst(behind));
     }
     SortedSet<UUID> receivers = new TreeSet<>();
-    Receivers.fetches(begun, moving, topology).forEach(fetch -> receivers.add(fetch.receiver()));
+    fetches(begun, moving).forEach(fetch -> receivers.add(fetch.receiver()));
     Transition first = begun.at(Step.WRITE_BOTH, moving).receivedBy(receivers);
     return new Outcome.Changed(on(topology.with(first).ownedSince(epoch)).waitingFor(first));
   }
@@ -336,9 +336,9 @@ final class TransitionRules {
       return new Outcome.Changed(on(topology.with(missed)).advanced(next));
     }
     // A receiver that has finished fetches again if it has to stand in for the absent node.
-    Set<Fetch> known = new HashSet<>(Receivers.fetches(now, moving, topology));
+    Set<Fetch> known = new HashSet<>(fetches(now, moving));
     SortedSet<UUID> receivers = new TreeSet<>(next.receivers());
-    for (Fetch fetch : Receivers.fetches(next, moving, topology)) {
+    for (Fetch fetch : fetches(next, moving)) {
       if (fetch.onlyMissing() && !known.contains(fetch)) {
         receivers.add(fetch.receiver());
       }
@@ -408,7 +408,7 @@ final class TransitionRules {
   private SortedSet<UUID> needed(Transition transition, List<MovingRange> moving) {
     SortedSet<UUID> needed = new TreeSet<>(transition.awaited());
     needed.addAll(transition.receivers());
-    for (Fetch fetch : Receivers.fetches(transition, moving, topology)) {
+    for (Fetch fetch : fetches(transition, moving)) {
       if (transition.receivers().contains(fetch.receiver())) {
         fetch.sources().forEach(source -> needed.add(source.hostId()));
       }
@@ -459,8 +459,13 @@ final class TransitionRules {
   /** Returns the ranges that receivers have to fetch; none once reads go to the new owners. */
   List<Fetch> fetches(Transition transition) {
     return transition.step() == Step.WRITE_BOTH
-        ? Receivers.fetches(transition, moving(transition), topology)
+        ? fetches(transition, moving(transition))
         : List.of();
+  }
+
+  private List<Fetch> fetches(Transition transition, List<MovingRange> moving) {
+    return Receivers.fetches(
+        transition, moving, topology, features.contains(Feature.FORMER_REPLICAS));
   }
 
   private List<MovingRange> moving(Transition transition) {

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
@@ -140,6 +141,16 @@ class AbsentNodesTest {
         play.read(ConsistencyLevel.QUORUM);
       }
     },
+    /** A keyspace loses four replicas, of which one has the only copy of a write at ONE. */
+    THE_REPLICATION_FALLS(new Edit("metadata.Receivers", "replica.equals(heir)", "!ON && $")) {
+      @Override
+      void play(Play play) {
+        play.alter(5);
+        play.writeOnlyToTheLast();
+        play.alter(1);
+        play.read(ConsistencyLevel.ALL);
+      }
+    },
     /** A keyspace gets more replicas while one of those that have a write is absent. */
     THE_REPLICATION_CHANGES(
         new Edit(
@@ -167,6 +178,7 @@ class AbsentNodesTest {
 
   /** Five nodes with three replicas. They keep no hints, which would hide mistakes. */
   private static final class Play {
+    private final LostMessages messages = new LostMessages();
     private final OwnershipRun run =
         new OwnershipRun(
             2,
@@ -177,6 +189,7 @@ class AbsentNodesTest {
             cluster -> {
               cluster.setTokensPerNode(32); // so that each order of the replicas has some rows
               cluster.setHintWindow(0);
+              cluster.filterMessaging(messages::filter);
               cluster.setOwnershipPolicy(new OwnershipPolicy(2_000, 0));
             });
     private final List<SimulatedHost> hosts = List.copyOf(run.cluster.hosts());
@@ -276,6 +289,10 @@ class AbsentNodesTest {
     }
 
     void write(int via, ConsistencyLevel level) {
+      write(via, level, 3_000);
+    }
+
+    private void write(int via, ConsistencyLevel level, int millis) {
       int before = acknowledged.size();
       for (int end = rows + ROWS; rows < end; rows++) {
         int row = rows;
@@ -291,8 +308,14 @@ class AbsentNodesTest {
               }
             });
       }
-      runSeconds(3);
+      run.world.runFor(TimeUnit.MILLISECONDS.toNanos(millis));
       assertThat(acknowledged).hasSizeGreaterThan(before);
+    }
+
+    /** Returns before the last node has noticed the loss, and begun a repair round. */
+    void writeOnlyToTheLast() {
+      messages.lose((_, _, message) -> LostMessages.asks(message, Verb.MUTATION));
+      write(4, ConsistencyLevel.ONE, 100);
     }
 
     /** Writes rows at QUORUM through the last node, which cannot reach two of the others. */
