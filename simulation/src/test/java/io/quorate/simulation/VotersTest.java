@@ -2,7 +2,12 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Messaging;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -14,19 +19,26 @@ import io.quorate.metadata.schema.Replication;
 import io.quorate.node.config.VoterPolicy;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.state.NodeState;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftRole;
 import io.quorate.raft.RaftStatus;
+import io.quorate.simulation.cluster.MessageTap;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Outcome;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -288,6 +300,79 @@ class VotersTest {
     late.hangDisk(TimeUnit.SECONDS.toNanos(17));
 
     assertOneCluster(other, rivals);
+  }
+
+  /** The voter remembers each node that it has answered, so it has to stop answering. */
+  @Test
+  void anUndecidedVoterAnswersABoundedNumberOfNodes() {
+    SimulatedHost voter = cluster.hosts().getFirst();
+    cluster.setVoterAndSeeds(voter, voter.name(), cluster.hosts().getLast().name(), voter.name());
+    Set<String> answered = new TreeSet<>();
+    List<Messaging.Receiver> receivers = new ArrayList<>();
+    BiPredicate<NodeAddress, ByteBuf> loses =
+        (to, message) -> {
+          if (to.host().startsWith("10.1.") && LostMessages.asks(message, Verb.RECOVERY)) {
+            answered.add(to.host());
+          }
+          return true;
+        };
+    cluster.filterMessaging((_, real) ->
+        new MessageTap(real, loses) {
+          @Override
+          public void start(Identity identity, Receiver receiver) {
+            receivers.add(receiver);
+          }
+        });
+    cluster.start(voter);
+    world.runFor(TimeUnit.SECONDS.toNanos(5));
+
+    Messaging.Receiver receiver = receivers.getFirst();
+    for (int i = 0; i < 1_100; i++) {
+      NodeAddress asker =
+          new NodeAddress(new UUID(1, i), new Endpoint("10.1." + i / 256 + "." + i % 256, 7000));
+      cluster
+          .shard(voter, 0)
+          .execute(() -> {
+            receiver.receive(asker, oneWay(Verb.GOSSIP));
+            receiver.receive(asker, oneWay(Verb.RECOVERY).writeByte(2).writeByte(1).writeLong(7));
+          });
+    }
+    world.runFor(TimeUnit.SECONDS.toNanos(2));
+
+    assertThat(answered.size()).isEqualTo(1_024);
+  }
+
+  /** {@code Internode} and {@code RecoveryMessage} describe the bytes. */
+  private static ByteBuf oneWay(Verb verb) {
+    int code = IntStream.range(0, 128).filter(i -> Verb.of(i) == verb).findFirst().orElseThrow();
+    return Unpooled.buffer().writeByte(3).writeByte(code);
+  }
+
+  /** With an empty disk and all other nodes stopped, the only voter sees a first start. */
+  @Test
+  void aClusterKeepsItsRowsIfItsFirstNodeHasFormedAnotherOne() {
+    List<SimulatedHost> hosts = cluster.hosts();
+    SimulatedHost first = hosts.getFirst();
+    hosts.forEach(host -> cluster.setVoterAndSeeds(host, first.name(), first.name()));
+    start();
+    await("all nodes vote", () -> voters().size() == 3);
+    List<History.Operation> ended = new ArrayList<>();
+    registers.write(0, first, 0, 42, ConsistencyLevel.ALL, ended::add);
+    world.runFor(TimeUnit.SECONDS.toNanos(5));
+    hosts.forEach(SimulatedHost::crash);
+    first.disk().exchange();
+    cluster.start(first);
+    await("it has formed a cluster", () -> cluster.serves(first));
+
+    hosts.subList(1, 3).forEach(cluster::start);
+    world.runFor(TimeUnit.MINUTES.toNanos(1));
+    registers.read(0, hosts.getLast(), 0, ConsistencyLevel.QUORUM, ended::add);
+    world.runFor(TimeUnit.SECONDS.toNanos(5));
+
+    assertThat(ended).hasSize(2).allMatch(each -> each.outcome() == Outcome.OK);
+    assertThat(ended.getLast().value()).isEqualTo(42);
+    assertThat(cluster.metadata(first).members()).hasSize(1);
+    assertThat(cluster.metadata(hosts.getLast()).members()).hasSize(3);
   }
 
   private static void assertOneCluster(SimulatedWorld world, SimulatedCluster cluster) {

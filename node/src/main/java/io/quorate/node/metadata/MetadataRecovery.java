@@ -54,6 +54,9 @@ public final class MetadataRecovery {
   /** A node needs about ten syncs to begin a ring, and its disk may be slow. */
   private static final long BEGIN_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+  /** Far more than the nodes that start a cluster together. */
+  private static final int MAX_ASKERS = 1_024;
+
   private final Environment environment;
   private final Shard shard;
   private final RaftMetadataRing ring;
@@ -184,16 +187,12 @@ public final class MetadataRecovery {
   }
 
   private void handle(PeerId from, RecoveryMessage message) {
-    if (isSilent && message.body() instanceof RecoveryMessage.Ask) {
-      return;
-    }
     switch (message.body()) {
       case RecoveryMessage.Ask ask -> {
-        if (ring.metadata().members().isEmpty() && !from.equals(names.own())) {
-          askers.add(from);
+        if (!isSilent && admit(from)) {
+          raft.evidence(evidence ->
+              answer(from, message.question(), new RecoveryMessage.Answer(evidence, living())));
         }
-        raft.evidence(evidence ->
-            answer(from, message.question(), new RecoveryMessage.Answer(evidence, living())));
       }
       case RecoveryMessage.Begin begin ->
           raft.beginRing(
@@ -209,6 +208,17 @@ public final class MetadataRecovery {
       case RecoveryMessage.Begun begun -> answered(from, message);
       case RecoveryMessage.Refused refused -> answered(from, message);
     }
+  }
+
+  /**
+   * Records an asker while this node knows no member. Returns false if there is no room. The asker
+   * then gets no answer, which only makes it wait.
+   */
+  private boolean admit(PeerId asker) {
+    if (!ring.metadata().members().isEmpty() || asker.equals(names.own())) {
+      return true;
+    }
+    return askers.contains(asker) || (askers.size() < MAX_ASKERS && askers.add(asker));
   }
 
   private void answer(PeerId to, long question, RecoveryMessage.Body body) {
