@@ -386,8 +386,9 @@ final class TransitionRules {
     String remedy =
         now.dead().isEmpty()
             ? "start it, replace it (replace_node), or remove it (nodetool removenode)"
-            : "start it, or replace all dead nodes (replace_node), or remove all of them with one"
-                + " 'nodetool removenode'";
+            : "start it. If it is gone for good, replace all dead nodes (replace_node), or remove"
+                + " all of them with one 'nodetool removenode'. That gives up the writes that only"
+                + " they have";
     return moving.stream()
         .filter(range -> range.hostIds().anyMatch(hostId::equals) && !range.hasQuorums(next))
         .findFirst()

@@ -134,7 +134,7 @@ class NextChangeTest {
 
     assertThat(metadata.removed()).isEmpty();
     assertThat(metadata.obstacle(metadata.transitions().getFirst(), down::contains))
-        .contains("10.0.0.2:7000", "replace all dead nodes", "remove all of them");
+        .contains("10.0.0.2:7000", "replace all dead nodes", "remove all of them", "gives up");
   }
 
   @Test
