@@ -191,8 +191,8 @@ follow_seeds() {
   default METADATA_VOTERS "[\"$voter\"]"
 }
 
-# may_skip SEED HOST FIRST_SEED: may the first seed form a cluster without this host? Only if
-# it does not run, and has a higher name. So of two first seeds, one waits for the other.
+# may_skip SEED HOST FIRST_SEED: succeeds if the first seed may form a cluster without the host.
+# The host must be stopped, and have a higher name. So of two first seeds, one waits for the other.
 may_skip() {
   ! grep -qsx 'state member' "$data/data/identity" || return 0 # a member forms no cluster
   [ "$1" != "$3" ] && ! may_run "$2" || return 1
@@ -202,7 +202,8 @@ may_skip() {
   return 1
 }
 
-# Compares two host names or two addresses. Any other pair may have the opposite order elsewhere.
+# is_lower A B: succeeds if A sorts before B. Fails for a name and an address, and for localhost,
+# because another container could spell these differently, and find the opposite order.
 is_lower() {
   local ip='^[0-9.:]+$'
   [[ $1 != localhost && $1 != 127.* ]] || return 1

@@ -135,7 +135,7 @@ public final class Feature {
   /** The pattern of a constraint can have escapes of Java that RE2 lacks. */
   public static final String JAVA_PATTERNS = "java-patterns";
 
-  /** A change of the replication fetches from each replica that goes, not only from a majority. */
+  /** A change of the replication fetches from all former replicas, not only from a majority. */
   public static final String FORMER_REPLICAS = "former-replicas";
 
   /** The features that this build supports. */

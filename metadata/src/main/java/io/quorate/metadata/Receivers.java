@@ -109,7 +109,8 @@ public final class Receivers {
    *   <li>If a data centre gets fewer replicas, each replica that stays fetches from a majority of
    *       those that go. Example: A, B and C have been replicas, and only A stays. A write may be
    *       on B and C alone, so A asks both.
-   *   <li>One replica also fetches from all that go. Each may have the only copy of a write at ONE.
+   *   <li>One replica also fetches from all former replicas, because each of them may have the only
+   *       copy of a write at ONE.
    *   <li>If an old replica is absent, each of these fetches from all the others.
    *   <li>If there was no replica, each new one fetches from all other nodes.
    * </ul>
@@ -128,7 +129,7 @@ public final class Receivers {
         add(range, replica, sources, true);
       }
       if (asksAllGivers && replica.equals(heir)) {
-        // A fetch of its own, because replicas share only fetches with the same sources.
+        // This fetch is separate, so the one above keeps the sources that other replicas share.
         List<NodeInfo> rest =
             MovingRange.without(range.present(range.givers(), transition), sources);
         if (!rest.isEmpty()) {

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /** The faults of disks, files and the store of backups. {@link Fault} describes each of them. */
 final class StorageFaults {
-  /** A node counts as lost for two margins, and notices the damage within seconds. */
+  /** A node distrusts its damaged feed for twice the margin. It needs seconds to notice it. */
   private static final long LOST_FEED_SECONDS =
       TimeUnit.NANOSECONDS.toSeconds(2 * FeedState.MARGIN_NANOS) + 15;
 
@@ -46,7 +46,7 @@ final class StorageFaults {
   private int storeLossPercent;
   private boolean isStoreSpared;
 
-  /** Lasts until its node has replaced the file, and has then served for four minutes. */
+  /** A damage ends when its node has replaced the file, and has then served for four minutes. */
   private final class FeedDamage {
     final SimulatedHost host;
     final BooleanSupplier isReplaced;
@@ -202,6 +202,8 @@ final class StorageFaults {
   }
 
   /**
+   * Returns whether the feed of a host was damaged at any time after the given one.
+   *
    * @param sinceNanos since the start of the world
    */
   boolean hadDamagedFeed(SimulatedHost host, long sinceNanos) {

@@ -261,7 +261,7 @@ class VotersTest {
     assertOneCluster(other, pair);
   }
 
-  /** The first node overtakes the second one, which has skipped it and hears no gossip. */
+  /** The asked node does not wait for the asker as a seed, and no gossip tells it of the asker. */
   @Test
   void anOnlyVoterWaitsForARivalThatHasAskedIt() {
     SimulatedWorld other = new SimulatedWorld(1);

@@ -81,7 +81,7 @@ public final class MetadataRecovery {
     final Consumer<Poll> done;
     private @Nullable Timer timer;
 
-    /** Whether one address is asked, so that an answer under any name counts. */
+    /** The poll asks one address, so it accepts an answer under any name. */
     boolean takesAnyName;
 
     Poll(Set<PeerId> asked, Consumer<Poll> done) {

@@ -28,12 +28,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A node that is the only configured voter has no other voter to ask. This is the case for the
  * first node of a cluster that has grown from one node. Such a node needs the answers of the seeds
- * that are listed before it, however long that takes. A later seed might not start until this node
- * is ready. So the node only listens to gossip for these, and asks the nodes that it has heard.
+ * that are listed before it, however long that takes. It does not wait for the later seeds, which
+ * might start only after it. It also listens to gossip, and asks each node that it hears.
  *
  * <p>One of these nodes may be a rival, which is its own only voter too. Then the node that has
- * already decided forms the ring, or else the one with the lower address. A node that has told
- * another one that it is undecided needs that node's answer too, so both cannot go first.
+ * already decided forms the ring, or else the one with the lower address. An undecided node also
+ * needs an answer from each node that has asked it. So at most one of two rivals goes first.
  *
  * <p>All voters are needed before the first one has started the ring; afterwards a majority is
  * enough. The decision is recorded on disk ({@link MembershipRecord}) before the first vote.
@@ -57,6 +57,7 @@ final class RingBootstrap {
 
   private static final int ROUNDS_PER_LONG_QUESTION = 5;
 
+  /** The time between two lines in the log. No decision depends on it. */
   private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Shard shard;
@@ -149,8 +150,8 @@ final class RingBootstrap {
     if (clock.nanos() - nextLogNanos >= 0) {
       nextLogNanos = clock.nanos() + LOG_INTERVAL_NANOS;
       log.info(
-          "forming the metadata ring needs an answer from {}: start them. If they are neither"
-              + " seeds nor voters, you can restart this node instead",
+          "forming the metadata ring needs an answer from {}: start those nodes. If they are"
+              + " neither seeds nor voters, you can restart this node instead",
           missing);
     }
     shard.schedule(backoff.nextNanos(), this::ask);

@@ -124,7 +124,7 @@ class NextChangeTest {
     assertThat(metadata.removed()).containsExactly(id(1), id(2));
   }
 
-  /** The two may have the only copies of a write at TWO, and the replacement may yet fail. */
+  /** Nodes 1 and 2 may have the only copies of a write at TWO, and the replacement may fail. */
   private void holdUpARemovalAndAReplacement() {
     startSevenNodes(4);
     down.add(id(1));

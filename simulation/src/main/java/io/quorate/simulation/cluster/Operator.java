@@ -535,8 +535,8 @@ public final class Operator {
   }
 
   /**
-   * Follows the advice of a replacement that needs a node which is to be removed. The removal
-   * cannot go first if it, or a change before it, needs the node that is to be replaced.
+   * Replaces the dead nodes instead of removing them, if a removal and a replacement wait for each
+   * other. The server gives a human operator the same advice.
    */
   private void replaceAllIfHeldUp(ClusterMetadata metadata) {
     Plan removal = removal();
