@@ -138,6 +138,9 @@ public final class Feature {
   /** A change of the replication fetches from all former replicas, not only from a majority. */
   public static final String FORMER_REPLICAS = "former-replicas";
 
+  /** An undo sends the rows that a node no longer owns to their present replicas. */
+  public static final String MOVED_UNDO = "moved-undo";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -160,6 +163,7 @@ public final class Feature {
                   REPLICATION_CHECKS,
                   CONSTRAINTS,
                   METADATA_LIMITS,
+                  MOVED_UNDO,
                   REPLICA_SCANS,
                   VECTOR_SEARCH,
                   VIEWS,

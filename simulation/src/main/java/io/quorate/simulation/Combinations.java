@@ -97,10 +97,6 @@ final class Combinations {
               List.of(Fault.FINAL_DEATH),
               both(both(FEW_REPLICAS, DAMAGE), both(OWNERSHIP, List.of(Workload.SCHEMA_CHANGES)))),
           new Rule(
-              "each node restores its own auto snapshot, so it must keep its ranges and its files",
-              List.of(Workload.UNDO),
-              both(both(OWNERSHIP, DAMAGE), List.of(Fault.FINAL_DEATH))),
-          new Rule(
               "a node that cannot store counts as dead, so the other replicas must be a quorum",
               List.of(Fault.HALF_ALIVE),
               both(FEW_REPLICAS, List.of(Workload.SCHEMA_CHANGES))),
@@ -130,6 +126,7 @@ final class Combinations {
                   Workload.FOLLOWED_ROWS,
                   Workload.BACKUPS,
                   Workload.BULK,
+                  Workload.UNDO,
                   Workload.RESTORES)),
           new Rule(
               "the checker of expired values allows for clocks that jump back by one second",

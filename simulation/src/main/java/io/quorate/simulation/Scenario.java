@@ -235,6 +235,10 @@ public enum Scenario {
           .percent(15, COMMON_FAULTS)
           .percent(15, SHORT_FAULTS);
     }
+    if (draw.seed % 2 != 0) {
+      draw.percent(60, Fault.REPLICATION_CHANGES, Fault.MISSED_WRITES, Setting.NO_HINTS)
+          .percent(25, Fault.MEMBERS, Fault.ONE_JOIN, Fault.MOVES, Fault.DAMAGED_ROWS);
+    }
     return draw.recipe(15, draw.below(3), 1);
   }
 

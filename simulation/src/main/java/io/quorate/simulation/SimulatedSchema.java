@@ -70,6 +70,15 @@ final class SimulatedSchema {
     }
   }
 
+  /** Tries to create a dropped keyspace again, and then runs a task. */
+  void createAgain(String name, int factor, Runnable then) {
+    KeyspaceMetadata keyspace = new KeyspaceMetadata(name, replication(factor), true);
+    for (SimulatedHost via : cluster.serving().stream().limit(1).toList()) {
+      new Registers(cluster, new History())
+          .attempt(via, new MetadataChange.CreateKeyspace(keyspace, true), _ -> then.run());
+    }
+  }
+
   /** Creates a table and its keyspace unless they exist. */
   void create(TableMetadata table) {
     createKeyspace(table.keyspace(), true);

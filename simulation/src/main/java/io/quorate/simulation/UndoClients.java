@@ -7,10 +7,12 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
+import io.quorate.simulation.cluster.SnapshotGaps;
 import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.UndoHistory;
 import io.quorate.simulation.model.UndoHistory.Outcome;
@@ -18,19 +20,22 @@ import io.quorate.simulation.model.UndoHistory.Phase;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.snapshot.AutoSnapshots;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * Clients write to some tables, each in a keyspace of its own. At a random time, each table meets a
- * mistaken statement in a burst of writes. The clients write on, and may create their table again.
- * When the purge horizon has passed all this, the mistakes are undone, the auto snapshots are
- * cleared, and all nodes compact. An {@link UndoHistory} checks the rows.
+ * mistaken statement in a burst of writes. The clients write on, and may create their table again,
+ * or their keyspace with another replication. When the purge horizon has passed all this, the
+ * mistakes are undone, the auto snapshots are cleared, and all nodes compact. An {@link
+ * UndoHistory} checks the rows.
  */
 final class UndoClients implements Actor {
   /** The beginning of the names of the keyspaces. */
@@ -84,7 +89,7 @@ final class UndoClients implements Actor {
   }
 
   @Override
-  public void check(Simulation run) {
+  public void check(Simulation run) throws IOException {
     awaitRounds();
     compactAll();
     for (Victim victim : victims) {
@@ -303,6 +308,11 @@ final class UndoClients implements Actor {
       history.enter(Phase.AFTER);
       if (mistake == Mistake.DROP_TABLE && random.nextInt(2) == 0) {
         run.clients.attempt(creation(), () -> {}, _ -> run.story.tell(table + " is created again"));
+      } else if (mistake == Mistake.DROP_KEYSPACE && run.has(Fault.REPLICATION_CHANGES)) {
+        int factor = 1 + random.nextInt(run.recipe.replicas());
+        run.story.tell(keyspace + " is created again with " + factor + " replicas");
+        run.schema.createAgain(
+            keyspace, factor, () -> run.clients.attempt(creation(), () -> {}, _ -> {}));
       }
     }
 
@@ -312,23 +322,30 @@ final class UndoClients implements Actor {
     }
 
     /** Restores each auto snapshot of the table, and then clears them. */
-    void undo() {
+    void undo() throws IOException {
       Predicate<AutoSnapshots.Summary> isOwn = one -> one.tables().contains(table);
-      SortedMap<String, Integer> copies = new TreeMap<>();
+      SortedSet<String> names = new TreeSet<>();
       for (SimulatedHost host : cluster.dataHosts()) {
         List<AutoSnapshots.Summary> all =
             run.result(Simulation.PROGRESS_SECONDS, "a list", snapshotsOf(host)::list);
-        all.stream().filter(isOwn).forEach(one -> copies.merge(one.name(), 1, Integer::sum));
+        all.stream().filter(isOwn).forEach(one -> names.add(one.name()));
       }
-      if (copies.isEmpty()) {
+      if (names.isEmpty()) {
         throw new Simulation.Stuck("a mistake has no undo: " + mistake + " of " + table);
       }
-      removals = copies.size();
-      copies.forEach((name, nodes) -> {
-        run.story.tell("restoring " + name + ", which " + nodes + " nodes have");
-        SimulatedRestore.run(
-            cluster, SimulatedRestore.ofUndo(name, nodes < cluster.dataHosts().size()));
-      });
+      removals = names.size();
+      for (String name : names) {
+        boolean isPartial = false;
+        if (mistake != Mistake.DROP_COLUMN) {
+          SnapshotGaps gaps = SnapshotGaps.of(cluster, name);
+          isPartial = gaps.isIncomplete();
+          history.excuse(
+              key -> gaps.mayHaveLost(Murmur3.token(ByteBuffer.allocate(4).putInt(key).array())));
+        }
+        run.story.tell("restoring " + name + (isPartial ? ", which has gaps" : ""));
+        run.story.count(isPartial ? "partial_undos" : "whole_undos");
+        SimulatedRestore.run(cluster, SimulatedRestore.ofUndo(name, isPartial));
+      }
       for (SimulatedHost host : cluster.dataHosts()) {
         run.await(Simulation.PROGRESS_SECONDS, cluster::hasOneEpoch, () -> "a node lags behind");
         UndoClients.this.<List<AutoSnapshots.Summary>>complete(

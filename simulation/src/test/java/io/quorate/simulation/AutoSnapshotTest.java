@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.RestoreScope;
@@ -16,6 +17,8 @@ import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -200,11 +203,17 @@ class AutoSnapshotTest {
 
   @Test
   @Tag("soak")
-  void gainedRangesAreNotTakenForEmpty() {
-    start(3, 1, "");
+  void otherRangesAreRefusedBeforeTheUpgradeIsFinalized() {
+    SortedSet<String> older = new TreeSet<>(Feature.KNOWN);
+    older.remove(Feature.MOVED_UNDO);
+    story =
+        new StoryCluster(3, all -> all.hosts().forEach(host -> all.setKnownFeatures(host, older)))
+            .withTable(1, "");
+    insert(0, ROWS);
     story.run("DROP KEYSPACE k");
     story.withTable(3, "");
-    assertThatThrownBy(() -> restore(PresentRows.KEEP, false)).hasMessageContaining("has gained");
+    assertThatThrownBy(() -> restore(PresentRows.KEEP, false))
+        .hasMessageContaining("upgrade finalize");
     restore(PresentRows.KEEP, true);
     assertThat(story.values()).isEqualTo(ROWS);
   }

@@ -18,13 +18,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * If this breaks, the search leaves out some combinations, or cannot report and repeat a failure.
  */
 class SwarmTest {
-  /** An undo needs the old owners, so one run has the join, and the other one the undo. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @Test
   @Tag("soak")
-  void allWorkloadsMeetInOneRunThatRepeatsItsTrace(boolean joins) {
-    Recipe all = recipe(Fault.POWER_LOSSES, Setting.LOG_ARCHIVE).with(Workload.values());
-    Recipe recipe = joins ? all.without(Workload.UNDO).with(Fault.ONE_JOIN) : all;
+  void allWorkloadsMeetInOneRunThatRepeatsItsTrace() {
+    Recipe recipe =
+        recipe(Fault.POWER_LOSSES, Fault.ONE_JOIN, Setting.LOG_ARCHIVE).with(Workload.values());
     Verdict verdict = Simulation.run(recipe);
 
     assertThat(verdict.violations()).isEmpty();

@@ -14,6 +14,9 @@ final class UndoMistakes {
   private static final Edit NO_HOLD =
       new Edit("coordinator.replica.PurgeHorizon", "rounds.awaitsImport(tableId, least)", "false");
 
+  /** A node restores only the rows that it still owns. */
+  static final Edit NO_MOVED_ROWS = new Edit("node.restore.MovedRows", "files.isEmpty()", "true");
+
   static final List<PlantedMistake> ALL =
       List.of(
           mistake(
@@ -59,6 +62,23 @@ final class UndoMistakes {
               "a deleted row is back: \\d+ at ALL",
               NO_REPAIR,
               NO_HOLD),
+          new PlantedMistake(
+              "undo.EACH_NODE_RESTORES_ALONE",
+              Trial.of(1, 2, 100, Scenario.UNDO::recipe, "the undo lacks a write"),
+              NO_MOVED_ROWS),
+          new PlantedMistake(
+              "undo.NEW_OWNERS_PURGE",
+              Trial.ofTest(
+                  () -> new UndoOwnersTest().aNewNodeGetsItsRowsAndKeepsTheLaterDeletions()),
+              new Edit(
+                  "node.repair.RoundClosing", "ImportAdmission.holdPurgeForUndo(node)", "NOTHING")),
+          new PlantedMistake(
+              "undo.THE_OWN_EXPORT_IS_ENOUGH",
+              Trial.ofTest(() -> new UndoOwnersTest().fewerReplicasNeedTheExportsOfTheOtherNodes()),
+              new Edit(
+                  "node.restore.LocalImports",
+                  "now.replication().equals(before.replication())",
+                  "true")),
           story(
               "PURGES_IMPORTED_TOMBSTONES",
               test -> test.restoredTombstonesReachTheReplicaThatMissedThem(""),

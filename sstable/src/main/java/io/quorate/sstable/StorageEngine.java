@@ -588,6 +588,10 @@ public final class StorageEngine {
     return autoSnapshots;
   }
 
+  public AutoSnapshotReader autoSnapshotReader() {
+    return new AutoSnapshotReader(files, autoSnapshots.asExports().store(), rowSizes);
+  }
+
   /** The SSTables that leave for other nodes, and those that arrive. */
   public FileTransfers transfers() {
     return transfers;

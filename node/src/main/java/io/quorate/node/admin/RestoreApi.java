@@ -191,6 +191,6 @@ final class RestoreApi {
         exports.stream().map(export -> export.origin().hostId()).toList(),
         keyspaces.stream().map(KeyspaceMetadata::name).toList(),
         keyspaces.stream().mapToInt(keyspace -> keyspace.tables().size()).sum(),
-        exports.stream().anyMatch(imports::hasOwnedTokens));
+        imports.needsOnlyOwn(exports, RestoreScope.ALL));
   }
 }

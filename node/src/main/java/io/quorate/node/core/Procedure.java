@@ -205,6 +205,14 @@ public final class Procedure {
     });
   }
 
+  /** Like {@link #retry}, but fails with the last reason after a number of attempts. */
+  public Procedure attempt(int attempts, LongSupplier pauseNanos) {
+    return attempts == 1
+        ? this
+        : orElse(
+            _ -> steps().sleep(pauseNanos.getAsLong()).then(attempt(attempts - 1, pauseNanos)));
+  }
+
   /**
    * Leaves the steps so far as soon as a condition is false, as {@code break} leaves a loop. The
    * next step follows in both cases. The condition is tested at the start, and after each wait. An

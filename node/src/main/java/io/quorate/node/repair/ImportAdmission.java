@@ -6,14 +6,19 @@ import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.environment.Backoff;
 import io.quorate.environment.FileFailure;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotImport;
+import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -41,6 +46,30 @@ public final class ImportAdmission {
                 holdPurge(node, new TreeSet<>(lifetimes.keySet()))
                     .forEach(
                         lifetimes.entrySet(), each -> raise(node, each.getKey(), each.getValue())));
+  }
+
+  /**
+   * Keeps the tombstones of the tables whose auto snapshots at this node have rows that it no
+   * longer owns. Their present owners may have no snapshot, and would purge the deletions of rows
+   * that an undo sends them. The hold lasts for two rounds, so each round renews it.
+   */
+  static Procedure holdPurgeForUndo(NodeCore node) {
+    ClusterMetadata metadata = node.metadata();
+    SortedSet<UUID> tables = new TreeSet<>();
+    Map<String, List<TokenRange>> ownedByKeyspace = new HashMap<>();
+    for (SavedTable saved : node.engine().autoSnapshots().savedTables()) {
+      String[] names = saved.name().split("\\.", 2);
+      TableMetadata table = metadata.table(names[0], names[1]);
+      if (table != null && !saved.files().isEmpty()) {
+        List<TokenRange> owned =
+            ownedByKeyspace.computeIfAbsent(
+                table.keyspace(), keyspace -> metadata.ownedTokens(node.hostId(), keyspace));
+        if (!saved.ownedExcept(owned).isEmpty()) {
+          tables.add(table.id());
+        }
+      }
+    }
+    return holdPurge(node, tables);
   }
 
   private static Procedure holdPurge(NodeCore node, SortedSet<UUID> tables) {

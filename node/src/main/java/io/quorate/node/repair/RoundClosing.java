@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
  *   <li>It waits until earlier writes have ended, and their hints and batches have been delivered.
  *       Hints for absent and joining nodes are kept.
  *   <li>It waits until the rows of damaged SSTables have been restored.
+ *   <li>It holds the purge of tables into which an undo could send rows from this node.
  *   <li>It keeps the horizon of its ranges if it has an open Paxos proposal from before the last
  *       round. The update may still be applied with its old timestamp. It does the same while a
  *       restore runs.
@@ -98,6 +99,7 @@ final class RoundClosing {
         steps()
             .then(this::awaitHintsAndRefills)
             .then(this::awaitBatches)
+            .then(() -> ImportAdmission.holdPurgeForUndo(node))
             .run(this::noteRestore)
             .then(this::noteOpenProposals)
             .then(this::noteIntents)

@@ -12,6 +12,7 @@ import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Done;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Restore;
 import io.quorate.metadata.restore.RestoredTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
@@ -23,6 +24,7 @@ import io.quorate.sstable.row.RangePosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,15 +44,20 @@ final class LateWrites {
   private final DataParts data;
   private final RestoreSource source;
   private final boolean isPartial;
+
+  /** The nodes that have the snapshot, and so the registers. They may own other rows by now. */
+  private final Set<UUID> readers;
+
   private final Backoff backoff;
   private final DroppedProposals proposals;
 
-  LateWrites(NodeCore node, DataParts data, RestoreSource source, boolean isPartial) {
+  LateWrites(NodeCore node, DataParts data, RestoreSource source, Restore restore) {
     this.node = node;
     this.data = data;
     this.source = source;
     this.proposals = new DroppedProposals(data.replicas());
-    this.isPartial = isPartial;
+    this.isPartial = restore.request().isPartial();
+    this.readers = restore.found().readers();
     this.backoff = Backoff.ofBackgroundWork(node.environment().random());
   }
 
@@ -72,7 +79,7 @@ final class LateWrites {
                         ? fail(
                             "a transaction from before the TRUNCATE has not ended; see 'nodetool transactions'")
                         : NOTHING);
-    return isPartial ? NOTHING : attempt(check, MAX_ATTEMPTS);
+    return isPartial ? NOTHING : attempt(check);
   }
 
   /** The delivery of its hint moves a write at {@code ANY} to the batch log. */
@@ -94,7 +101,7 @@ final class LateWrites {
                     ? NOTHING
                     : fail(
                         "undelivered hints may have writes at ANY; see 'nodetool listpendinghints', or add --partial"));
-    return attempt(check, MAX_ATTEMPTS)
+    return attempt(check)
         .orElse(
             why -> data.hints().stats().delivered() > delivered ? awaitDelivery(files) : fail(why));
   }
@@ -127,9 +134,8 @@ final class LateWrites {
   }
 
   private Procedure complete(DroppedProposals.Open open) {
-    List<NodeInfo> others =
-        new ArrayList<>(
-            node.metadata().replicas(source.keyspaces().getFirst().name(), open.update().token()));
+    List<NodeInfo> others = new ArrayList<>(node.metadata().nodes());
+    others.removeIf(each -> !readers.contains(each.hostId()));
     others.removeIf(
         each -> data.replicas().isLocal(each) || (isPartial && !node.storesRows(each.hostId())));
     List<Boolean> replaced = new ArrayList<>();
@@ -145,7 +151,7 @@ final class LateWrites {
                             + refusal.why(),
                     isReplaced -> steps().run(() -> replaced.add(isReplaced)));
     return steps()
-        .forEach(others, other -> attempt(ask.apply(other), MAX_ATTEMPTS))
+        .forEach(others, other -> attempt(ask.apply(other)))
         .then(() -> replaced.contains(true) ? NOTHING : send(open.update()));
   }
 
@@ -179,13 +185,10 @@ final class LateWrites {
                             new RequestContext(level, node.ringDeadlineNanos()),
                             answer),
                 failure -> "cannot restore a write to " + table + ": " + failure.message(),
-                _ -> NOTHING),
-        MAX_ATTEMPTS);
+                _ -> NOTHING));
   }
 
-  private Procedure attempt(Procedure step, int attempts) {
-    return attempts == 1
-        ? step
-        : step.orElse(_ -> steps().sleep(backoff.nextNanos()).then(attempt(step, attempts - 1)));
+  private Procedure attempt(Procedure step) {
+    return step.attempt(MAX_ATTEMPTS, backoff::nextNanos);
   }
 }

@@ -4,11 +4,15 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.ObjectStore;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Restore;
 import io.quorate.metadata.RestoreRequest;
+import io.quorate.metadata.RestoreScope;
+import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
+import io.quorate.node.core.SavedSchema;
 import io.quorate.node.data.DataParts;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.sstable.row.TokenRange;
@@ -25,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * Reads backups, and imports their rows into this node. Restores and {@code nodetool import} share
@@ -91,8 +96,14 @@ public final class LocalImports {
         given + " is not below " + root + ", this node's backup_directory (see quorate.yaml)");
   }
 
-  /** Reads from the directory of a restore in the background. */
-  <T> void read(RestoreRequest request, Reading<T> reading, Callback<T, String> answer) {
+  /** Reads from the directory of a restore in the background, and goes on with the result. */
+  <T> Procedure read(RestoreRequest request, Reading<T> reading, Function<T, Procedure> next) {
+    return Procedure.steps()
+        .<T, String>ask(answer -> readLater(request, reading, answer), why -> why, next);
+  }
+
+  private <T> void readLater(
+      RestoreRequest request, Reading<T> reading, Callback<T, String> answer) {
     reader.execute(() -> {
       try {
         Exports place =
@@ -108,21 +119,37 @@ public final class LocalImports {
     });
   }
 
-  /** Returns whether an export is that of this node, and has all tokens that it owns now. */
-  public boolean hasOwnedTokens(SnapshotManifest export) {
-    if (!export.origin().hostId().equals(node.hostId())) {
+  /**
+   * Returns whether this node needs no other export than its own. That takes all tokens that it
+   * owns now, and the same replicas as before. With fewer replicas, it might be the only one left
+   * of a write that it has missed. Blocks.
+   */
+  public boolean needsOnlyOwn(List<SnapshotManifest> exports, RestoreScope scope)
+      throws IOException {
+    ClusterMetadata metadata = node.metadata();
+    SnapshotManifest own =
+        exports.stream()
+            .filter(export -> export.origin().hostId().equals(node.hostId()))
+            .findAny()
+            .orElse(null);
+    if (own == null || !metadata.readingNodes().containsAll(own.origin().hosts())) {
       return false;
     }
-    ClusterMetadata metadata = node.metadata();
     Map<String, List<TokenRange>> saved = new TreeMap<>();
-    export
-        .tables()
-        .forEach(table -> saved.putIfAbsent(table.name().split("\\.")[0], table.owned()));
-    return saved.entrySet().stream()
-        .allMatch(keyspace ->
-            metadata.readTokens(node.hostId(), keyspace.getKey()).stream()
-                .allMatch(
-                    now -> TokenRange.allContain(keyspace.getValue(), now.first(), now.last())));
+    own.tables().forEach(table -> saved.putIfAbsent(table.name().split("\\.")[0], table.owned()));
+    for (KeyspaceMetadata before :
+        SavedSchema.read(own.origin(), scope.keyspace(), scope.table()).keyspaces().values()) {
+      KeyspaceMetadata now = metadata.keyspace(scope.renamed(before).name());
+      List<TokenRange> owned = saved.get(before.name());
+      if (now != null
+          && owned != null
+          && !(now.replication().equals(before.replication())
+              && metadata.readTokens(node.hostId(), now.name()).stream()
+                  .allMatch(range -> TokenRange.allContain(owned, range.first(), range.last())))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the tables of a new import. {@link ImportTargets} explains the parameters. */
@@ -130,8 +157,19 @@ public final class LocalImports {
     return new ImportTargets(node, data.feedUpkeep(), source, merges, emptied);
   }
 
-  Procedure restoreLateWrites(RestoreSource source, boolean isPartial) {
-    return new LateWrites(node, data, source, isPartial).restore();
+  /**
+   * Sends the rows and writes of an auto snapshot that an import at this node leaves out.
+   *
+   * @param notes receives sentences for the operator
+   */
+  Procedure sendOtherRows(RestoreSource source, Restore restore, List<String> notes) {
+    RestoreRequest request = restore.request();
+    Procedure moved =
+        request.isOfAutoSnapshot() && !request.isLocal()
+            ? new MovedRows(node, data.replicas(), this, request)
+                .send(source, targets(source, true, restore.emptied()), notes)
+            : Procedure.NOTHING;
+    return moved.then(new LateWrites(node, data, source, restore)::restore);
   }
 
   /** Begins an import, after its {@link ImportAdmission}. */

@@ -8,6 +8,8 @@ import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileFailure;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.RestoreRequest;
@@ -66,6 +68,8 @@ final class RestoreTurn {
 
   /** The number of plans without progress after which the driver gives up. */
   private static final int MAX_STALLS = 10;
+
+  private static final int MAX_REPAIRS = 3;
 
   private final NodeCore node;
   private final LocalImports imports;
@@ -173,8 +177,7 @@ final class RestoreTurn {
    * on the contents of a backup belongs there: it may be long, and it may refuse them.
    */
   private <T> Procedure read(LocalImports.Reading<T> reading, Function<T, Procedure> next) {
-    return steps()
-        .<T, String>ask(answer -> imports.read(request, reading, answer), why -> why, next);
+    return imports.read(request, reading, next);
   }
 
   private Procedure found(Restore.Finding result) {
@@ -219,7 +222,7 @@ final class RestoreTurn {
   private Restore.Found search(Exports place) throws IOException {
     String name = restore.source().backup();
     if (request.isOfAutoSnapshot()) {
-      return searchAutoSnapshot(place.named(name));
+      return searchAutoSnapshot(place);
     }
     BackupFolder folder = new BackupFolder(place.store(), place.folder());
     if (folder.isAboutToLose(name, node.metadata().backups())) {
@@ -249,44 +252,72 @@ final class RestoreTurn {
     return new Restore.Found(readers, exports, manifest.created(), expected, manifest.partial());
   }
 
-  private Restore.Found searchAutoSnapshot(List<SnapshotManifest> own) throws IOException {
-    if (own.isEmpty() && !request.isOfColumns()) {
-      acceptGap("has no auto snapshot " + request.backup());
+  /** Also verifies the files, so that a refusal comes before the tables are created. Blocks. */
+  private Restore.Found searchAutoSnapshot(Exports place) throws IOException {
+    List<SnapshotManifest> own = place.named(request.backup());
+    if (own.isEmpty()) {
+      if (!request.isOfColumns() && !sendsMovedRows()) {
+        acceptGap(node.self().internode() + " has no auto snapshot " + request.backup());
+      }
+      return new Restore.Found(hostsOf(own), hostsOf(own), "", new TreeMap<>(), false);
     }
-    String created =
-        own.isEmpty() ? "" : Instant.ofEpochMilli(own.getFirst().createdMillis()).toString();
+    for (SavedTable table :
+        RestoreSource.of(place, request.backup(), null, request.scope()).savedTables()) {
+      for (DataFile file : table.files()) {
+        boolean isChecked =
+            isWanted()
+                && (file.missing() || !request.isPartial())
+                && TokenRange.anyMeets(table.owned(), file.minToken(), file.maxToken());
+        String damage = isChecked ? node.engine().autoSnapshots().damageOf(file) : null;
+        if (damage != null) {
+          acceptGap(
+              "the auto snapshot of %s at %s has a damaged file: %s"
+                  .formatted(table.name(), node.self().internode(), damage));
+        }
+      }
+    }
+    String created = Instant.ofEpochMilli(own.getFirst().createdMillis()).toString();
     return new Restore.Found(hostsOf(own), hostsOf(own), created, new TreeMap<>(), false);
   }
 
-  /** No node can read the auto snapshot of another one, so a gap in its own is left to repair. */
+  /** Returns whether each node of this restore sends its {@link MovedRows}. */
+  private boolean sendsMovedRows() {
+    return !request.isLocal() && node.metadata().features().contains(Feature.MOVED_UNDO);
+  }
+
+  /** A gap in the auto snapshots may have had the only copy of a write. */
   private void acceptGap(String gap) throws IOException {
     if (!request.isPartial()) {
-      throw new IOException(
-          "it " + gap + "; use --partial to take the rows from the other replicas");
+      throw new IOException(gap + "; use --partial to take the rows from the other replicas");
     }
-    notes.add(
-        node.self().internode()
-            + " "
-            + gap
-            + (request.repairsIn(node.metadata()) ? "" : ": run 'nodetool repair'"));
+    notes.add(gap + (request.repairsIn(node.metadata()) ? "" : ": run 'nodetool repair'"));
   }
 
-  /** Checks that this node's auto snapshot has all rows that the node owns now. Blocks. */
-  private void checkAutoSnapshot(RestoreSource source) throws IOException {
-    for (KeyspaceMetadata target : source.keyspaces()) {
-      List<TokenRange> owned = node.metadata().ownedTokens(node.hostId(), target.name());
-      List<SavedTable> tables = source.savedTables();
-      if (tables.stream().anyMatch(table -> lacksTokens(table, owned))) {
-        acceptGap("has gained token ranges since its auto snapshot");
-      }
-      if (tables.stream().flatMap(table -> table.files().stream()).anyMatch(DataFile::missing)) {
-        acceptGap("had damaged files or a full disk at its auto snapshot");
+  /**
+   * Checks that each node that stored rows at the statement takes part with its auto snapshot. A
+   * node that has joined since needs none. Blocks.
+   */
+  private void checkAutoSnapshots(RestoreSource source) throws IOException {
+    ClusterMetadata metadata = node.metadata();
+    for (UUID host : request.isLocal() ? List.<UUID>of() : source.origin().hosts()) {
+      if (metadata.member(host) == null) {
+        acceptGap("node " + host + " has left the cluster with its auto snapshot");
+      } else if (!restore.found().readers().contains(host) && !restore.leftOut().contains(host)) {
+        acceptGap(metadata.addressOf(host) + " has no auto snapshot " + request.backup());
       }
     }
-  }
-
-  private static boolean lacksTokens(SavedTable table, List<TokenRange> owned) {
-    return !TokenRange.intersection(TokenRange.complement(table.owned()), owned).isEmpty();
+    if (!sendsMovedRows() && restore.step() == Restore.Step.VERIFYING) {
+      for (KeyspaceMetadata target : source.keyspaces()) {
+        List<TokenRange> owned = metadata.ownedTokens(node.hostId(), target.name());
+        if (source.savedTables().stream().anyMatch(table -> !table.owned().equals(owned))) {
+          acceptGap(
+              "%s has other token ranges than in its auto snapshot%s"
+                  .formatted(
+                      node.self().internode(),
+                      request.isLocal() ? "" : ", which needs 'nodetool upgrade finalize'"));
+        }
+      }
+    }
   }
 
   private static SortedSet<UUID> hostsOf(List<SnapshotManifest> exports) {
@@ -301,8 +332,10 @@ final class RestoreTurn {
           RestoreSource source =
               RestoreSource.named(folder, named.backup(), named.time(), request.scope());
           refuseGaps(source);
-          if (request.isOfAutoSnapshot() && restore.step() == Restore.Step.VERIFYING) {
-            checkAutoSnapshot(source);
+          if (request.isOfAutoSnapshot()
+              && !request.isOfColumns()
+              && restore.step().compareTo(Restore.Step.VERIFYING) <= 0) {
+            checkAutoSnapshots(source);
           }
           String lack = source.lackingPermission(request.role(), node.metadata());
           if (lack != null) {
@@ -406,13 +439,13 @@ final class RestoreTurn {
   // ---- the steps of each node ----
 
   /**
-   * Describes the exports that this node needs, and cannot read. Blocks. If it owns no more rows
-   * than at the time of the backup, it needs only its own export. Otherwise it needs all of them.
-   * An export that no node finds is always missed.
+   * Describes the exports that this node needs, and cannot read. Blocks. It needs either
+   * {@linkplain LocalImports#needsOnlyOwn only its own}, or all. An export that no node finds is
+   * always missed.
    */
   private List<String> lackingExports(Exports folder) throws IOException {
     List<SnapshotManifest> exports = folder.named(restore.source().backup());
-    boolean needsAll = exports.stream().noneMatch(imports::hasOwnedTokens);
+    boolean needsAll = !imports.needsOnlyOwn(exports, request.scope());
     Set<UUID> present = needsAll ? hostsOf(exports) : restore.found().exports();
     return restore.found().expected().entrySet().stream()
         .filter(each -> !present.contains(each.getKey()))
@@ -451,7 +484,7 @@ final class RestoreTurn {
         imported -> {
           notes.addAll(imported.omissions());
           return found(new Restore.Losses(imported.damagedFiles(), imported.missingFiles()))
-              .then(imports.restoreLateWrites(source, request.isPartial()));
+              .then(imports.sendOtherRows(source, restore, notes));
         });
   }
 
@@ -478,7 +511,10 @@ final class RestoreTurn {
         .toList();
   }
 
-  /** The statement has discarded the hints, and has cut writes off from some of their replicas. */
+  /**
+   * The statement has discarded the hints, and has cut writes off from some of their replicas. A
+   * node that has gained a range gets its rows only here.
+   */
   private Procedure repair(TableMetadata table) {
     TableRepair.Scope own =
         new TableRepair.Scope(
@@ -491,10 +527,21 @@ final class RestoreTurn {
         .<TableRepair.Report>receive(
             ended -> work = repairs.add(own, true, () -> !isWanted(), _ -> {}, ended),
             report -> {
-              if (!report.skipped().isEmpty()) {
-                notes.add("the replicas of " + table + " may differ until the next repair round");
+              ClusterMetadata metadata = node.metadata();
+              if (metadata.isChanging() || metadata.ownershipEpoch() > restore.number()) {
+                return fail(Restore.OWNERS_HAVE_CHANGED);
               }
-              return NOTHING;
-            });
+              return report.skipped().isEmpty()
+                  ? NOTHING
+                  : fail("not all replicas of " + table + " were compared");
+            })
+        .attempt(request.isPartial() ? 1 : MAX_REPAIRS, backoff::nextNanos)
+        .orElse(why -> {
+          if (!request.isPartial()) {
+            return fail(why + "; run the command again");
+          }
+          notes.add("the replicas of " + table + " may differ until the next repair round");
+          return NOTHING;
+        });
   }
 }

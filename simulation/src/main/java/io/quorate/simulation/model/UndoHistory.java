@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /**
  * The writes to a table that a mistaken statement empties. Each write has keys of its own, or
@@ -14,6 +15,7 @@ public final class UndoHistory {
   private final List<Write> writes = new ArrayList<>();
   private final Map<Integer, Outcome> deletions = new TreeMap<>();
   private Phase phase = Phase.BEFORE;
+  private IntPredicate isExcused = _ -> false;
 
   /** The knowledge of a client about its write. */
   public enum Outcome {
@@ -65,6 +67,11 @@ public final class UndoHistory {
     deletions.put(key, outcome);
   }
 
+  /** Names keys of which an undo may lack writes and deletions, because their copies are lost. */
+  public void excuse(IntPredicate keys) {
+    isExcused = isExcused.or(keys);
+  }
+
   public Phase phase() {
     return phase;
   }
@@ -97,9 +104,10 @@ public final class UndoHistory {
     Map<Integer, Integer> unexplained = new TreeMap<>(rows);
     Map<Integer, Integer> winners = new TreeMap<>();
     for (Write write : writes) {
-      if (isMissing(write, rows)) {
+      boolean isOwed = write.began == Phase.AFTER || write.keys.stream().noneMatch(isExcused::test);
+      if (isOwed && isMissing(write, rows)) {
         violations.add("the undo lacks a write: " + write);
-      } else if (write.keys.stream().map(rows::containsKey).distinct().count() > 1) {
+      } else if (isOwed && write.keys.stream().map(rows::containsKey).distinct().count() > 1) {
         violations.add("the undo has half of a write: " + write);
       }
       if (write.outcome != Outcome.NOT_APPLIED) {
@@ -113,7 +121,7 @@ public final class UndoHistory {
     unexplained.forEach(
         (key, value) -> violations.add("the undo invents a value: " + key + " = " + value));
     deletions.forEach((key, outcome) -> {
-      if (outcome == Outcome.APPLIED && rows.containsKey(key)) {
+      if (outcome == Outcome.APPLIED && rows.containsKey(key) && !isExcused.test(key)) {
         violations.add("a deleted row is back: " + key);
       }
     });

@@ -5,7 +5,9 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.DirectoryStore;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
+import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.Mutation;
@@ -18,6 +20,7 @@ import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -156,6 +159,7 @@ public final class AutoSnapshots {
       long sinceNanos,
       boolean usesWallTime,
       RemovedWrites removed,
+      List<SavedTable> saved,
       Set<UUID> holding) {
     long bytes() {
       return summary.bytes();
@@ -246,6 +250,7 @@ public final class AutoSnapshots {
         environment.clock().nanos(),
         !isNew && manifest.beganMillis() > 0,
         manifest.removed(),
+        manifest.tables(),
         ConcurrentHashMap.newKeySet());
   }
 
@@ -523,6 +528,33 @@ public final class AutoSnapshots {
       }
     }
     return found;
+  }
+
+  /** Returns the tables of all snapshots. Never blocks. */
+  public List<SavedTable> savedTables() {
+    return published.stream().flatMap(one -> one.saved().stream()).toList();
+  }
+
+  /** Reads all blocks of a file, and describes its damage; null if it has none. Blocks. */
+  public @Nullable String damageOf(DataFile file) throws IOException {
+    return file.missing()
+        ? "it was damaged, or the disk was full, when the snapshot was taken"
+        : damageOf(file, tableFiles, asExports().store());
+  }
+
+  static @Nullable String damageOf(DataFile file, TableFiles tableFiles, ObjectStore store)
+      throws IOException {
+    try {
+      SSTable source = tableFiles.openElsewhere(store, file.exportedName());
+      try {
+        Snapshots.verifyBlocks(source, tableFiles.pacer());
+      } finally {
+        source.release();
+      }
+      return null;
+    } catch (CorruptFileException | NoSuchFileException e) {
+      return FileFailure.describe(e);
+    }
   }
 
   /** Lists the snapshots, oldest first. */

@@ -3,7 +3,6 @@ package io.quorate.sstable.snapshot;
 import io.quorate.environment.Background;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.DiskFullException;
-import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.commitlog.CommitLogArchive;
@@ -296,7 +295,8 @@ public final class SnapshotImport {
     CheckedCopy copy = new CheckedCopy(files, tableFiles.pacer(), task);
     int damagedFiles = verify(pieces, copy);
     refuseDeletedRows(pieces);
-    List<ImportMerge> merges = ImportMerge.plan(tableFiles, store, pieces, this::statistics);
+    List<ImportedFile> own = pieces.stream().filter(piece -> !piece.wanted().isEmpty()).toList();
+    List<ImportMerge> merges = ImportMerge.plan(tableFiles, store, own, this::statistics);
     if (request.onlyVerify()) {
       if (later != null) {
         damagedFiles +=
@@ -370,20 +370,14 @@ public final class SnapshotImport {
     return damaged.size();
   }
 
-  /** Verifies a file of an auto snapshot, which has no checksum as a whole. */
+  /** An auto snapshot was verified before its tables were created, and is again at its import. */
   private @Nullable String damageOfBlocks(ImportedFile piece, CheckedCopy copy) throws IOException {
-    try {
-      SSTable source = tableFiles.openElsewhere(store, piece.key());
-      try {
-        Snapshots.verifyBlocks(source, tableFiles.pacer());
-      } finally {
-        source.release();
-      }
-    } catch (CorruptFileException | NoSuchFileException e) {
-      return FileFailure.describe(e);
-    }
+    String damage =
+        request.onlyVerify() && !request.skipDamaged()
+            ? null
+            : AutoSnapshots.damageOf(piece.file(), tableFiles, store);
     copy.advance(piece.file().bytes());
-    return null;
+    return damage;
   }
 
   /** Fails if a file may have rows whose tombstones were purged. */
@@ -451,15 +445,15 @@ public final class SnapshotImport {
     Table own = tableOf(target, table.name());
     List<TokenRange> owned = TokenRange.intersection(target.owned(), current);
     boolean isEmpty = isEmpty(own);
-
+    // The rows of an auto snapshot that have other owners now are sent there, so they count too.
+    List<TokenRange> checked = request.exports().local() == null ? owned : current;
     for (DataFile file : table.files()) {
-      if (!TokenRange.anyMeets(owned, file.minToken(), file.maxToken())) {
+      if (!TokenRange.anyMeets(checked, file.minToken(), file.maxToken())) {
         continue;
       }
       if (file.missing()) {
         missingFiles++;
       } else {
-
         pieces.add(
             new ImportedFile(
                 origin.hostId(),

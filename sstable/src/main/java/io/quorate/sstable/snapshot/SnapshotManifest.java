@@ -128,6 +128,11 @@ public record SnapshotManifest(
       owned = List.copyOf(owned);
       files = List.copyOf(files);
     }
+
+    /** Returns the owned tokens that are outside of some ranges. */
+    public List<TokenRange> ownedExcept(List<TokenRange> ranges) {
+      return TokenRange.intersection(owned, TokenRange.complement(ranges));
+    }
   }
 
   /**
@@ -157,7 +162,7 @@ public record SnapshotManifest(
     }
 
     /** A name that is unique for the content, unlike the number. */
-    String exportedName() {
+    public String exportedName() {
       return String.format("%d-%08x%s.sst", number, crc, uploadedBy == 0 ? "" : "@" + uploadedBy);
     }
   }

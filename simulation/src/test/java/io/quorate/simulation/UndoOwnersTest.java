@@ -1,0 +1,252 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.environment.DirectoryStore;
+import io.quorate.environment.ObjectStore;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.RestoreRequest.PresentRows;
+import io.quorate.metadata.RestoreScope;
+import io.quorate.metadata.Transition;
+import io.quorate.node.config.BackupConfig;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.cluster.SimulatedBackups;
+import io.quorate.simulation.cluster.SimulatedRestore;
+import io.quorate.simulation.model.History;
+import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, an undo says "restored" without the rows whose owners have changed. */
+class UndoOwnersTest {
+  private static final int ROWS = 90;
+
+  private final LostMessages messages = new LostMessages();
+  private long roundMillis = 3_600_000;
+  private StoryCluster story;
+  private String snapshot;
+
+  private void start(int replicas) {
+    story =
+        new StoryCluster(
+                3,
+                cluster -> {
+                  cluster.setRepairInterval(roundMillis);
+                  cluster.setBackups(SimulatedBackups.config(0));
+                  cluster.filterMessaging(messages::filter);
+                })
+            .withTable(replicas, "");
+  }
+
+  private void fill() {
+    IntStream.range(0, ROWS)
+        .forEach(k -> story.run("INSERT INTO k.t (k, v) VALUES (" + k + ", 1)"));
+  }
+
+  private void withoutLastNode(Runnable writes) {
+    messages.lose(
+        (_, to, message) -> to.equals(story.last.name()) && LostMessages.mayUpdate(message));
+    writes.run();
+  }
+
+  private void mistake(String statement) {
+    story.run(statement);
+    story.runFor(1);
+    messages.heal();
+    List<List<Summary>> answers = new ArrayList<>();
+    story.cluster.node(story.first).engine().autoSnapshots().list(answers::add);
+    story.await(() -> !answers.isEmpty());
+    snapshot = answers.getFirst().getLast().name();
+  }
+
+  private void undo(boolean isPartial) {
+    SimulatedRestore.run(story.cluster, SimulatedRestore.ofUndo(snapshot, isPartial));
+    story.await(story.cluster::hasOneEpoch);
+  }
+
+  private void awaitOwners() {
+    story.runFor(1);
+    story.await(() -> !story.cluster.metadata().isChanging() && story.cluster.hasOneEpoch());
+  }
+
+  private void join() {
+    story.start(story.cluster.addHost());
+    awaitOwners();
+  }
+
+  private int rowsAtOne(SimulatedHost via) {
+    return ((Response.Rows) story.run(via, ConsistencyLevel.ONE, "SELECT k FROM k.t")).rowCount();
+  }
+
+  @Test
+  void fewerReplicasGetTheWritesThatTheyHadMissed() {
+    start(3);
+    withoutLastNode(this::fill);
+    mistake("DROP KEYSPACE k");
+    story.withTable(1, "");
+    undo(false);
+    assertThat(story.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void fewerReplicasGetTheDeletionsThatTheyHadMissed() {
+    start(3);
+    fill();
+    withoutLastNode(
+        () -> IntStream.range(1, ROWS).forEach(k -> story.run("DELETE FROM k.t WHERE k = " + k)));
+    mistake("DROP TABLE k.t");
+    story.run("ALTER KEYSPACE k" + StoryCluster.replication(1));
+    awaitOwners();
+    undo(false);
+    assertThat(story.values()).isOne();
+  }
+
+  @Test
+  void moreReplicasAllGetTheRows() {
+    start(1);
+    fill();
+    mistake("TRUNCATE k.t");
+    story.run("ALTER KEYSPACE k" + StoryCluster.replication(3));
+    awaitOwners();
+
+    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.MUTATION));
+    assertThatThrownBy(() -> undo(false)).hasMessageContaining("REPAIRING");
+    messages.heal();
+    story.await(() -> !SimulatedRestore.last(story.cluster).isRunning());
+    undo(false);
+    story.cluster.hosts().forEach(host -> assertThat(rowsAtOne(host)).isEqualTo(ROWS));
+  }
+
+  @Test
+  @Tag("ci")
+  void largeRowsReachTheOtherColumnsOfANewTable() {
+    start(3);
+    story.run(
+        "CREATE TABLE k.l (k int, c int, s text static, m map<int, text>, PRIMARY KEY (k, c))");
+    String value = "x".repeat(10);
+    withoutLastNode(() -> {
+      for (int i = 0; i < 6 * 10; i++) {
+        String entries =
+            IntStream.range(100 * i, 100 * i + 100)
+                .mapToObj(key -> key + ": '" + value + "'")
+                .collect(Collectors.joining(", "));
+        story.run(
+            "UPDATE k.l SET s = 's', m = m + {%s} WHERE k = %d AND c = 1"
+                .formatted(entries, i % 6));
+      }
+    });
+    List<String> before = countEntries();
+    mistake("DROP KEYSPACE k");
+    story.withTable(1, "");
+    story.run(
+        "CREATE TABLE k.l (k int, c int, a int, m map<int, text>, s text static, PRIMARY KEY (k, c))");
+    undo(false);
+    assertThat(countEntries()).hasSize(6).isEqualTo(before);
+  }
+
+  private List<String> countEntries() {
+    return IntStream.range(0, 6)
+        .mapToObj(k -> story.run("SELECT k, s, collection_count(m) FROM k.l WHERE k = " + k))
+        .flatMap(rows -> CqlClient.lines((Response.Rows) rows).stream())
+        .toList();
+  }
+
+  @Test
+  @Tag("ci")
+  void aNewNodeGetsItsRowsAndKeepsTheLaterDeletions() {
+    roundMillis = 2_000;
+    start(1);
+    fill();
+    mistake("TRUNCATE k.t");
+    IntStream.range(0, ROWS / 2).forEach(k -> story.run("DELETE FROM k.t WHERE k = " + k));
+    join();
+    long compared = story.cluster.metadata().repairRounds().compared();
+    story.await(() -> story.cluster.metadata().repairRounds().compared() > compared + 6);
+    story.cluster.hosts().forEach(story::compact);
+    undo(false);
+    assertThat(story.values()).isEqualTo(ROWS / 2);
+  }
+
+  @Test
+  @Tag("ci")
+  void aNodeThatHasLeftWithItsSnapshotIsMissed() {
+    start(2);
+    fill();
+    mistake("DROP TABLE k.t");
+    NodeInfo leaving =
+        story.cluster.metadata().node(story.cluster.node(story.last).core().hostId());
+    story.cluster.mayFail(story.last);
+    new Registers(story.cluster, new History())
+        .change(MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
+    story.await(() -> story.cluster.metadata().member(leaving.hostId()) == null);
+    story.last.kill();
+    story.cluster.retire(story.last);
+    awaitOwners();
+
+    assertThatThrownBy(() -> undo(false)).hasMessageContainingAll("has left", "--partial");
+    assertThat(story.cluster.metadata().table("k", "t")).isNull();
+    undo(true);
+    assertThat(story.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void aDamagedFileIsFoundBeforeAnythingChanges() throws IOException {
+    start(3);
+    fill();
+    mistake("DROP KEYSPACE k");
+    for (Path file : story.last.disk().files()) {
+      if (file.toString().matches(".*auto-snapshots/.*sst")) {
+        story.last.disk().flipBit(file, 800);
+      }
+    }
+    assertThatThrownBy(() -> undo(false)).hasMessageContainingAll("damaged", "--partial");
+    assertThat(story.cluster.metadata().keyspace("k")).isNull();
+
+    story.withTable(1, "");
+    undo(true);
+    assertThat(story.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  @Tag("ci")
+  void fewerReplicasNeedTheExportsOfTheOtherNodes() throws IOException {
+    start(3);
+    withoutLastNode(this::fill);
+    SimulatedBackups backups = new SimulatedBackups(story.cluster);
+    assertThat(backups.backUp(story.first, "one")).isEmpty();
+    mistake("DROP KEYSPACE k");
+    story.withTable(1, "");
+
+    // The operator gives each node a directory with only its own export.
+    story.cluster.setBackups(new BackupConfig(Path.of("/backups"), null, 0));
+    for (SimulatedHost host : story.cluster.hosts()) {
+      String own = story.cluster.node(host).core().hostId().toString();
+      ObjectStore directory =
+          new DirectoryStore(host.disk(), story.world.random(), Path.of("/backups"));
+      for (String key : backups.bucket.keys()) {
+        if (key.startsWith(own) || !key.matches("[0-9a-f-]{36}/.*")) {
+          directory.put(key, backups.store().get(key));
+        }
+      }
+      host.kill();
+      story.start(host);
+    }
+    story.runFor(5);
+    assertThatThrownBy(
+            () -> SimulatedRestore.run(story.cluster, "one", RestoreScope.ALL, PresentRows.KEEP))
+        .hasMessageContaining("cannot find the export of");
+  }
+}
