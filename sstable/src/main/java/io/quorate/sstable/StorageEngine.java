@@ -52,6 +52,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -125,6 +126,7 @@ public final class StorageEngine {
             environment,
             files,
             (shard, table) -> shards.get(shard).minTimestampMicros(table),
+            this::checkpoint,
             purgeRule,
             events);
     flush =
@@ -635,6 +637,28 @@ public final class StorageEngine {
         Callback.of(
             flushed -> shards.drainLog(() -> answer.succeeded(flushed)),
             failure -> shards.drainLog(() -> answer.failed(failure))));
+  }
+
+  /** See {@link Maintenance.Checkpoint}. */
+  private void checkpoint(UUID tableId, long beforeMicros, Callback<Done, IOException> answer) {
+    AtomicLong leastMicros = new AtomicLong(Long.MAX_VALUE);
+    shards.onEach(
+        shard -> leastMicros.accumulateAndGet(shard.minTimestampMicros(tableId), Math::min),
+        () -> {
+          if (leastMicros.get() >= beforeMicros) {
+            answer.succeeded(Done.DONE);
+          } else {
+            shards.drainLog(
+                () -> commitLog.switchSegment(answer.onSuccess(id -> flushBefore(id, answer))));
+          }
+        });
+  }
+
+  /** The shards release the segments of flushed memtables in tasks of their own. */
+  private void flushBefore(long segmentId, Callback<Done, IOException> answer) {
+    flushAll(
+        answer.onSuccess(
+            _ -> shards.threads().afterAll(() -> commitLog.deleteBefore(segmentId, answer))));
   }
 
   /** Refuses further writes because the commit log is lost, and flushes the earlier ones. */

@@ -225,10 +225,8 @@ public final class OutdatedRows implements GainGuard {
     tokens.replaceAll((table, ranges) -> TokenRange.union(ranges));
     long number = transition.number();
     // After a restart, this node may not know that the change has ended. Its log is deleted then,
-    // so it would remove the fetched rows. The flush lets the commit log go of the old rows, too.
-    Procedure preparation =
-        untilDone(number, node.catchUp())
-            .then(untilDone(number, steps().io(node.engine()::flushAll)));
+    // so it would remove the fetched rows.
+    Procedure preparation = untilDone(number, node.catchUp());
     Procedure registers =
         untilDone(number, removeRegisters(tokens)).await(acceptor::forgetRegisters);
     StreamingLog voting = fetchLog.votingMarker();

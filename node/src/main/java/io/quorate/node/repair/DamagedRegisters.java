@@ -123,7 +123,6 @@ public final class DamagedRegisters implements NodeService {
       StorageEngine engine = node.engine();
       return steps()
           .await(fetches.acceptor()::forgetRegisters)
-          .io(answer -> engine.flush(TABLE, answer))
           .io(answer -> engine.maintenance().removeOld(TABLE, damaged, Long.MAX_VALUE, answer))
           // Before a restart, this node may have answered under newer metadata than it has now.
           .then(untilDone(node.catchUp()))

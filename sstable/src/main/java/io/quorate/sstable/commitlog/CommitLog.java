@@ -1,7 +1,9 @@
 package io.quorate.sstable.commitlog;
 
 import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
+import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
@@ -764,6 +766,51 @@ public final class CommitLog {
     } catch (IOException e) {
       failed(e);
     }
+  }
+
+  /**
+   * Leaves the current segment. The next one is created first, so that no write waits for it. Safe
+   * for concurrent use.
+   *
+   * @param answer gets a segment that is later than all records written before this call
+   */
+  public void switchSegment(Callback<Long, IOException> answer) {
+    thread.execute(() -> {
+      long leftId = currentSegmentId;
+      Runnable prepared = () -> thread.execute(() -> switchFrom(leftId, answer));
+      if (prepareAsked || refusal != null) {
+        segments.afterPreparation(prepared);
+      } else {
+        prepareAsked = true;
+        segments.prepare(nextSegmentId++, prepared);
+      }
+    });
+  }
+
+  private void switchFrom(long leftId, Callback<Long, IOException> answer) {
+    if (refusal == null && currentSegmentId == leftId) {
+      try {
+        writer.sync();
+        endSegment();
+        beginNext();
+      } catch (IOException e) {
+        failed(e);
+      }
+    }
+    Refusal now = refusal;
+    if (now == null) {
+      answer.succeeded(currentSegmentId);
+    } else {
+      answer.failed(new IOException("the commit log cannot begin a segment: " + now.reason()));
+    }
+  }
+
+  /**
+   * Deletes the segments before one, durably. Fails if a memtable needs one of them. Safe for
+   * concurrent use.
+   */
+  public void deleteBefore(long segmentId, Callback<Done, IOException> answer) {
+    segments.deleteBefore(segmentId, answer);
   }
 
   /** Refuses all writes until the next start. Safe for concurrent use. */

@@ -1,6 +1,8 @@
 package io.quorate.sstable.commitlog;
 
+import io.quorate.environment.Callback;
 import io.quorate.environment.DiskFullException;
+import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
@@ -41,6 +43,9 @@ final class CommitLogSegments {
 
   private volatile long oldestId;
   private long lastClosedId;
+
+  /** True while a power loss could bring a deleted segment back. */
+  private boolean hasUnsyncedDeletion;
 
   /** Files of old segments that will be reused. Their blocks are allocated already. */
   private final Queue<Path> spares = new ConcurrentLinkedQueue<>();
@@ -173,6 +178,11 @@ final class CommitLogSegments {
     });
   }
 
+  /** Runs a task when the segments that were asked for have been created. */
+  void afterPreparation(Runnable then) {
+    thread.execute(then);
+  }
+
   /** Like {@link #prepare}, but on the calling thread. Other threads call it only at the start. */
   void prepareNow(long id) {
     try {
@@ -237,6 +247,9 @@ final class CommitLogSegments {
   }
 
   private void noteOldest() {
+    if (hasUnsyncedDeletion) {
+      return;
+    }
     ClosedSegment oldest = closed.peek();
     // Without closed segments: the current one may be on its way here.
     oldestId = oldest == null ? lastClosedId + 1 : oldest.id();
@@ -247,13 +260,23 @@ final class CommitLogSegments {
     thread.execute(this::deleteUnneeded);
   }
 
+  /** See {@link CommitLog#deleteBefore}. */
+  void deleteBefore(long id, Callback<Done, IOException> answer) {
+    thread.execute(() -> {
+      deleteUnneeded();
+      if (hasUnsyncedDeletion || closed.stream().anyMatch(each -> each.begun() && each.id() < id)) {
+        answer.failed(new IOException("old segments in " + directory + " cannot be deleted"));
+      } else {
+        answer.succeeded(Done.DONE);
+      }
+    });
+  }
+
   private void deleteUnneeded() {
     long needed = Long.MAX_VALUE;
     for (LogAppender appender : appenders) {
       needed = Math.min(needed, appender.neededSegmentId());
     }
-    boolean deleted = false;
-
     retired.clear();
     for (Iterator<ClosedSegment> each = closed.iterator(); each.hasNext(); ) {
       ClosedSegment segment = each.next();
@@ -261,16 +284,16 @@ final class CommitLogSegments {
         break;
       }
       each.remove();
-      deleted = true;
+      hasUnsyncedDeletion = true;
     }
 
-    if (deleted) {
+    if (hasUnsyncedDeletion) {
       try {
         files.syncDirectory(directory);
+        hasUnsyncedDeletion = false;
         spares.addAll(retired);
         noteOldest();
       } catch (IOException e) {
-        // A segment whose removal is lost is replayed once more, which does no harm.
         events.backgroundWorkFailed("syncing " + directory, e);
       }
     }

@@ -178,6 +178,7 @@ public final class Compaction {
       Environment environment,
       TableFiles files,
       Memtables memtables,
+      Maintenance.Checkpoint checkpoint,
       PurgeRule purgeRule,
       StorageEvents events) {
     this.purgeRule = purgeRule;
@@ -188,7 +189,7 @@ public final class Compaction {
     this.events = events;
     this.thread = environment.background().serial("compaction");
     this.memtables = memtables;
-    this.maintenance = new Maintenance(files, this, events);
+    this.maintenance = new Maintenance(files, this, checkpoint, events);
   }
 
   /** May be called on any thread. */

@@ -35,10 +35,25 @@ import java.util.function.Supplier;
 public final class Maintenance {
   private final TableFiles files;
   private final Compaction compaction;
+  private final Checkpoint checkpoint;
   private final StorageEvents events;
   private volatile CompactionOptions options = CompactionOptions.DEFAULT;
 
-  Maintenance(TableFiles files, Compaction compaction, StorageEvents events) {
+  /**
+   * Leaves the old writes of a table only in its SSTables. A flush is not enough for that: a
+   * segment of the commit log stays while any table needs it, and a start replays all its records.
+   */
+  public interface Checkpoint {
+    /**
+     * Succeeds when no memtable and no segment has a write from before this call whose timestamp is
+     * below {@code beforeMicros}.
+     */
+    void make(UUID tableId, long beforeMicros, Callback<Done, IOException> answer);
+  }
+
+  Maintenance(
+      TableFiles files, Compaction compaction, Checkpoint checkpoint, StorageEvents events) {
+    this.checkpoint = checkpoint;
     this.files = files;
     this.events = events;
     this.compaction = compaction;
@@ -199,8 +214,10 @@ public final class Maintenance {
    * Removes the old data of some tokens, which is fetched from other replicas afterwards. A damaged
    * SSTable may have had the tombstones of this data.
    *
-   * <p>Quarantined SSTables are salvaged first. Otherwise their old data would return later. For
-   * the same reason, the request fails if another SSTable is quarantined meanwhile.
+   * <p>No tombstone hides the removed data, so no other local copy of it may remain. A {@link
+   * Checkpoint} first ends the copies in memtables and in the commit log. Then quarantined SSTables
+   * are salvaged. The request fails if another SSTable is quarantined meanwhile, or if writes of
+   * the tokens are set aside.
    *
    * @param beforeMicros data with a lower timestamp is removed
    */
@@ -235,6 +252,24 @@ public final class Maintenance {
       long beforeMicros,
       RewriteJob.LeftOut leftOut,
       Callback<Done, IOException> answer) {
+    checkpoint.make(
+        tableId,
+        beforeMicros,
+        answer.onSuccess(_ -> removeFromFiles(tableId, tokens, beforeMicros, leftOut, answer)));
+  }
+
+  private void removeFromFiles(
+      UUID tableId,
+      List<TokenRange> tokens,
+      long beforeMicros,
+      RewriteJob.LeftOut leftOut,
+      Callback<Done, IOException> answer) {
+    if (hasWritesAside(tableId, tokens)) {
+      answer.failed(
+          new IOException(
+              "writes of these rows are set aside in the quarantine; 'nodetool info' names them"));
+      return;
+    }
     Set<Long> quarantined = files.version(tableId).quarantinedNumbers();
     Callback<Done, IOException> removed =
         Callback.of(
@@ -253,6 +288,14 @@ public final class Maintenance {
     } else {
       salvage(tableId, Callback.of(done -> rewrite.run(), answer::failed));
     }
+  }
+
+  private boolean hasWritesAside(UUID tableId, List<TokenRange> tokens) {
+    Table table = files.tables().get(tableId);
+    return table != null
+        && files.quarantined().writesOf(table).stream()
+            .map(listed -> List.of(new TokenRange(listed.minToken(), listed.maxToken())))
+            .anyMatch(aside -> !TokenRange.intersection(aside, TokenRange.union(tokens)).isEmpty());
   }
 
   private void rewriteWithout(
