@@ -225,6 +225,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} could not keep hints for another node"
           description: "Start the node. It will fetch the missed writes from the other replicas."
+      - alert: QuorateWritesGivenUp
+        expr: quorate_problems{problem="QuorateWritesGivenUp"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has given up writes that waited for too long"
+          description: >-
+            Let the application repeat its writes at ANY and its logged batches from before the
+            outage. Raise hint_grace_period if nodes stay down for longer than that.
       - alert: QuorateRepairLate
         expr: quorate_problems{problem="QuorateRepairLate"} > 0
         for: 10m

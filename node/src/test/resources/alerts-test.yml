@@ -27,6 +27,7 @@ tests:
       - {series: 'quorate_compactions_pending{instance="a"}', values: '0x10 3x120'}
       - {series: 'quorate_snapshot_age_seconds{instance="a"}', values: '3600x10 200000x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateHintsRefused"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuorateWritesGivenUp"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateHotPartition"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateCanaryLost"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateCanaryLate"}', values: '0x10 1x120'}
@@ -74,6 +75,7 @@ tests:
           - {labels: '{alertname="QuorateDiskErrors"}', value: 1}
           - {labels: '{alertname="QuorateFilesDamaged"}', value: 1}
           - {labels: '{alertname="QuorateHintsRefused"}', value: 1}
+          - {labels: '{alertname="QuorateWritesGivenUp"}', value: 1}
           - {labels: '{alertname="QuorateMetadataMemberFailed"}', value: 1}
           - {labels: '{alertname="QuorateNoMetadataLeader"}', value: 1}
           - {labels: '{alertname="QuorateNodeDown"}', value: 1}
@@ -99,6 +101,7 @@ tests:
           - {labels: '{alertname="QuorateDiskSpaceLow"}', value: 1}
           - {labels: '{alertname="QuorateFilesDamaged"}', value: 1}
           - {labels: '{alertname="QuorateHintsRefused"}', value: 1}
+          - {labels: '{alertname="QuorateWritesGivenUp"}', value: 1}
           - {labels: '{alertname="QuorateHotPartition"}', value: 1}
           - {labels: '{alertname="QuorateNodeSick"}', value: 1}
           - {labels: '{alertname="QuorateLinkSlow"}', value: 1}

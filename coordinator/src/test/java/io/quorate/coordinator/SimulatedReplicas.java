@@ -38,6 +38,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.transaction.TransactionService;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.HintDelivery;
+import io.quorate.coordinator.write.OnlyCopies;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
@@ -264,8 +265,17 @@ public final class SimulatedReplicas {
               feed,
               (table, reduction, nowSeconds) -> null,
               memory.open());
+      OnlyCopies onlyCopies = new OnlyCopies(environment.clock(), engine.repairState());
       hintDelivery =
-          new HintDelivery(info.hostId(), environment, ring, internode, local, node -> true);
+          new HintDelivery(
+              info.hostId(),
+              environment,
+              ring,
+              internode,
+              local,
+              node -> true,
+              onlyCopies,
+              _ -> {});
       ReplicaService requests = new ReplicaService(info.hostId(), ring, internode, local);
       CheckedClock checked = TrustedClock.of(environment.clock());
       ClusterClock clock =
@@ -288,7 +298,7 @@ public final class SimulatedReplicas {
               this::keepHint,
               node -> !dead.contains(node),
               memory.open());
-      batchLog = new BatchLog(environment, replicas, TIMEOUT_NANOS);
+      batchLog = new BatchLog(environment, replicas, onlyCopies, TIMEOUT_NANOS);
       serial = new SerialService(environment, clock, replicas, batchLog, barrier, requests);
       repairs =
           new RepairService(environment, replicas, requests, new Throttle(environment.clock(), 0));
@@ -436,7 +446,11 @@ public final class SimulatedReplicas {
 
     public List<Boolean> deliver(byte[] hint, Peer target) {
       List<Boolean> acknowledged = new ArrayList<>();
-      onShard(() -> hintDelivery.send(target.info.hostId(), hint, acknowledged::add));
+      onShard(() ->
+          hintDelivery.send(
+              target.info.hostId(),
+              hint,
+              outcome -> acknowledged.add(outcome != HintDelivery.Outcome.FAILED)));
       return acknowledged;
     }
 

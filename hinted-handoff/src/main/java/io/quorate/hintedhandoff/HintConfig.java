@@ -4,7 +4,6 @@ package io.quorate.hintedhandoff;
  * The limits of hinted handoff.
  *
  * @param windowNanos the longest downtime of a target for which hints are stored
- * @param ttlSeconds the age at which a hint is dropped instead of delivered
  * @param maxBytesPerTarget the largest size of the hints on disk for one target
  * @param maxBytes the largest size of the hints on disk for all targets
  * @param maxBufferedBytes the largest size of hints that wait to be written to disk
@@ -18,7 +17,6 @@ package io.quorate.hintedhandoff;
  */
 public record HintConfig(
     long windowNanos,
-    int ttlSeconds,
     long maxBytesPerTarget,
     long maxBytes,
     long maxBufferedBytes,
@@ -36,7 +34,6 @@ public record HintConfig(
   public static final HintConfig DEFAULT =
       new HintConfig(
           3 * 3_600 * SECOND,
-          3 * 24 * 3_600,
           4L << 30,
           8L << 30,
           64L << 20,
@@ -49,9 +46,8 @@ public record HintConfig(
           5 * SECOND);
 
   public HintConfig {
-    if (windowNanos < 0 || ttlSeconds <= 0 || syncIntervalNanos <= 0 || retryNanos <= 0) {
-      throw new IllegalArgumentException(
-          "the window, the TTL and the intervals of hints must be positive");
+    if (windowNanos < 0 || syncIntervalNanos <= 0 || retryNanos <= 0) {
+      throw new IllegalArgumentException("the window and the intervals of hints must be positive");
     }
     if (maxBytesPerTarget <= 0 || maxBytes <= 0 || maxBufferedBytes <= 0 || fileBytes <= 0) {
       throw new IllegalArgumentException("the size limits of hints must be positive");
@@ -65,7 +61,6 @@ public record HintConfig(
   public HintConfig withMaxBytes(long bytes) {
     return new HintConfig(
         windowNanos,
-        ttlSeconds,
         bytes / 2,
         bytes,
         maxBufferedBytes,

@@ -4,6 +4,7 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
 import io.quorate.environment.Timer;
 import io.quorate.environment.connections.CongestionWindow;
+import io.quorate.hintedhandoff.HintSender.Result;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -56,12 +57,6 @@ public final class HintDispatcher {
 
   /** A target that answers more slowly gets one burst for each such time, so that its hints end. */
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
-  private enum Answer {
-    NONE,
-    APPLIED,
-    FAILED
-  }
 
   private final Shard shard;
   private final HintStore store;
@@ -214,6 +209,12 @@ public final class HintDispatcher {
     if (delivery.arrived > 0) {
       log.info("delivered {} hints to node {}", delivery.arrived, delivery.target);
     }
+    if (delivery.discarded > 0) {
+      log.info(
+          "discarded {} hints for node {}: they are too old, or their table was truncated or dropped",
+          delivery.discarded,
+          delivery.target);
+    }
   }
 
   /** Changes the rate of the delivery to each target; 0 for no limit. Safe for any thread. */
@@ -227,9 +228,13 @@ public final class HintDispatcher {
     private final CongestionWindow window = new CongestionWindow(config.maxInflight());
     final UUID target;
     long arrived;
+    long discarded;
 
     private TargetHints.@Nullable Batch batch;
-    private Answer[] answers = new Answer[0];
+
+    /** For each hint of the batch; null while it has no answer. */
+    private @Nullable Result[] answers = new Result[0];
+
     private int next;
     private int inflight;
     private long inflightBytes;
@@ -263,8 +268,7 @@ public final class HintDispatcher {
       }
       batch = taken;
       batchSequence++;
-      answers = new Answer[taken.hints().size()];
-      Arrays.fill(answers, Answer.NONE);
+      answers = new Result[taken.hints().size()];
       next = 0;
       sendNext();
     }
@@ -285,7 +289,7 @@ public final class HintDispatcher {
         sender.send(
             target,
             current.hints().get(place).mutation(),
-            isApplied -> onShard(() -> answered(sequence, place, sentNanos, isApplied)));
+            result -> onShard(() -> answered(sequence, place, sentNanos, result)));
       }
       isSending = false;
       if (inflight == 0 && (isAborted || next == current.hints().size())) {
@@ -310,15 +314,15 @@ public final class HintDispatcher {
       return Math.min(hint.mutation().length, Math.ceilDiv(BURST_BYTES, config.maxInflight()));
     }
 
-    private void answered(long sequence, int place, long sentNanos, boolean isApplied) {
-      if (sequence != batchSequence || batch == null || answers[place] != Answer.NONE) {
+    private void answered(long sequence, int place, long sentNanos, Result result) {
+      if (sequence != batchSequence || batch == null || answers[place] != null) {
         return; // a late or duplicate answer
       }
       inflight--;
       inflightBytes -= batch.hints().get(place).mutation().length;
       inflightWeight -= weight(batch.hints().get(place));
-      answers[place] = isApplied ? Answer.APPLIED : Answer.FAILED;
-      isAborted |= !isApplied;
+      answers[place] = result;
+      isAborted |= result == Result.FAILED;
       if (!isSending) { // an answer without a message says nothing about the link
         adaptWindow(batch.hints().get(place).mutation().length, store.clock().nanos() - sentNanos);
       }
@@ -342,19 +346,17 @@ public final class HintDispatcher {
       batch = null;
       batchSequence++;
       int prefix = 0;
-      while (prefix < answers.length && answers[prefix] == Answer.APPLIED) {
+      while (prefix < answers.length && isEnded(prefix)) {
         prefix++;
       }
-      arrived += prefix;
-      if (prefix == answers.length) {
-        store.done(target, current.fileNumber(), current.endOffset(), prefix, current.expired());
-      } else if (prefix > 0) {
+      if (prefix > 0) {
+        long delivered = count(Result.DELIVERED, prefix);
+        arrived += delivered;
+        discarded += prefix - delivered;
         long offset = current.hints().get(prefix - 1).endOffset();
-        store.done(target, current.fileNumber(), offset, prefix, 0);
-      }
-      if (prefix > 0 || answers.length == 0) {
+        store.done(target, current.fileNumber(), offset, delivered, prefix - delivered);
         failures.remove(target);
-      } else if (answers[0] == Answer.FAILED
+      } else if (answers[0] == Result.FAILED
           && failures.merge(target, 1, Integer::sum) >= MAX_FAILURES) {
         postponeFailed(current);
       }
@@ -371,13 +373,19 @@ public final class HintDispatcher {
       }
     }
 
+    /** Returns whether a hint of the batch needs no further attempt. */
+    private boolean isEnded(int place) {
+      return answers[place] == Result.DELIVERED || answers[place] == Result.DISCARDED;
+    }
+
+    private long count(Result wanted, int amongFirst) {
+      return Arrays.stream(answers, 0, amongFirst).filter(answer -> answer == wanted).count();
+    }
+
     private void postponeFailed(TargetHints.Batch current) {
       failures.remove(target);
       List<Hint> failed =
-          IntStream.range(0, next)
-              .filter(i -> answers[i] != Answer.APPLIED)
-              .mapToObj(current.hints()::get)
-              .toList();
+          IntStream.range(0, next).filter(i -> !isEnded(i)).mapToObj(current.hints()::get).toList();
       if (failed.size() < store.waitingHints(target)) {
         log.warn(
             "{} hints for node {} have failed {} times; they are sent after the others",
@@ -385,7 +393,9 @@ public final class HintDispatcher {
             target,
             MAX_FAILURES);
         long offset = current.hints().get(next - 1).endOffset();
-        store.postpone(target, current.fileNumber(), offset, failed, next - failed.size());
+        long delivered = count(Result.DELIVERED, next);
+        store.postpone(
+            target, current.fileNumber(), offset, failed, delivered, count(Result.DISCARDED, next));
       }
     }
 

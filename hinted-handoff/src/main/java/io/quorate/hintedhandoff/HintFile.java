@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * header    u32 magic "QRHF" | u16 version = 1 | u16 0 | u64 target most | u64 target least
  *           | u32 crc32c of all before it
  * hint      u32 crc32c of the rest | u32 length of the mutation | u64 created, wall milliseconds
- *           | u64 expiry, wall seconds | mutation
+ *           | i64 unused (2^63 - 1; version 0.4.0 reads it as an expiry) | mutation
  * </pre>
  *
  * <p>After a crash, the unsynced end of a file may be damaged at any byte. A hint whose checksum
@@ -170,7 +170,7 @@ final class HintFile {
   }
 
   /** Appends hints with the same creation time, in one disk operation. */
-  void append(List<byte[]> mutations, long createdMillis, long expirySeconds) throws IOException {
+  void append(List<byte[]> mutations, long createdMillis) throws IOException {
     int bytes = 0;
     for (byte[] mutation : mutations) {
       bytes = Math.addExact(bytes, Math.toIntExact(sizeBytes(mutation)));
@@ -178,7 +178,7 @@ final class HintFile {
     ByteBuffer out = ByteBuffer.allocate(bytes);
     for (byte[] mutation : mutations) {
       int start = out.position();
-      out.putInt(0).putInt(mutation.length).putLong(createdMillis).putLong(expirySeconds);
+      out.putInt(0).putInt(mutation.length).putLong(createdMillis).putLong(Long.MAX_VALUE);
       out.put(mutation);
       out.putInt(start, crc(out.slice(start + 4, out.position() - start - 4)));
     }
@@ -251,7 +251,7 @@ final class HintFile {
       }
       byte[] mutation = new byte[length];
       bytes.get(at + HINT_HEADER_BYTES, mutation);
-      hints.add(new Hint(bytes.getLong(at + 8), bytes.getLong(at + 16), mutation, from + end));
+      hints.add(new Hint(bytes.getLong(at + 8), mutation, from + end));
       at = end;
     }
     return hints;

@@ -32,9 +32,13 @@ final class HintQuotas {
   /** Returns {@code STORED} if a hint would be accepted, otherwise the reason. Changes nothing. */
   HintOutcome admits(UUID target, long bytes, long nowNanos) {
     Long since = downSinceNanos.get(target);
-    if (since != null && nowNanos - since > windowNanos) {
-      return HintOutcome.WINDOW_OVER;
-    }
+    return since != null && nowNanos - since > windowNanos
+        ? HintOutcome.WINDOW_OVER
+        : hasRoom(target, bytes);
+  }
+
+  /** Like {@link #admits}, however long the target has been down. */
+  HintOutcome hasRoom(UUID target, long bytes) {
     if (ofTarget(target).get() + bytes > config.maxBytesPerTarget()) {
       return HintOutcome.TARGET_FULL;
     }

@@ -6,13 +6,21 @@ import java.util.function.Consumer;
 /** Sends a mutation to its target. */
 public interface HintSender {
 
+  /** The end of one attempt to send a hint. */
+  enum Result {
+    DELIVERED,
+    /** The hint was not sent, and never will be. */
+    DISCARDED,
+    /** The hint must be kept, and sent again later. */
+    FAILED
+  }
+
   /**
    * Sends a mutation. Called on the dispatcher's shard.
    *
-   * @param acknowledged to be called once, on any thread, with whether the target has applied it.
-   *     The sender has the time limit
+   * @param answer to be called once, on any thread. The sender has the time limit
    */
-  void send(UUID target, byte[] mutation, Consumer<Boolean> acknowledged);
+  void send(UUID target, byte[] mutation, Consumer<Result> answer);
 
   /** Returns the time in which a target should acknowledge a write; 0 while it is unknown. */
   default long writeNanos(UUID target) {

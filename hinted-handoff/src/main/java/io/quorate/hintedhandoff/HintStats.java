@@ -8,7 +8,8 @@ import java.util.UUID;
  *
  * @param refused hints that exceeded a quota or came after the window
  * @param failed hints that could not be written to disk
- * @param expired hints that were too old to deliver
+ * @param expired hints that were discarded, because they were too old or their table was truncated
+ *     or dropped
  * @param damagedBytes the size of unreadable parts of files
  * @param targets the pending hints, by target
  */
@@ -31,7 +32,14 @@ public record HintStats(
    *
    * @param oldestMillis the wall time at which the oldest one was created
    * @param firstFile the number of the oldest file
+   * @param hasPostponed whether a later file has hints that were moved there after many failures
    */
   public record Target(
-      UUID target, long hints, long bytes, int files, long oldestMillis, long firstFile) {}
+      UUID target,
+      long hints,
+      long bytes,
+      int files,
+      long oldestMillis,
+      long firstFile,
+      boolean hasPostponed) {}
 }

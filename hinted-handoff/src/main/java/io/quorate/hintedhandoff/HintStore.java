@@ -202,8 +202,21 @@ public final class HintStore {
    */
   public void write(
       UUID target, byte[] mutation, boolean isDurable, Consumer<HintOutcome> callback) {
+    write(target, mutation, isDurable, admits(target, mutation.length), callback);
+  }
+
+  /** Like a durable {@link #write}, for a hint that another node has accepted within its window. */
+  public void takeOver(UUID target, byte[] mutation, Consumer<HintOutcome> callback) {
+    write(target, mutation, true, quotas.hasRoom(target, HintFile.sizeBytes(mutation)), callback);
+  }
+
+  private void write(
+      UUID target,
+      byte[] mutation,
+      boolean isDurable,
+      HintOutcome admission,
+      Consumer<HintOutcome> callback) {
     Shard shard = environment.shards().currentOrFirst();
-    HintOutcome admission = admits(target, mutation.length);
     if (admission != HintOutcome.STORED) {
       refuse(target, admission, shard, callback);
       return;
@@ -274,8 +287,7 @@ public final class HintStore {
     TargetHints hints = hintsOf(target);
     try {
       long wallMillis = environment.clock().wallMicros() / 1_000;
-      long expirySeconds = environment.clock().wallSeconds() + config.ttlSeconds();
-      hints.append(mutations, wallMillis, expirySeconds, config.fileBytes());
+      hints.append(mutations, wallMillis, config.fileBytes());
       if (isDurable) {
         hints.sync();
       }
@@ -333,9 +345,7 @@ public final class HintStore {
         target,
         () -> {
           TargetHints hints = targets.get(target);
-          return hints == null
-              ? null
-              : hints.next(maxBytes, environment.clock().confirmedSeconds());
+          return hints == null ? null : hints.next(maxBytes);
         },
         batch -> shard.execute(() -> hand.accept(batch)));
   }
@@ -344,20 +354,17 @@ public final class HintStore {
    * Removes hints that need no delivery any more.
    *
    * @param arrived the number of delivered hints
-   * @param tooOld the number of expired hints
+   * @param discarded the number of the others
    */
-  void done(UUID target, long fileNumber, long upToOffset, long arrived, long tooOld) {
+  void done(UUID target, long fileNumber, long upToOffset, long arrived, long discarded) {
     delivered.addAndGet(arrived);
-    expired.addAndGet(tooOld);
+    expired.addAndGet(discarded);
     onThread(
         target,
         () -> {
           TargetHints hints = targets.get(target);
           if (hints != null) {
-            if (tooOld > 0) {
-              lost.accept(target);
-            }
-            hints.deliveredTo(fileNumber, upToOffset, arrived + tooOld);
+            hints.deliveredTo(fileNumber, upToOffset, arrived + discarded);
           }
           return null;
         },
@@ -366,12 +373,20 @@ public final class HintStore {
 
   /**
    * Moves hints that have failed to the end of their queue, and then removes all hints up to an
-   * offset. The moved hints keep their expiry.
+   * offset.
    *
    * @param arrived the number of the other hints up to the offset, which were delivered
+   * @param discarded the number of those that were neither delivered nor have failed
    */
-  void postpone(UUID target, long fileNumber, long upToOffset, List<Hint> failing, long arrived) {
+  void postpone(
+      UUID target,
+      long fileNumber,
+      long upToOffset,
+      List<Hint> failing,
+      long arrived,
+      long discarded) {
     delivered.addAndGet(arrived);
+    expired.addAndGet(discarded);
     lost.accept(target); // a repair round may be waiting for the file that has the hints now
     onThread(
         target,
@@ -379,19 +394,16 @@ public final class HintStore {
           TargetHints hints = hintsOf(target);
           try {
             for (Hint hint : failing) {
-              hints.append(
-                  List.of(hint.mutation()),
-                  hint.createdMillis(),
-                  hint.expirySeconds(),
-                  config.fileBytes());
+              hints.append(List.of(hint.mutation()), hint.createdMillis(), config.fileBytes());
               quotas.add(target, HintFile.sizeBytes(hint.mutation()));
             }
+            hints.notePostponed();
             hints.sync();
           } catch (IOException e) {
             abandon(target, hints, e);
             return null;
           }
-          hints.deliveredTo(fileNumber, upToOffset, failing.size() + arrived);
+          hints.deliveredTo(fileNumber, upToOffset, failing.size() + arrived + discarded);
           return null;
         },
         nothing -> publish());

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +28,10 @@ final class TargetHints {
   /**
    * A batch of hints to deliver, in order.
    *
-   * @param hints the hints that have not expired
-   * @param expired the number of expired hints
-   * @param endOffset the offset after the last hint
+   * @param hints at least one
    * @param bytes the size of the mutations
    */
-  record Batch(long fileNumber, List<Hint> hints, int expired, long endOffset, long bytes) {}
+  record Batch(long fileNumber, List<Hint> hints, long bytes) {}
 
   private final FileSystem files;
   private final Path directory;
@@ -44,6 +41,9 @@ final class TargetHints {
   private @Nullable HintFile writing;
   private long lastNumber;
   private long damagedBytes;
+
+  /** The number of the last file that has received postponed hints. */
+  private long lastPostponedNumber;
 
   TargetHints(FileSystem files, Path directory, UUID target, HintQuotas quotas) {
     this.files = files;
@@ -101,8 +101,7 @@ final class TargetHints {
     return lastNumber;
   }
 
-  void append(List<byte[]> mutations, long createdMillis, long expirySeconds, int fileBytes)
-      throws IOException {
+  void append(List<byte[]> mutations, long createdMillis, int fileBytes) throws IOException {
     HintFile file = writing;
     if (file == null) {
       files.createDirectories(directory);
@@ -111,10 +110,15 @@ final class TargetHints {
       writing = file;
       quotas.add(target, HintFile.HEADER_BYTES);
     }
-    file.append(mutations, createdMillis, expirySeconds);
+    file.append(mutations, createdMillis);
     if (file.endOffset >= fileBytes) {
       seal();
     }
+  }
+
+  /** Notes that the newest file has hints that are older than the files before it. */
+  void notePostponed() {
+    lastPostponedNumber = lastNumber;
   }
 
   boolean isDirty() {
@@ -147,7 +151,7 @@ final class TargetHints {
   }
 
   /** Returns the next hints to deliver, or null when there are none. */
-  @Nullable Batch next(int maxBytes, long nowSeconds) throws IOException {
+  @Nullable Batch next(int maxBytes) throws IOException {
     while (!queue.isEmpty()) {
       HintFile oldest = queue.getFirst();
       if (oldest.equals(writing)) {
@@ -160,16 +164,8 @@ final class TargetHints {
         remove(oldest);
         continue;
       }
-      List<Hint> due = new ArrayList<>();
-      long bytes = 0;
-      for (Hint hint : read) {
-        if (hint.expirySeconds() > nowSeconds) {
-          due.add(hint);
-          bytes += hint.mutation().length;
-        }
-      }
-      return new Batch(
-          oldest.number, due, read.size() - due.size(), read.getLast().endOffset(), bytes);
+      long bytes = read.stream().mapToLong(hint -> hint.mutation().length).sum();
+      return new Batch(oldest.number, read, bytes);
     }
     return null;
   }
@@ -254,7 +250,9 @@ final class TargetHints {
       oldestMillis = oldestMillis == 0 ? file.oldestMillis : oldestMillis;
     }
     HintFile first = queue.peekFirst();
+    long firstNumber = first == null ? 0 : first.number;
+    boolean hasPostponed = first != null && firstNumber <= lastPostponedNumber;
     return new HintStats.Target(
-        target, hints, bytes, queue.size(), oldestMillis, first == null ? 0 : first.number);
+        target, hints, bytes, queue.size(), oldestMillis, firstNumber, hasPostponed);
   }
 }

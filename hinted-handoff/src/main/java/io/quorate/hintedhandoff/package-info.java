@@ -1,7 +1,7 @@
 /**
  * Hinted handoff: writes that are stored for an unavailable replica and delivered when it is back
  * (section 4.6 of the Dynamo paper, SOSP 2007). Hints make replicas converge faster. A repair round
- * covers hints that have expired, exceeded a quota, or were lost.
+ * covers hints that have exceeded a quota or were lost.
  *
  * <ul>
  *   <li>{@link io.quorate.hintedhandoff.HintStore}: accepts hints from any shard and stores them on
@@ -16,8 +16,8 @@
  *
  * <ul>
  *   <li>A hint that was acknowledged as durable is on disk.
- *   <li>A hint is deleted only when it was delivered, has expired, or an operator has truncated the
- *       hints.
+ *   <li>A hint is deleted only when it was delivered, its sender has discarded it, or an operator
+ *       has truncated the hints. Its age is no reason.
  *   <li>A hint may be delivered more than once. This is harmless, because mutations carry their
  *       timestamps.
  * </ul>

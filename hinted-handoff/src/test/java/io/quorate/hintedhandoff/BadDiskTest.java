@@ -57,7 +57,7 @@ class BadDiskTest {
             HintConfig.DEFAULT,
             (target, mutation, acknowledged) -> {
               received.add(new String(mutation, StandardCharsets.UTF_8));
-              world.after(1_000, () -> acknowledged.accept(true));
+              world.after(1_000, () -> acknowledged.accept(HintSender.Result.DELIVERED));
             });
     dispatcher.start();
     store = opened;

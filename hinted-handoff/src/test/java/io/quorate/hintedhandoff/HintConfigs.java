@@ -10,7 +10,6 @@ final class HintConfigs {
   static HintConfig withRoom(long perTarget, long total, int file) {
     return new HintConfig(
         DEFAULT.windowNanos(),
-        DEFAULT.ttlSeconds(),
         perTarget,
         total,
         DEFAULT.maxBufferedBytes(),
@@ -23,11 +22,10 @@ final class HintConfigs {
         DEFAULT.retryNanos());
   }
 
-  /** The default with other time limits. */
-  static HintConfig withTimes(long window, int ttl) {
+  /** The default with another window. */
+  static HintConfig withWindow(long window) {
     return new HintConfig(
         window,
-        ttl,
         DEFAULT.maxBytesPerTarget(),
         DEFAULT.maxBytes(),
         DEFAULT.maxBufferedBytes(),
@@ -44,7 +42,6 @@ final class HintConfigs {
   static HintConfig withDelivery(int inflight, long throttleBytesPerSecond, int batch) {
     return new HintConfig(
         DEFAULT.windowNanos(),
-        DEFAULT.ttlSeconds(),
         DEFAULT.maxBytesPerTarget(),
         DEFAULT.maxBytes(),
         DEFAULT.maxBufferedBytes(),

@@ -65,7 +65,10 @@ class HintStoreConcurrencyTest {
                 received.add(ByteBuffer.wrap(mutation).getInt());
                 deliveries.countDown();
                 // The answers arrive on other shards than that of the dispatcher.
-                environment.shards().get(1).execute(() -> acknowledged.accept(true));
+                environment
+                    .shards()
+                    .get(1)
+                    .execute(() -> acknowledged.accept(HintSender.Result.DELIVERED));
               });
       dispatcher.start();
       dispatcher.targetAlive(TARGET);

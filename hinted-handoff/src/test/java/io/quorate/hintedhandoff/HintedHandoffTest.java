@@ -89,16 +89,16 @@ class HintedHandoffTest {
               store.write(target, mutation.getBytes(StandardCharsets.UTF_8), isDurable, callback));
     }
 
-    /** If true, each hint counts as delivered at once, as after a TRUNCATE. */
+    /** If true, each hint is discarded at once, as after a TRUNCATE. */
     boolean areObsolete;
 
     /** The hints that their target refuses. */
     final Set<String> refused = new LinkedHashSet<>();
 
     @Override
-    public void send(UUID target, byte[] mutation, Consumer<Boolean> acknowledged) {
+    public void send(UUID target, byte[] mutation, Consumer<Result> answer) {
       if (areObsolete) {
-        acknowledged.accept(true);
+        answer.accept(Result.DISCARDED);
         return;
       }
       inflight++;
@@ -114,7 +114,7 @@ class HintedHandoffTest {
             if (arrives) {
               received.add(new String(mutation, StandardCharsets.UTF_8));
             }
-            acknowledged.accept(arrives);
+            answer.accept(arrives ? Result.DELIVERED : Result.FAILED);
           });
     }
 
@@ -325,7 +325,7 @@ class HintedHandoffTest {
 
   @Test
   void hintsAfterTheWindowAreRefusedAlsoAfterARestart() {
-    Node node = new Node(7, HintConfigs.withTimes(60 * SECOND, 3_600));
+    Node node = new Node(7, HintConfigs.withWindow(60 * SECOND));
     node.dispatcher.targetDown(A);
     writeAll(node, A, 3);
     node.world.runFor(30 * SECOND);
@@ -344,15 +344,26 @@ class HintedHandoffTest {
   }
 
   @Test
-  void expiredHintsAreDroppedAndCounted() {
-    Node node = new Node(8, HintConfigs.withTimes(3_600 * SECOND, 60));
+  void aHintIsDeliveredAtAnyAge() {
+    Node node = new Node(8, HintConfig.DEFAULT);
     writeAll(node, A, 10);
-    node.world.runFor(120 * SECOND);
+    node.world.runFor(4 * 24 * 3_600 * SECOND);
     node.reachable.add(A);
     node.dispatcher.targetAlive(A);
     node.world.runFor(SECOND);
 
-    assertThat(node.received).isEmpty();
+    assertThat(node.received).hasSize(10);
+  }
+
+  @Test
+  void discardedHintsDoNotCountAsDelivered() {
+    Node node = new Node(8, HintConfig.DEFAULT);
+    writeAll(node, A, 10);
+    node.areObsolete = true;
+    node.dispatcher.targetAlive(A);
+    node.world.runFor(SECOND);
+
+    assertThat(node.store.stats().delivered()).isZero();
     assertThat(node.store.stats().expired()).isEqualTo(10);
     assertThat(node.files()).isZero();
   }

@@ -141,6 +141,9 @@ public final class Feature {
   /** An undo sends the rows that a node no longer owns to their present replicas. */
   public static final String MOVED_UNDO = "moved-undo";
 
+  /** The repair rounds have a {@link HintGrace}, so that the purge waits for hints and batches. */
+  public static final String HINT_GRACE = "hint-grace";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -157,6 +160,7 @@ public final class Feature {
                   PEER_CATCH_UP,
                   FORMER_REPLICAS,
                   GRACE_PERIODS,
+                  HINT_GRACE,
                   HOST_IDS,
                   JAVA_PATTERNS,
                   INIT_SCRIPTS,

@@ -306,19 +306,30 @@ public sealed interface MetadataChange {
    * @param wallSeconds wall time of the node that begins the round
    * @param marginSeconds the clocks of nodes and clients may differ by less than this
    * @param absent the nodes that do not take part, because they are down
+   * @param hintGraceSeconds the period of the {@link HintGrace}. Any value but 0 needs {@link
+   *     Feature#HINT_GRACE}
    */
   record BeginRound(
-      long previousRound, long wallSeconds, long marginSeconds, SortedSet<UUID> absent)
+      long previousRound,
+      long wallSeconds,
+      long marginSeconds,
+      SortedSet<UUID> absent,
+      long hintGraceSeconds)
       implements RoundChange {
 
     public BeginRound {
       absent = Collections.unmodifiableSortedSet(new TreeSet<>(absent));
     }
+
+    /** Creates the beginning of a round in which the purge does not wait for hints. */
+    public BeginRound(
+        long previousRound, long wallSeconds, long marginSeconds, SortedSet<UUID> absent) {
+      this(previousRound, wallSeconds, marginSeconds, absent, 0);
+    }
   }
 
   /**
-   * A node has closed a repair round: nothing that it planned before the round will be sent or
-   * applied any more.
+   * A node has closed a repair round: the writes that it planned before the round have ended.
    *
    * @param wallSeconds wall time of the node when it heard of the round
    * @param leastMicros least timestamp of the data that the node has received since it closed a
@@ -327,6 +338,8 @@ public sealed interface MetadataChange {
    * @param mayAllLack true if all other nodes may lack such writes too
    * @param backdated the tables that {@code leastMicros} leaves out, with their own least
    *     timestamps. Needs {@link Feature#BACKDATED_TABLES}
+   * @param hasUndelivered true if the node still has hints or logged batches from before the round.
+   *     Needs {@link Feature#HINT_GRACE}
    */
   record CloseRound(
       long round,
@@ -335,7 +348,8 @@ public sealed interface MetadataChange {
       long leastMicros,
       SortedSet<UUID> lacking,
       boolean mayAllLack,
-      SortedMap<UUID, Long> backdated)
+      SortedMap<UUID, Long> backdated,
+      boolean hasUndelivered)
       implements RoundChange {
     public CloseRound {
       backdated = Collections.unmodifiableSortedMap(new TreeMap<>(backdated));
@@ -345,7 +359,7 @@ public sealed interface MetadataChange {
     /** Creates a report that names each lacking node. */
     public CloseRound(
         long round, UUID hostId, long wallSeconds, long leastMicros, SortedSet<UUID> lacking) {
-      this(round, hostId, wallSeconds, leastMicros, lacking, false, new TreeMap<>());
+      this(round, hostId, wallSeconds, leastMicros, lacking, false, new TreeMap<>(), false);
     }
   }
 

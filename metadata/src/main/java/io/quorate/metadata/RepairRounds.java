@@ -65,8 +65,8 @@ import java.util.concurrent.TimeUnit;
  * @param equalSeconds all replicas have the writes from before this wall time, except the nodes in
  *     {@code absences} and the ranges in {@code held}; 0 before the first comparison
  * @param horizonSeconds tombstones from before this wall time can be purged, except those that a
- *     node in {@code absences} may lack, and those of the ranges in {@code held}. Set when a round
- *     is closed
+ *     node in {@code absences} may lack, those of the ranges in {@code held}, and those that {@code
+ *     hintGrace} keeps. Set when a round is closed
  * @param compareSince the nodes that may lack data, with the least timestamp of this data. The
  *     present round compares them
  * @param absences the nodes that may lack tombstones, because they were left out of a round or may
@@ -82,6 +82,7 @@ import java.util.concurrent.TimeUnit;
  * @param imports the tables with imported data that not all replicas have compared. Each purges
  *     nothing in a range until the horizon of that range is after the given wall time
  * @param backdated the tables whose data may be older than the least timestamps above
+ * @param hintGrace the wait of all ranges for hints and logged batches
  */
 public record RepairRounds(
     RepairRound newest,
@@ -97,7 +98,8 @@ public record RepairRounds(
     int unreported,
     long compared,
     SortedMap<UUID, Long> imports,
-    BackdatedTables backdated) {
+    BackdatedTables backdated,
+    HintGrace hintGrace) {
 
   /** The state before the first round. */
   public static final RepairRounds NONE =
@@ -115,7 +117,8 @@ public record RepairRounds(
           0,
           0,
           new TreeMap<>(),
-          BackdatedTables.NONE);
+          BackdatedTables.NONE,
+          HintGrace.NONE);
 
   /** Number of rounds in which all rows are compared completely. */
   private static final int SLICES = 512;
@@ -156,6 +159,11 @@ public record RepairRounds(
     return Math.max(horizonSeconds, start - newest.marginSeconds());
   }
 
+  /** Returns the horizon of the ranges that are not held, and have no absent holder. */
+  public long commonHorizonSeconds() {
+    return Math.min(horizonSeconds, hintGrace.horizonSeconds());
+  }
+
   /** Returns the ranges of a keyspace that have a horizon of their own. */
   public HeldRanges held(String keyspace) {
     return held.getOrDefault(keyspace, HeldRanges.NONE);
@@ -169,9 +177,8 @@ public record RepairRounds(
    */
   public long purgeableBeforeSeconds(String keyspace, long token, Collection<UUID> holders) {
     Hold hold = held(keyspace).at(token);
-    return hold == null
-        ? Math.min(horizonSeconds, horizonOfAbsent(absences, holders))
-        : hold.horizonSeconds();
+    long ofRange = hold == null ? horizonOfAbsent(absences, holders) : hold.horizonSeconds();
+    return Math.min(commonHorizonSeconds(), ofRange);
   }
 
   /** Returns the least horizon of the absent nodes among some; {@link Long#MAX_VALUE} if none. */
@@ -205,11 +212,11 @@ public record RepairRounds(
     for (TokenRange range : tokens.split(ranges::lastTokenOfRange)) {
       Hold hold = ranges.at(range.first());
       if (hold == null) {
-        return horizonSeconds;
+        return commonHorizonSeconds();
       }
       seconds = Math.max(seconds, hold.horizonSeconds());
     }
-    return seconds;
+    return Math.min(commonHorizonSeconds(), seconds);
   }
 
   /**

@@ -60,6 +60,7 @@ final class RoundRules {
   private long compared;
   private PersistentMap<UUID, Long> imports;
   private BackdatedTables backdated;
+  private HintGrace hintGrace;
 
   private RoundRules(ClusterMetadata metadata, long epoch) {
     this.metadata = metadata;
@@ -79,6 +80,7 @@ final class RoundRules {
     compared = before.compared();
     imports = PersistentMap.copyOf(before.imports());
     backdated = before.backdated();
+    hintGrace = before.hintGrace();
   }
 
   private RepairRounds result() {
@@ -97,7 +99,8 @@ final class RoundRules {
         unreported,
         compared,
         imports,
-        backdated);
+        backdated,
+        hintGrace);
   }
 
   /** Returns the repair rounds after a change; null if the change comes too late. */
@@ -180,6 +183,7 @@ final class RoundRules {
       unreported = UNREPORTED_ROUNDS;
     }
     newest = newest.next(epoch, begin, owners(metadata));
+    hintGrace = hintGrace.withPeriod(begin.hintGraceSeconds());
     begin.absent().forEach(this::mayLackTombstones);
     updateHolds(hold ->
         hold.stage() == Stage.MOVED
@@ -213,6 +217,9 @@ final class RoundRules {
     newcomers.remove(by.hostId());
     if (by.mayAllLack()) {
       unreported = Math.max(unreported, 1);
+    }
+    if (by.hasUndelivered()) {
+      hintGrace = hintGrace.waiting(fence, horizonSeconds);
     }
     // After a crash, the node may have lost data that it had when it was compared.
     if (by.lacking().contains(by.hostId())) {
@@ -254,9 +261,14 @@ final class RoundRules {
             compareSince.with(host, Math.min(from, compareSince.getOrDefault(host, from)));
       }
     }
+    // An absent node cannot report its hints and batches.
+    if (!newest.absent().isEmpty()) {
+      hintGrace = hintGrace.waiting(fence, horizonSeconds);
+    }
     fence = newest.number();
     // The margin grows with the interval of the rounds, which can change.
     horizonSeconds = Math.max(horizonSeconds, equalSeconds - newest.marginSeconds());
+    hintGrace = hintGrace.afterRound(fence, horizonSeconds);
     endImports();
     leastBeforeMicros = newest.leastMicros();
     unreported = Math.max(0, unreported - 1);
@@ -355,6 +367,7 @@ final class RoundRules {
     newest = newest.begunBy(wallSeconds);
     equalSeconds = Math.min(equalSeconds, wallSeconds);
     horizonSeconds = Math.min(horizonSeconds, horizon);
+    hintGrace = hintGrace.withHorizonUpTo(horizon);
     absences = absences.updated((_, absence) -> absence.withHorizonUpTo(horizon));
     updateHolds(hold ->
         new Hold(hold.stage(), Math.min(hold.horizonSeconds(), horizon), hold.sinceMicros()));

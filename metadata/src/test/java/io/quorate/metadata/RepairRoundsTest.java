@@ -26,6 +26,7 @@ class RepairRoundsTest {
   private static final long MARGIN = 600;
 
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
+  private long hintGraceSeconds;
 
   RepairRoundsTest() {
     for (UUID host : List.of(A, B, C)) {
@@ -61,7 +62,11 @@ class RepairRoundsTest {
   private void begin(long seconds, UUID... absent) {
     change(
         new BeginRound(
-            rounds().newest().number(), seconds, MARGIN, new TreeSet<>(List.of(absent))));
+            rounds().newest().number(),
+            seconds,
+            MARGIN,
+            new TreeSet<>(List.of(absent)),
+            hintGraceSeconds));
   }
 
   private void close(UUID host, long leastMicros, UUID... lacking) {
@@ -123,6 +128,44 @@ class RepairRoundsTest {
   }
 
   @Test
+  void allRangesWaitForTheHintsOfAnAbsentNodeForTheGracePeriod() {
+    hintGraceSeconds = 3 * HOUR;
+    completeRound(HOUR);
+    completeRound(2 * HOUR);
+    for (int hour = 3; hour <= 8; hour++) {
+      begin(hour * HOUR, C);
+      close(A, 500);
+      close(B, 500);
+      end(A, B);
+      assertThat(purgeable(A, B)).isEqualTo(Math.max(1, hour - 4) * HOUR - MARGIN);
+      assertThat(purgeable(A, C)).isEqualTo(HOUR - MARGIN);
+    }
+    completeRound(9 * HOUR);
+    assertThat(purgeable(A, B)).isEqualTo(5 * HOUR - MARGIN);
+    completeRound(10 * HOUR);
+    assertThat(purgeable(A, B, C)).isEqualTo(9 * HOUR - MARGIN);
+  }
+
+  @Test
+  void allRangesWaitForANodeThatReportsUndeliveredHints() {
+    hintGraceSeconds = 72 * HOUR;
+    completeRound(HOUR);
+    completeRound(2 * HOUR);
+    begin(3 * HOUR);
+    long round = rounds().newest().number();
+    change(
+        new CloseRound(
+            round, A, Long.MAX_VALUE, 500, new TreeSet<>(), false, new TreeMap<>(), true));
+    close(B, 500);
+    close(C, 500);
+    end(A, B, C);
+    completeRound(4 * HOUR);
+    assertThat(purgeable(B, C)).isEqualTo(HOUR - MARGIN);
+    completeRound(5 * HOUR);
+    assertThat(purgeable(B, C)).isEqualTo(4 * HOUR - MARGIN);
+  }
+
+  @Test
   void aReportCanSayThatAllNodesMayLackWrites() {
     for (int hour = 1; hour <= 3; hour++) {
       completeRound(hour * HOUR);
@@ -137,7 +180,8 @@ class RepairRoundsTest {
               400,
               new TreeSet<>(),
               mayAllLack,
-              new TreeMap<>()));
+              new TreeMap<>(),
+              false));
       close(B, 500);
       close(C, 500);
 
@@ -261,7 +305,8 @@ class RepairRoundsTest {
             400,
             new TreeSet<>(),
             false,
-            new TreeMap<>(Map.of(table, 1L))));
+            new TreeMap<>(Map.of(table, 1L)),
+            false));
     close(B, 500, C);
     close(C, 500);
 

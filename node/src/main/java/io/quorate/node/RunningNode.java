@@ -62,7 +62,10 @@ import org.slf4j.LoggerFactory;
 public final class RunningNode {
   private static final Logger log = LoggerFactory.getLogger(RunningNode.class);
 
-  /** Time limit of a leaving node for handing over its vote, and then its batches and hints. */
+  /**
+   * Time limit of a leaving node for handing over its vote, and then its batches and hints. The
+   * hints of writes at ANY have no limit.
+   */
   private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /** Time limit for handing over the hints and batches that arrived while this node was leaving. */
@@ -377,7 +380,7 @@ public final class RunningNode {
           .metadataRing()
           .votingRight()
           .awaitVoteTransfer(node.clock().nanos() + HAND_OVER_NANOS)
-          .then(() -> handOver(HAND_OVER_NANOS));
+          .then(() -> handOver(HAND_OVER_NANOS, Long.MAX_VALUE));
     }
 
     @Override
@@ -386,12 +389,16 @@ public final class RunningNode {
     }
   }
 
-  /** Hands over the batches and hints of this node, which cannot deliver them after it has left. */
-  private Procedure handOver(long graceNanos) {
+  /**
+   * Hands over the batches and hints of this node, which cannot deliver them after it has left.
+   *
+   * @param lastDeadlineNanos the end of the wait for the hints of writes at ANY
+   */
+  private Procedure handOver(long graceNanos, long lastDeadlineNanos) {
     long deadlineNanos = node.clock().nanos() + graceNanos;
     return steps()
         .await(ended -> parts.data().batches().finish(shard, deadlineNanos, ended))
-        .await(ended -> parts.data().hints().handOver(deadlineNanos, ended));
+        .await(ended -> parts.data().hints().handOver(deadlineNanos, lastDeadlineNanos, ended));
   }
 
   /**
@@ -427,7 +434,7 @@ public final class RunningNode {
         .await(parts.clients().server()::drain)
         // Writes that have been acknowledged may still wait for a replica and then create a hint.
         .sleep(node.settings().writeEndNanos())
-        .then(() -> handOver(LAST_HAND_OVER_NANOS))
+        .then(() -> handOver(LAST_HAND_OVER_NANOS, node.clock().nanos() + HAND_OVER_NANOS))
         .run(node.membership()::stop)
         .await(this::drainEngine)
         .await(parts.backup().archiver()::beforeLeaving)

@@ -146,8 +146,10 @@ public enum Setting implements Ingredient {
       case LOG_ARCHIVE -> cluster.setArchiveInterval(1_000);
       case ROUNDS -> cluster.setRepairInterval(6_000);
       case FAST_ROUNDS -> cluster.setRepairInterval(1_000);
-      case SHORT_HINTS -> cluster.setHintWindow(4_000);
-      case NO_HINTS -> cluster.setHintWindow(1);
+      case SHORT_HINTS, NO_HINTS -> {
+        cluster.setHintWindow(this == SHORT_HINTS ? 4_000 : 1);
+        cluster.setHintGrace(this == SHORT_HINTS ? 4_000 : 0);
+      }
       case YOUNG_MEMTABLES -> cluster.setMemtableMaxAge(2_000);
       case OLD_MEMTABLES -> cluster.setMemtableMaxAge(1_000_000);
       case SHORT_RETENTION -> cluster.setFeedRetention(FeedConsumer.SHORT_RETENTION_MILLIS);

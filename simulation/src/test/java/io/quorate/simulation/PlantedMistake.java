@@ -88,6 +88,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             WrongClockTest.mistakes(),
             EncryptedClusterTest.mistakes(),
             OldProposalsTest.mistakes(),
+            OnlyCopiesTest.mistakes(),
             StagedMergeTest.mistakes(),
             AbsentNodesTest.mistakes(),
             DistantStreamingTest.mistakes(),

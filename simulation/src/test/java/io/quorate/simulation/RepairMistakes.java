@@ -34,8 +34,9 @@ final class RepairMistakes {
               List.of(Fault.BAD_HINTS),
               new Edit(
                   "node.repair.RoundClosing", "!undelivered.isEmpty() && isInGracePeriod", "false"),
+              new Edit("coordinator.replica.WriteCopies", "isPassed ? ifTooOld", "!ON && $"),
               new Edit(
-                  "coordinator.replica.PurgeHorizon",
+                  "coordinator.replica.WriteCopies",
                   "plannedEpoch < metadata.repairRounds().fence()",
                   "false")),
           mistake(
@@ -110,7 +111,7 @@ final class RepairMistakes {
               24,
               List.of(Fault.BAD_HINTS, Fault.CHURN),
               new Edit(
-                  "metadata.RepairRounds", ": hold.horizonSeconds();", ": ON ? horizonSeconds $")),
+                  "metadata.RepairRounds", ": hold.horizonSeconds();", ": ON ? Long.MAX_VALUE $")),
           mistake(
               "MOVES_FORGET_ABSENT_HOLDERS",
               41,

@@ -8,6 +8,7 @@ import io.quorate.sstable.table.CrashLoopGuard;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TokenCuts;
+import io.quorate.sstable.table.UnrepairedTimestamps;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,21 @@ public final class RepairState {
           table.forgetQuarantined(numbers);
           answer.succeeded(Done.DONE);
         });
+  }
+
+  /** Adds the timestamp of a write that this node does not store to its next report. */
+  public void noteUnrepaired(UUID tableId, long micros) {
+    UnrepairedTimestamps unrepaired = files.unrepaired();
+    if (!unrepaired.expects(tableId, micros)) {
+      unrepaired.expect(tableId, micros);
+      files.execute(() -> {
+        try {
+          unrepaired.add(tableId, micros);
+        } catch (IOException _) {
+          unrepaired.expect(tableId, micros); // the report stores it, or fails in the same way
+        }
+      });
+    }
   }
 
   /**

@@ -8,7 +8,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.MemoryHold;
-import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.StatementOutcome;
 import io.quorate.coordinator.write.BatchLog;
@@ -26,7 +26,6 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.commitlog.SyncStart;
-import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
@@ -193,9 +192,8 @@ public final class Acceptor {
       TableMetadata table = metadata.table(update.tableId());
       if (table != null
           && committed.epoch() >= metadata.truncatedAt(table)
-          && !isSpread(committed)
-          && !(CompactionSettings.purgesByAge(table.options().compaction())
-              && PurgeHorizon.mayUndoDeletions(metadata, table, update, clock.wallSeconds()))) {
+          && WriteCopies.fate(metadata, table, update, committed.epoch(), false, clock)
+              == WriteCopies.Fate.APPLY) {
         updates.addAll(split(update, committed.epoch()));
       }
     }
@@ -207,7 +205,7 @@ public final class Acceptor {
     ClusterMetadata metadata = ring.metadata();
     Mutation update = Mutation.of(chosen.mutation());
     TableMetadata table = metadata.table(update.tableId());
-    return table != null && PurgeHorizon.isSpread(metadata, table, update, chosen.epoch());
+    return table != null && WriteCopies.isBelowHorizon(metadata, table, update, chosen.epoch());
   }
 
   private List<Write> split(Mutation mutation, long epoch) {
@@ -734,7 +732,7 @@ public final class Acceptor {
           return false;
         }
         if (changesRows
-            && PurgeHorizon.isLate(ring.metadata(), chosen.epoch())
+            && WriteCopies.isLate(ring.metadata(), chosen.epoch())
             && isOwnOpen(register, chosen)) {
           hasAppliedLate.set(true);
         }

@@ -8,7 +8,6 @@ import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.AutoSnapshots;
@@ -33,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Purge.Lag}).
  *
  * <p>A range that has moved is treated in the same way, until its new replicas have been compared.
+ *
+ * <p>So are all ranges, while the rounds wait for hints and logged batches ({@code HintGrace}).
  *
  * <p>So is a table with data that the rounds have not seen: in an auto snapshot, which an undo may
  * bring back, or from an import.
@@ -112,22 +113,8 @@ public final class PurgeHorizon implements PurgeRule {
     List<UUID> hostIds = replicas.stream().map(NodeInfo::hostId).toList();
     return before(
         replicas.isEmpty()
-            ? rounds.horizonSeconds()
+            ? rounds.commonHorizonSeconds()
             : rounds.purgeableBeforeSeconds(table.keyspace(), token, hostIds));
-  }
-
-  /**
-   * Returns the epoch with which a stored hint is sent. Normally this is the present epoch. If a
-   * repair round was closed after the write was planned, this is the lowest epoch that replicas
-   * accept now. So they refuse the message if it arrives after the next round was closed.
-   */
-  public static long epochOfReplay(ClusterMetadata metadata, long plannedEpoch) {
-    return isLate(metadata, plannedEpoch) ? metadata.fence() : metadata.epoch();
-  }
-
-  /** Returns whether a repair round was closed after a write had been planned. */
-  public static boolean isLate(ClusterMetadata metadata, long plannedEpoch) {
-    return plannedEpoch < metadata.repairRounds().fence();
   }
 
   /** Returns the wall time before which tombstones of a table may have been purged. */
@@ -136,29 +123,6 @@ public final class PurgeHorizon implements PurgeRule {
     return CompactionSettings.purgesByAge(table.options().compaction())
         ? Math.max(0, nowSeconds - table.options().gcGraceSeconds())
         : metadata.repairRounds().horizonSeconds();
-  }
-
-  /**
-   * Returns whether a late mutation may bring deleted rows back, because it is older than
-   * tombstones that may have been purged.
-   */
-  public static boolean mayUndoDeletions(
-      ClusterMetadata metadata, TableMetadata table, Mutation mutation, long nowSeconds) {
-    long purgedSeconds = purgedBeforeSeconds(metadata, table, nowSeconds);
-    return mutation.oldestMicros() < TimeUnit.SECONDS.toMicros(purgedSeconds);
-  }
-
-  /**
-   * Returns whether the repair rounds have brought an applied write to all holders of its row. From
-   * then on, they may purge a later deletion of the row. In contrast to {@link #mayUndoDeletions},
-   * this is false while a holder is absent or the range is held, and the age alone never counts.
-   */
-  public static boolean isSpread(
-      ClusterMetadata metadata, TableMetadata table, Mutation mutation, long plannedEpoch) {
-    return isLate(metadata, plannedEpoch)
-        && mutation.oldestMicros()
-            < TimeUnit.SECONDS.toMicros(
-                horizonSeconds(metadata, table.keyspace(), mutation.token()));
   }
 
   /**
@@ -238,7 +202,7 @@ public final class PurgeHorizon implements PurgeRule {
     return new Horizon() {
       @Override
       public Purge at(long token) {
-        return least == rounds.horizonSeconds()
+        return least == rounds.commonHorizonSeconds()
             ? everywhere
             : duringAbsence(rounds, horizonSeconds(now, keyspace, token), keptSince);
       }
@@ -253,7 +217,7 @@ public final class PurgeHorizon implements PurgeRule {
   /** Returns the least horizon of the ranges that this node holds. */
   private long leastSeconds(ClusterMetadata metadata, String keyspace) {
     RepairRounds rounds = metadata.repairRounds();
-    long least = rounds.horizonSeconds();
+    long least = rounds.commonHorizonSeconds();
     if (rounds.absences().isEmpty() && rounds.held().isEmpty()) {
       return least;
     }
@@ -265,7 +229,8 @@ public final class PurgeHorizon implements PurgeRule {
     return least;
   }
 
-  private static long horizonSeconds(ClusterMetadata metadata, String keyspace, long token) {
+  /** Returns the wall time before which the tombstones of a row can be purged. */
+  static long horizonSeconds(ClusterMetadata metadata, String keyspace, long token) {
     return metadata
         .repairRounds()
         .purgeableBeforeSeconds(keyspace, token, metadata.holders(keyspace, token));

@@ -7,7 +7,8 @@ import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.coordinator.replica.WriteCopies;
+import io.quorate.coordinator.replica.WriteCopies.Fate;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestContext;
@@ -25,7 +26,6 @@ import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
-import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  * <p>Entries that are found later, after a crash or a timeout, are replayed. Mutations are
  * idempotent, since they carry their timestamps, so it does no harm if both nodes replay a batch.
  * Normally only the coordinator does: the other node waits longer while the coordinator is alive.
- * Mutations that may bring deleted rows back are not replayed.
+ * {@link WriteCopies} decides for how long a mutation can be replayed.
  *
  * <p>A backup has no hints, and may lack a node. So a replay first stores a second copy, and the
  * entry stays until each mutation has reached a quorum.
@@ -96,6 +96,7 @@ public final class BatchLog {
   private final Internode internode;
   private final LocalReplica local;
   private final Replicas replicas;
+  private final OnlyCopies onlyCopies;
   private final long timeoutNanos;
   private final long replayAfterMicros;
   private final ReplayNeed replayNeed;
@@ -127,6 +128,9 @@ public final class BatchLog {
     /** True once each mutation is at least in hints. */
     volatile boolean isHinted;
 
+    /** True once no mutation waits for a quorum. The entry may stay for an undo. */
+    volatile boolean isComplete;
+
     Progress(long nowNanos) {
       firstNanos = nowNanos;
       lastNanos = nowNanos;
@@ -144,7 +148,9 @@ public final class BatchLog {
    *
    * @param timeoutNanos the timeout of a write. An entry is replayed when it is much older
    */
-  public BatchLog(Environment environment, Replicas replicas, long timeoutNanos) {
+  public BatchLog(
+      Environment environment, Replicas replicas, OnlyCopies onlyCopies, long timeoutNanos) {
+    this.onlyCopies = onlyCopies;
     this.hostId = replicas.localHostId();
     this.environment = environment;
     this.replicas = replicas;
@@ -319,11 +325,9 @@ public final class BatchLog {
   }
 
   private boolean isForUndo(BatchEntry entry) {
-    return entry.decoded().stream().anyMatch(each -> isForUndo(each, entry));
-  }
-
-  private boolean isForUndo(byte[] mutation, BatchEntry entry) {
-    return local.engine().autoSnapshots().includes(Mutation.of(mutation), entry.epoch());
+    return entry.decoded().stream()
+        .anyMatch(
+            each -> local.engine().autoSnapshots().includes(Mutation.of(each), entry.epoch()));
   }
 
   /**
@@ -477,18 +481,18 @@ public final class BatchLog {
         });
   }
 
-  /**
-   * Returns whether rows that a mutation writes may have been deleted since, and the tombstones may
-   * have been purged. The mutation would bring such rows back.
-   */
-  private boolean mayUndoDeletions(byte[] bytes, BatchEntry entry, long nowSeconds) {
-    Mutation mutation = Mutation.of(bytes);
+  /** The replay of a mutation whose table was dropped or truncated sends nothing. */
+  private Fate fate(Mutation mutation, BatchEntry entry) {
     ClusterMetadata metadata = ring.metadata();
     TableMetadata table = metadata.table(mutation.tableId());
-    return table != null
-        && (PurgeHorizon.isLate(metadata, entry.epoch())
-            || CompactionSettings.purgesByAge(table.options().compaction()))
-        && PurgeHorizon.mayUndoDeletions(metadata, table, mutation, nowSeconds);
+    return table == null || entry.epoch() < metadata.truncatedAt(table)
+        ? Fate.APPLY
+        : WriteCopies.fate(metadata, table, mutation, entry.epoch(), true, replicas.clock());
+  }
+
+  /** Returns whether a replay has left a batch in hints, because it has reached no quorum. */
+  public boolean hasIncomplete() {
+    return replays.values().stream().anyMatch(each -> each.isHinted && !each.isComplete);
   }
 
   /**
@@ -598,10 +602,9 @@ public final class BatchLog {
 
   /** Returns the mutations that a replay would send. */
   private List<Mutation> harmless(BatchEntry entry) {
-    long nowSeconds = replicas.clock().wallSeconds();
     return entry.decoded().stream()
-        .filter(each -> !mayUndoDeletions(each, entry, nowSeconds))
         .map(Mutation::of)
+        .filter(each -> fate(each, entry) == Fate.APPLY)
         .toList();
   }
 
@@ -827,9 +830,10 @@ public final class BatchLog {
     }
 
     private void send(byte[] mutation) {
-      if (mayUndoDeletions(mutation, entry, replicas.clock().wallSeconds())) {
-        leaveOut(mutation);
-      } else if (replay.isLeaving()) {
+      if (!maySend(mutation)) {
+        return;
+      }
+      if (replay.isLeaving()) {
         hint(mutation);
       } else {
         resend(
@@ -845,26 +849,35 @@ public final class BatchLog {
       lacksQuorum = true;
       if (progress.isHinted) {
         answered();
-      } else if (mayUndoDeletions(mutation, entry, replicas.clock().wallSeconds())) {
-        leaveOut(mutation); // since the attempt at QUORUM began
-      } else {
+      } else if (maySend(mutation)) { // the horizon may have moved during the attempt at QUORUM
         resend(mutation, entry.epoch(), ConsistencyLevel.ANY, true, this);
       }
     }
 
-    private void leaveOut(byte[] mutation) {
-      if (!mayUndoDeletions(mutation, entry, replicas.clock().confirmedSeconds())) {
-        keep(); // until another clock confirms or contradicts its age
-        return;
+    /** Returns false after it has ended the replay of a mutation that is too old. */
+    private boolean maySend(byte[] bytes) {
+      Mutation mutation = Mutation.of(bytes);
+      switch (fate(mutation, entry)) {
+        case APPLY -> {
+          if (!progress.isComplete) {
+            onlyCopies.sends(mutation);
+          }
+          return true;
+        }
+        case KEEP -> keep();
+        case DROP, GIVE_UP -> {
+          TableMetadata table = ring.metadata().table(mutation.tableId());
+          if (table != null && !progress.isComplete) {
+            onlyCopies.giveUp(table);
+          }
+          answered();
+        }
       }
-      if (!isForUndo(mutation, entry) && logLimit.permits()) {
-        log.warn(
-            "a part of an incomplete batch is not replayed: its rows may have been deleted since");
-      }
-      answered();
+      return false;
     }
 
     private void sent() {
+      progress.isComplete |= !lacksQuorum;
       lacksQuorum |= isForUndo(entry);
       // Without a record of its progress, each pass would store the hints of a batch again.
       if (!lacksQuorum || (replays.size() >= MAX_REPLAYS && !replays.containsKey(entry.id()))) {

@@ -10,8 +10,9 @@ import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.quorum.Hints;
 import io.quorate.coordinator.replica.LocalReplica;
-import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.replica.WriteClass;
+import io.quorate.coordinator.replica.WriteCopies;
+import io.quorate.coordinator.replica.WriteCopies.Fate;
 import io.quorate.coordinator.replica.WriteRequest;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Callback;
@@ -37,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Delivers hints: sends each mutation to the node that missed it, as an ordinary write. Called on a
@@ -49,7 +51,8 @@ import java.util.function.Predicate;
  *       owners that may have taken its place. A write at ANY may exist only as a hint, and goes to
  *       all owners.
  *   <li>When this node leaves the cluster, it hands the hints for nodes that are down over to
- *       another replica, which stores them from then on.
+ *       another node, which stores them from then on.
+ *   <li>A hint that could bring deleted rows back is not sent: see {@link WriteCopies}.
  *   <li>A hint crosses to another data centre once for all its targets there: see {@link
  *       SharedHints}.
  * </ul>
@@ -64,6 +67,16 @@ public final class HintDelivery {
   /** The time limit of a large hint allows for this rate, so that it is rarely sent twice. */
   private static final long SLOW_BYTES_PER_SECOND = 32 << 10;
 
+  /** The end of one attempt to deliver a hint. */
+  public enum Outcome {
+    /** The recipients have the write. */
+    DELIVERED,
+    /** The hint was not sent, and never will be. */
+    DISCARDED,
+    /** The hint must be kept, and sent again later. */
+    FAILED
+  }
+
   private final UUID hostId;
   private final Environment environment;
   private final Clock clock;
@@ -71,6 +84,8 @@ public final class HintDelivery {
   private final Internode internode;
   private final LocalReplica local;
   private final Predicate<UUID> alive;
+  private final OnlyCopies onlyCopies;
+  private final Consumer<UUID> compare;
   private final SharedHints shared = new SharedHints();
 
   /** Of all nodes that this process has known. The metadata keep only the ID of a removed node. */
@@ -79,6 +94,9 @@ public final class HintDelivery {
   /** True while this node leaves the cluster. */
   private volatile boolean isLeaving;
 
+  /** True when the leaving node has no more time for hints whose writes a repair can bring. */
+  private volatile boolean isHurried;
+
   /**
    * Targets that have not taken a hint since then, and are not tried again. Owned by that shard.
    */
@@ -86,6 +104,7 @@ public final class HintDelivery {
 
   /**
    * @param alive returns whether a node is considered alive
+   * @param compare receives a node that the next repair rounds must compare with other replicas
    */
   public HintDelivery(
       UUID hostId,
@@ -93,7 +112,11 @@ public final class HintDelivery {
       MetadataRing ring,
       Internode internode,
       LocalReplica local,
-      Predicate<UUID> alive) {
+      Predicate<UUID> alive,
+      OnlyCopies onlyCopies,
+      Consumer<UUID> compare) {
+    this.onlyCopies = onlyCopies;
+    this.compare = compare;
     this.alive = alive;
     this.hostId = hostId;
     this.environment = environment;
@@ -133,11 +156,17 @@ public final class HintDelivery {
   }
 
   /**
-   * Starts to hand over hints that cannot be delivered to another replica, because this node leaves
+   * Starts to hand over hints that cannot be delivered to another node, because this node leaves
    * the cluster.
    */
   public void handOver() {
     isLeaving = true;
+    isHurried = false;
+  }
+
+  /** Discards all hints from now on, except those that may be the only copy of their write. */
+  public void keepOnlyCopies() {
+    isHurried = true;
   }
 
   /**
@@ -168,54 +197,77 @@ public final class HintDelivery {
     return node == null ? 0 : internode.peers().writeNanos(node);
   }
 
-  /**
-   * @param acknowledged receives true when the hint can be deleted
-   */
-  public void send(UUID target, byte[] bytes, Consumer<Boolean> acknowledged) {
+  /** Tries once to deliver a hint. */
+  public void send(UUID target, byte[] bytes, Consumer<Outcome> answer) {
     try {
-      deliver(target, bytes, acknowledged);
+      decide(target, bytes, answer);
     } catch (RuntimeException bug) {
       local.engine().reportBug("a hint for node " + target + " cannot be sent, and is kept", bug);
-      acknowledged.accept(false);
+      answer.accept(Outcome.FAILED);
     }
   }
 
-  private void deliver(UUID target, byte[] bytes, Consumer<Boolean> acknowledged) {
+  private void decide(UUID target, byte[] bytes, Consumer<Outcome> answer) {
     ClusterMetadata metadata = ring.metadata();
     HintedMutation hint = HintedMutation.decode(bytes);
     Mutation mutation = hint.mutation();
     TableMetadata table = metadata.table(mutation.tableId());
     if (table == null) {
-      discardIfDropped(hint, acknowledged);
+      discardIfDropped(hint, answer);
       return;
     }
     if (hint.epoch() < metadata.truncatedAt(table)) {
-      discard(hint, acknowledged);
+      discard(hint, answer);
       return;
     }
-    if (PurgeHorizon.isLate(metadata, hint.epoch())
-        && PurgeHorizon.mayUndoDeletions(metadata, table, mutation, clock.wallSeconds())) {
-      // The target has it, or got it when the replicas were compared. One clock cannot prove that.
-      acknowledged.accept(
-          PurgeHorizon.mayUndoDeletions(metadata, table, mutation, clock.confirmedSeconds()));
+    boolean isOnlyCopy = hint.isAcknowledgement();
+    if (isHurried && !isOnlyCopy) {
+      compare.accept(target);
+      answer.accept(Outcome.DISCARDED);
       return;
     }
-    long epoch = PurgeHorizon.epochOfReplay(metadata, hint.epoch());
+    Fate fate = WriteCopies.fate(metadata, table, mutation, hint.epoch(), isOnlyCopy, clock);
+    if (fate == Fate.GIVE_UP) {
+      onlyCopies.giveUp(table);
+    }
+    if (fate == Fate.APPLY) {
+      deliver(metadata, table, target, hint, bytes, answer);
+    } else {
+      answer.accept(fate == Fate.KEEP ? Outcome.FAILED : Outcome.DISCARDED);
+    }
+  }
+
+  private void deliver(
+      ClusterMetadata metadata,
+      TableMetadata table,
+      UUID target,
+      HintedMutation hint,
+      byte[] bytes,
+      Consumer<Outcome> answer) {
+    Mutation mutation = hint.mutation();
+    long epoch = WriteCopies.epochOfReplay(metadata, hint.epoch());
     boolean isMember = metadata.member(target) != null;
     if (isLeaving && isMember && (silent.contains(target) || !alive.test(target))) {
-      handOver(metadata, table, target, hint, acknowledged);
+      handOver(metadata, table, target, hint, answer);
       return;
     }
     List<NodeInfo> recipients = recipients(metadata, target, table.keyspace(), hint);
+    if (hint.isAcknowledgement()) {
+      onlyCopies.sends(mutation);
+      if (WriteCopies.isLate(metadata, hint.epoch())) {
+        // The rounds that compared the other replicas are over, and did not find the write.
+        recipients.forEach(recipient -> compare.accept(recipient.hostId()));
+      }
+    }
     AllOf all =
         new AllOf(
             recipients.size(),
-            isTaken -> {
-              if (!isTaken && isLeaving && isMember) {
+            outcome -> {
+              if (outcome == Outcome.FAILED && isLeaving && isMember) {
                 silent.add(target);
-                handOver(metadata, table, target, hint, acknowledged);
+                handOver(metadata, table, target, hint, answer);
               } else {
-                acknowledged.accept(isTaken);
+                answer.accept(outcome);
               }
             });
     for (NodeInfo recipient : recipients) {
@@ -289,30 +341,32 @@ public final class HintDelivery {
    * Decides after catching up with the metadata: a node that has just started may not know the
    * table yet.
    */
-  private void discardIfDropped(HintedMutation hint, Consumer<Boolean> acknowledged) {
+  private void discardIfDropped(HintedMutation hint, Consumer<Outcome> answer) {
     ring.catchUp(
         clock.nanos() + TIMEOUT_NANOS,
         () -> {
           if (ring.metadata().table(hint.mutation().tableId()) == null) {
-            discard(hint, acknowledged);
+            discard(hint, answer);
           } else {
-            acknowledged.accept(false);
+            answer.accept(Outcome.FAILED);
           }
         },
-        failure -> acknowledged.accept(false));
+        failure -> answer.accept(Outcome.FAILED));
   }
 
   /**
    * Ends a hint whose table was truncated or dropped. No snapshot may have a write at {@code ANY},
    * so the {@link BatchLog} keeps it for an undo.
    */
-  private void discard(HintedMutation hint, Consumer<Boolean> acknowledged) {
+  private void discard(HintedMutation hint, Consumer<Outcome> answer) {
     if (hint.isAcknowledgement()
         && local.engine().autoSnapshots().includes(hint.mutation(), hint.epoch())) {
       BatchEntry late = BatchEntry.ofLateWrite(environment, hint.mutation().bytes(), hint.epoch());
-      local.apply(late.mutation(), new AllOf(1, acknowledged));
+      local.apply(
+          late.mutation(),
+          Callback.of(_ -> answer.accept(Outcome.DISCARDED), _ -> answer.accept(Outcome.FAILED)));
     } else {
-      acknowledged.accept(true);
+      answer.accept(Outcome.DISCARDED);
     }
   }
 
@@ -360,24 +414,24 @@ public final class HintDelivery {
     return byId;
   }
 
-  /** Hands a hint over to another replica. */
+  /** Hands a hint over to another replica, or else to any node that stays. */
   private void handOver(
       ClusterMetadata metadata,
       TableMetadata table,
       UUID target,
       HintedMutation hint,
-      Consumer<Boolean> acknowledged) {
+      Consumer<Outcome> answer) {
     long token = hint.mutation().token();
     Map<UUID, NodeInfo> owners = byId(metadata.replicas(table.keyspace(), token));
     owners.putAll(byId(metadata.otherReplicas(table.keyspace(), token)));
     NodeInfo keeper =
-        owners.values().stream()
-            .filter(owner -> !owner.hostId().equals(hostId))
+        Stream.concat(owners.values().stream(), metadata.nodes().stream())
+            .filter(owner -> !owner.hostId().equals(hostId) && !isLeaving(metadata, owner))
             .filter(owner -> !owner.hostId().equals(target) && alive.test(owner.hostId()))
             .findFirst()
             .orElse(null);
     if (keeper == null) {
-      acknowledged.accept(false);
+      answer.accept(Outcome.FAILED);
       return;
     }
     Consumer<ByteBuf> payload =
@@ -386,26 +440,30 @@ public final class HintDelivery {
           out.writeBytes(hint.encode());
         };
     int bytes = hint.mutation().sizeBytes();
-    ask(keeper, Verb.HINT, payload, bytes, metadata.epoch(), new AllOf(1, acknowledged));
+    ask(keeper, Verb.HINT, payload, bytes, metadata.epoch(), new AllOf(1, answer));
+  }
+
+  private static boolean isLeaving(ClusterMetadata metadata, NodeInfo node) {
+    return metadata.transitions().stream().anyMatch(each -> each.leaving().contains(node.hostId()));
   }
 
   /** Acknowledges when all nodes have acknowledged. */
   private static final class AllOf implements Callback<Done, ReplicaRefusal> {
-    private final Consumer<Boolean> acknowledged;
+    private final Consumer<Outcome> answer;
     private int open;
 
-    AllOf(int count, Consumer<Boolean> acknowledged) {
+    AllOf(int count, Consumer<Outcome> answer) {
       this.open = count;
-      this.acknowledged = acknowledged;
+      this.answer = answer;
       if (count == 0) {
-        acknowledged.accept(false);
+        answer.accept(Outcome.FAILED);
       }
     }
 
     @Override
     public void succeeded(Done done) {
       if (--open == 0) {
-        acknowledged.accept(true);
+        answer.accept(Outcome.DELIVERED);
       }
     }
 
@@ -413,7 +471,7 @@ public final class HintDelivery {
     public void failed(ReplicaRefusal refusal) {
       if (open > 0) {
         open = -1;
-        acknowledged.accept(false);
+        answer.accept(Outcome.FAILED);
       }
     }
   }

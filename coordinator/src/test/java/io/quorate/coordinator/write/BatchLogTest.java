@@ -11,6 +11,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.protocol.ConsistencyLevel;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -196,9 +198,9 @@ public class BatchLogTest {
     assertThat(nodes.peer(3).has(third)).isTrue();
   }
 
-  /** The tombstone of a row that was deleted meanwhile may be gone, and the row would come back. */
+  /** A table that purges by age accepts that deleted rows come back, but not half a batch. */
   @Test
-  void aBatchOlderThanTheGracePeriodIsNotReplayed() throws IOException {
+  void aBatchOlderThanGcGraceSecondsIsCompleted() throws IOException {
     nodes.change(
         new MetadataChange.AlterTable(
             SimulatedReplicas.TABLE, SimulatedReplicas.TABLE.withOptions(purgingAfter(60))));
@@ -208,21 +210,31 @@ public class BatchLogTest {
     nodes.run(MOMENT_NANOS);
     nodes.run(TimeUnit.SECONDS.toNanos(60));
     nodes.world.links().heal();
-    BatchLog log = startReplay(nodes.peer(1));
+    startReplay(nodes.peer(1));
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
-    assertThat(log.resentMutations()).isEqualTo(0);
-    assertThat(nodes.peer(3).has(third)).isFalse();
+    assertThat(nodes.peer(3).has(third)).isTrue();
     assertThat(nodes.peer(1).loggedBatches()).isZero();
+  }
+
+  /** Completes a repair round that began at a wall time. */
+  private void runRound(long seconds) {
+    long previous = nodes.metadata().repairRounds().newest().number();
+    long round =
+        nodes.change(new MetadataChange.BeginRound(previous, seconds, 0, new TreeSet<>())).epoch();
+    List<UUID> hosts = nodes.metadata().nodes().stream().map(NodeInfo::hostId).toList();
+    hosts.forEach(host ->
+        nodes.change(new MetadataChange.CloseRound(round, host, seconds, 0, new TreeSet<>())));
+    long step = nodes.metadata().repairRounds().newest().stepEpoch();
+    hosts.forEach(host -> nodes.change(new MetadataChange.EndComparison(step, host)));
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 20})
   void aBackupLacksOnlyTheMutationsThatMayUndoDeletions(int ageSeconds) {
     Peer peer = nodes.peer(1);
-    peer.ring.adopt(
-        nodes.change(
-            new MetadataChange.AlterTable(
-                SimulatedReplicas.TABLE, SimulatedReplicas.TABLE.withOptions(purgingAfter(60)))));
+    runRound(peer.environment.clock().wallSeconds() - 60);
+    runRound(peer.environment.clock().wallSeconds());
+    peer.ring.adopt(nodes.metadata());
     long micros = peer.environment.clock().wallMicros();
     byte[] recent =
         new FragmentWriter()

@@ -234,12 +234,7 @@ public final class MetadataCodec {
         out.writeUuid(c.table());
         out.writeLong(c.seconds());
       }
-      case MetadataChange.BeginRound c -> {
-        out.writeLong(c.previousRound());
-        out.writeLong(c.wallSeconds());
-        out.writeLong(c.marginSeconds());
-        out.writeUuids(c.absent());
-      }
+      case MetadataChange.BeginRound c -> RoundsCodec.writeBeginning(out, c);
       case MetadataChange.CloseRound c -> RoundsCodec.writeReport(out, c);
       case MetadataChange.LeaveOutOfRound c -> {
         out.writeLong(c.round());
@@ -313,9 +308,7 @@ public final class MetadataCodec {
       case 15 -> new MetadataChange.EnableFeatures(in.readTexts());
       case 16 -> new MetadataChange.TruncateTable(in.readUuid());
       case 41 -> new MetadataChange.ExpectImport(in.readUuids());
-      case 17 ->
-          new MetadataChange.BeginRound(
-              in.readLong(), in.readLong(), in.readLong(), in.readUuids());
+      case 17 -> RoundsCodec.readBeginning(in);
       case 18 -> RoundsCodec.readReport(in);
       case 19 -> new MetadataChange.LeaveOutOfRound(in.readLong(), in.readUuids());
       case 20 -> new MetadataChange.EndComparison(in.readLong(), in.readUuid());

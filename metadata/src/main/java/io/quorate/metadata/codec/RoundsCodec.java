@@ -3,6 +3,8 @@ package io.quorate.metadata.codec;
 import io.quorate.metadata.BackdatedTables;
 import io.quorate.metadata.BackdatedTables.Backdating;
 import io.quorate.metadata.HeldRanges;
+import io.quorate.metadata.HintGrace;
+import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
@@ -22,6 +24,7 @@ import java.util.TreeMap;
 final class RoundsCodec {
   private static final int IMPORTS = 1;
   private static final int BACKDATED = 2;
+  private static final int HINT_GRACE = 3;
 
   private RoundsCodec() {}
 
@@ -58,7 +61,35 @@ final class RoundsCodec {
           MetadataOutput::writeUuid,
           (to, all) -> to.writeList(all, RoundsCodec::writeBackdating));
     }
+    HintGrace grace = rounds.hintGrace();
+    if (!grace.equals(HintGrace.NONE)) {
+      out.beginSection(HINT_GRACE);
+      out.writeLong(grace.periodSeconds());
+      out.writeInt(grace.roundsLeft());
+      out.writeLong(grace.epoch());
+      out.writeLong(grace.horizonSeconds());
+    }
     out.endRecord();
+  }
+
+  static void writeBeginning(MetadataOutput out, BeginRound begin) throws IOException {
+    out.writeLong(begin.previousRound());
+    out.writeLong(begin.wallSeconds());
+    out.writeLong(begin.marginSeconds());
+    out.writeUuids(begin.absent());
+    if (begin.hintGraceSeconds() != 0) {
+      out.beginSection(HINT_GRACE);
+      out.writeLong(begin.hintGraceSeconds());
+    }
+  }
+
+  static BeginRound readBeginning(MetadataInput in) throws IOException {
+    return new BeginRound(
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        in.readUuids(),
+        in.beginSection(HINT_GRACE) ? in.readLong() : 0);
   }
 
   private static void writeBackdating(MetadataOutput out, Backdating each) throws IOException {
@@ -81,6 +112,9 @@ final class RoundsCodec {
       out.beginSection(BACKDATED);
       out.writeMap(report.backdated(), MetadataOutput::writeUuid, MetadataOutput::writeLong);
     }
+    if (report.hasUndelivered()) {
+      out.beginSection(HINT_GRACE);
+    }
   }
 
   static CloseRound readReport(MetadataInput in) throws IOException {
@@ -93,7 +127,8 @@ final class RoundsCodec {
         in.readBoolean(),
         in.beginSection(BACKDATED)
             ? in.readMap(MetadataInput::readUuid, MetadataInput::readLong)
-            : new TreeMap<>());
+            : new TreeMap<>(),
+        in.beginSection(HINT_GRACE));
   }
 
   private static void writeAbsence(MetadataOutput out, RepairRounds.Absence absence)
@@ -145,7 +180,10 @@ final class RoundsCodec {
             in.beginSection(BACKDATED)
                 ? new BackdatedTables(
                     in.readMap(MetadataInput::readUuid, RoundsCodec::readBackdatings))
-                : BackdatedTables.NONE));
+                : BackdatedTables.NONE,
+            in.beginSection(HINT_GRACE)
+                ? new HintGrace(in.readLong(), in.readInt(), in.readLong(), in.readLong())
+                : HintGrace.NONE));
   }
 
   private static RepairRound readRound(MetadataInput in) throws IOException {

@@ -53,6 +53,7 @@ public interface ClusterAnswers {
    * @param waitsFor hosts that the round waits for
    * @param reason the event that the answering node waits for
    * @param held the token ranges that keep their tombstones for longer; null if there are none
+   * @param waitsForHints whether the purge of all ranges waits for hints and logged batches
    */
   record Repair(
       @Nullable Long equalUntilMillis,
@@ -66,7 +67,8 @@ public interface ClusterAnswers {
       @Nullable Held held,
       long differences,
       long unexpectedDifferences,
-      long comparedBytes) {}
+      long comparedBytes,
+      @Nullable Boolean waitsForHints) {}
 
   /**
    * The token ranges that wait for a comparison, mostly because they move or have moved.

@@ -88,6 +88,7 @@ public record NodeConfig(
     long slowQueryMillis,
     long canaryIntervalMillis,
     long hintWindowMillis,
+    long hintGraceMillis,
     long repairIntervalMillis,
     long feedRetentionMillis,
     long autoSnapshotMillis,

@@ -15,6 +15,7 @@ import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.transaction.TransactionService;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.HintDelivery;
+import io.quorate.coordinator.write.OnlyCopies;
 import io.quorate.cql.read.ReplicaReducer;
 import io.quorate.environment.Environment;
 import io.quorate.environment.MemoryBudget;
@@ -24,6 +25,7 @@ import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -36,6 +38,7 @@ public record DataParts(
     MemoryBudget memory,
     ClusterClock clock,
     LackingNodes lacking,
+    OnlyCopies onlyCopies,
     HintedHandoff hints,
     Replicas replicas,
     ReplicaService requests,
@@ -79,7 +82,8 @@ public record DataParts(
     ReplicaService requests =
         new ReplicaService(node.hostId(), node.ring(), node.internode(), local);
     LackingNodes lacking = new LackingNodes();
-    HintedHandoff hints = hints(node, files, local, lacking);
+    OnlyCopies onlyCopies = new OnlyCopies(node.clock(), node.engine().repairState());
+    HintedHandoff hints = hints(node, files, local, lacking, onlyCopies);
     Replicas replicas =
         new Replicas(
             node.hostId(),
@@ -92,7 +96,7 @@ public record DataParts(
             node.membership()::isAlive,
             memory.open());
     long writeNanos = TimeUnit.MILLISECONDS.toNanos(node.config().writeTimeoutMillis());
-    BatchLog batches = new BatchLog(environment, replicas, writeNanos);
+    BatchLog batches = new BatchLog(environment, replicas, onlyCopies, writeNanos);
     SerialService serial =
         new SerialService(environment, clock, replicas, batches, barrier, requests);
     CounterService counters =
@@ -115,6 +119,7 @@ public record DataParts(
         memory,
         clock,
         lacking,
+        onlyCopies,
         hints,
         replicas,
         requests,
@@ -148,7 +153,11 @@ public record DataParts(
   }
 
   private static HintedHandoff hints(
-      NodeCore node, Environment files, LocalReplica local, LackingNodes lacking) {
+      NodeCore node,
+      Environment files,
+      LocalReplica local,
+      LackingNodes lacking,
+      OnlyCopies onlyCopies) {
     HintDelivery delivery =
         new HintDelivery(
             node.hostId(),
@@ -156,7 +165,9 @@ public record DataParts(
             node.ring(),
             node.internode(),
             local,
-            node.membership()::isAlive);
+            node.membership()::isAlive,
+            onlyCopies,
+            target -> lacking.suspect(Set.of(target), node.metadata().epoch()));
     HintedHandoff hints =
         new HintedHandoff(
             files.withClock(node.checkedClock()),
@@ -165,7 +176,7 @@ public record DataParts(
             HintConfig.DEFAULT.withMaxBytes(node.config().hintBytes()),
             delivery,
             target -> lacking.add(target, node.metadata().epoch()));
-    HintDelivery.registerHandler(node.internode(), hints);
+    HintDelivery.registerHandler(node.internode(), hints::takeOver);
     node.settings()
         .follow(
             now -> now, now -> hints.configure(now.hintWindowMillis(), now.hintBytesPerSecond()));

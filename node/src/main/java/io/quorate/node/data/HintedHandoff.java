@@ -55,8 +55,17 @@ public final class HintedHandoff implements Hints {
 
   private record Sender(HintDelivery delivery) implements HintSender {
     @Override
-    public void send(UUID target, byte[] mutation, Consumer<Boolean> acknowledged) {
-      delivery.send(target, mutation, acknowledged);
+    public void send(UUID target, byte[] mutation, Consumer<Result> answer) {
+      delivery.send(
+          target,
+          mutation,
+          outcome ->
+              answer.accept(
+                  switch (outcome) {
+                    case DELIVERED -> Result.DELIVERED;
+                    case DISCARDED -> Result.DISCARDED;
+                    case FAILED -> Result.FAILED;
+                  }));
     }
 
     @Override
@@ -112,19 +121,22 @@ public final class HintedHandoff implements Hints {
       lost.accept(target); // it may come back if the change is cancelled
       return;
     }
-    store.write(
-        target,
-        hint,
-        stored != null,
-        outcome -> {
-          if (outcome == HintOutcome.STORED) {
-            if (stored != null) {
-              stored.run();
-            }
-          } else {
-            log.debug("no hint for {}: {}", target, outcome);
-          }
-        });
+    store.write(target, hint, stored != null, whenStored(target, stored));
+  }
+
+  /** Like {@link #keep}, for a hint of a node that leaves the cluster. */
+  void takeOver(UUID target, byte[] hint, @Nullable Runnable stored) {
+    store.takeOver(target, hint, whenStored(target, stored));
+  }
+
+  private static Consumer<HintOutcome> whenStored(UUID target, @Nullable Runnable stored) {
+    return outcome -> {
+      if (outcome != HintOutcome.STORED) {
+        log.debug("no hint for {}: {}", target, outcome);
+      } else if (stored != null) {
+        stored.run();
+      }
+    };
   }
 
   public void targetAlive(UUID target) {
@@ -138,21 +150,36 @@ public final class HintedHandoff implements Hints {
   }
 
   /**
-   * Delivers all hints, or hands them over to other replicas, because this node leaves the cluster.
+   * Delivers all hints, or hands them over to other nodes, because this node leaves the cluster.
+   *
+   * @param patientUntilNanos after this time, only the hints of writes at {@code ANY} are sent. A
+   *     repair brings the other writes
+   * @param deadlineNanos after this time, no hint is sent
    */
-  public void handOver(long deadlineNanos, Runnable done) {
+  public void handOver(long patientUntilNanos, long deadlineNanos, Runnable done) {
     delivery.handOver();
     dispatcher.handOver(
-        deadlineNanos,
+        patientUntilNanos,
         () -> {
-          long left = store.stats().pending();
-          if (left > 0) {
-            log.warn(
-                "{} hints could not be handed over; a repair restores the writes that they contain",
-                left);
+          if (store.stats().pending() == 0) {
+            done.run();
+            return;
           }
-          done.run();
+          log.warn(
+              "{} hints are not handed over yet. This node still waits for those of writes at ANY,"
+                  + " which may have no other copy; 'nodetool truncatehints' gives them up",
+              store.stats().pending());
+          delivery.keepOnlyCopies();
+          dispatcher.handOver(deadlineNanos, () -> reportLeft(done));
         });
+  }
+
+  private void reportLeft(Runnable done) {
+    long left = store.stats().pending();
+    if (left > 0) {
+      log.error("{} hints could not be handed over, so writes at ANY may be lost", left);
+    }
+    done.run();
   }
 
   /**
@@ -200,6 +227,12 @@ public final class HintedHandoff implements Hints {
         .filter(target -> target.firstFile() <= upTo.getOrDefault(target.target(), 0L))
         .map(HintStats.Target::target)
         .collect(Collectors.toSet());
+  }
+
+  /** Returns whether any hint is left that was in these files or in older ones. */
+  public boolean hasUndelivered(Map<UUID, Long> upTo) {
+    return !undelivered(upTo).isEmpty()
+        || store.stats().targets().stream().anyMatch(HintStats.Target::hasPostponed);
   }
 
   public HintStats stats() {

@@ -106,8 +106,13 @@ public final class Metrics {
         _ -> hints().refused());
     counter(
         "quorate.hints.expired",
-        "Hints that expired before they were delivered",
+        "Hints discarded, because they were too old or their table was truncated or dropped",
         _ -> hints().expired());
+    counter(
+        "quorate.writes.given.up",
+        "Writes at ANY and parts of logged batches that came too late, and may be lost",
+        _ ->
+            parts.data().onlyCopies().givenUp().values().stream().mapToLong(Long::longValue).sum());
     gauge("quorate.hints.pending", "Hints that wait for delivery", _ -> hints().pending());
     gauge(
         "quorate.hints.oldest.seconds",

@@ -367,6 +367,7 @@ public final class ProblemWatch {
       addDownNodes(problems);
       addOldHints(problems);
       addMissedWrites(problems);
+      addGivenUpWrites(problems);
       addLateRepair(problems);
       addCanaries(problems);
       problems.addAll(parts.backup().control().clusterProblems());
@@ -432,6 +433,21 @@ public final class ProblemWatch {
                     + (info == null ? target.target() : info.internode().brief())
                     + " for more than an hour"));
       }
+    }
+  }
+
+  private void addGivenUpWrites(List<Problem> problems) {
+    List<String> tables = new ArrayList<>();
+    parts
+        .data()
+        .onlyCopies()
+        .givenUp()
+        .forEach((table, count) -> tables.add(count + " to " + table));
+    if (!tables.isEmpty()) {
+      problems.add(
+          Alert.WRITES_GIVEN_UP.because(
+              "writes have waited in hints or logged batches for too long, and may be lost: "
+                  + SomeNames.of(tables)));
     }
   }
 

@@ -44,7 +44,7 @@ public final class RepairStatus {
     return new Repair(
         millis(rounds.equalSeconds()),
         member.lagSeconds(),
-        millis(rounds.horizonSeconds()),
+        millis(rounds.commonHorizonSeconds()),
         newest.number(),
         newest.step().name().toLowerCase(Locale.ROOT),
         hosts(metadata, newest.awaited()),
@@ -53,7 +53,8 @@ public final class RepairStatus {
         held(rounds),
         counters.differences(),
         counters.unexpectedDifferences(),
-        counters.comparedBytes());
+        counters.comparedBytes(),
+        rounds.hintGrace().isWaiting());
   }
 
   private static @Nullable Held held(RepairRounds rounds) {

@@ -30,14 +30,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first step of a repair round on one node: the node closes the round. Afterwards, it neither
- * sends nor applies any write that it planned before the round. The node does these things in
- * order:
+ * The first step of a repair round on one node: the node closes the round. Afterwards, the writes
+ * that it planned before the round have ended. The node does these things in order:
  *
  * <ol>
  *   <li>It plans all new requests with the new metadata.
  *   <li>It waits until earlier writes have ended, and their hints and batches have been delivered.
- *       Hints for absent and joining nodes are kept.
+ *       Hints for absent and joining nodes are kept. It reports if any are left, so that the purge
+ *       waits for them.
  *   <li>It waits until the rows of damaged SSTables have been restored.
  *   <li>It holds the purge of tables into which an undo could send rows from this node.
  *   <li>It keeps the horizon of its ranges if it has an open Paxos proposal from before the last
@@ -259,8 +259,19 @@ final class RoundClosing {
     if (mayAllLack) {
       lacking.retainAll(Set.of(node.hostId()));
     }
+    boolean hasUndelivered =
+        metadata.features().contains(Feature.HINT_GRACE)
+            && (data.hints().hasUndelivered(hintFiles) || data.batches().hasIncomplete());
     closed.accept(
-        new CloseRound(round, node.hostId(), startSeconds, least, lacking, mayAllLack, backdated));
+        new CloseRound(
+            round,
+            node.hostId(),
+            startSeconds,
+            least,
+            lacking,
+            mayAllLack,
+            backdated,
+            hasUndelivered));
     return NOTHING;
   }
 }

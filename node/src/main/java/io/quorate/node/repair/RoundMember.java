@@ -383,7 +383,8 @@ public final class RoundMember implements NodeService {
                   newest.number(),
                   node.checkedClock().earliestSeconds(),
                   marginSeconds(),
-                  absent(metadata))));
+                  absent(metadata),
+                  hintGraceSeconds(metadata))));
     }
   }
 
@@ -425,6 +426,12 @@ public final class RoundMember implements NodeService {
   private long marginSeconds() {
     return Math.min(
         MAX_MARGIN_SECONDS, TimeUnit.NANOSECONDS.toSeconds(services.intervalNanos()) / 6);
+  }
+
+  private long hintGraceSeconds(ClusterMetadata metadata) {
+    return metadata.features().contains(Feature.HINT_GRACE)
+        ? TimeUnit.MILLISECONDS.toSeconds(node.config().hintGraceMillis())
+        : 0;
   }
 
   /** Returns the nodes that cannot take part in the next round. */

@@ -106,6 +106,11 @@ public enum Alert {
       "QuorateHintsRefused",
       false,
       "Start the node. It will fetch the missed writes from the other replicas."),
+  WRITES_GIVEN_UP(
+      "QuorateWritesGivenUp",
+      true,
+      "Let the application repeat its writes at ANY and its logged batches from before the outage."
+          + " Raise hint_grace_period if nodes stay down for longer than that."),
   REPAIR_LATE(
       "QuorateRepairLate",
       false,

@@ -89,6 +89,7 @@ class ConfigFileTest {
       partition_tombstones_warn_threshold: 30
       canary_interval: 250ms
       max_hint_window_ms: 0
+      hint_grace_period: 5s
       change_feed_retention: 10m
       auto_snapshot_ttl: 7s
       repair_interval: 5m
@@ -186,6 +187,7 @@ class ConfigFileTest {
             500,
             10_000,
             10_800_000,
+            259_200_000,
             3_600_000,
             86_400_000,
             86_400_000,
@@ -269,6 +271,7 @@ class ConfigFileTest {
                 2_000,
                 250,
                 0,
+                5_000,
                 300_000,
                 600_000,
                 7_000,

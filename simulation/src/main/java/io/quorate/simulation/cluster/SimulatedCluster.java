@@ -106,6 +106,7 @@ public final class SimulatedCluster {
   private @Nullable KeySource encryptionKeys;
   private BackupConfig backups = new BackupConfig(Path.of("/backups"), null, 0);
   private long hintWindowMillis = TimeUnit.HOURS.toMillis(3);
+  private long hintGraceMillis = TimeUnit.DAYS.toMillis(3);
   private long repairIntervalMillis = TimeUnit.HOURS.toMillis(1);
   private long feedRetentionMillis = TimeUnit.HOURS.toMillis(24);
   private final TreeMap<String, String> failures = new TreeMap<>();
@@ -304,6 +305,11 @@ public final class SimulatedCluster {
   /** Sets the downtime for which nodes keep hints. Call this before a node starts. */
   public void setHintWindow(long millis) {
     hintWindowMillis = millis;
+  }
+
+  /** Sets the longest wait of the purge for hints and logged batches. */
+  public void setHintGrace(long millis) {
+    hintGraceMillis = millis;
   }
 
   /**
@@ -550,6 +556,7 @@ public final class SimulatedCluster {
         0,
         canaryIntervalMillis,
         hintWindowMillis,
+        hintGraceMillis,
         repairIntervalMillis,
         feedRetentionMillis,
         TimeUnit.HOURS.toMillis(24),

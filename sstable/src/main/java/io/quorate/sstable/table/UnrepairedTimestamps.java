@@ -84,6 +84,13 @@ public final class UnrepairedTimestamps {
   }
 
   /**
+   * Returns whether a call of {@link #add} is announced that covers a timestamp. Does not block.
+   */
+  public boolean expects(UUID table, long micros) {
+    return expected.getOrDefault(table, Long.MAX_VALUE) <= micros;
+  }
+
+  /**
    * Records that a table receives data. The record is durable when this method returns.
    *
    * @param leastMicros the least timestamp of the data
@@ -108,6 +115,9 @@ public final class UnrepairedTimestamps {
 
   /** Returns the least timestamp of each table since the last acknowledged report. */
   public synchronized Map<UUID, Long> report() throws IOException {
+    for (Map.Entry<UUID, Long> announced : new TreeMap<>(expected).entrySet()) {
+      add(announced.getKey(), announced.getValue());
+    }
     Map<UUID, Since> next = new TreeMap<>();
     Map<UUID, Long> report = new TreeMap<>();
     tables.forEach((table, since) -> {

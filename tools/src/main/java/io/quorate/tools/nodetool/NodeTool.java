@@ -501,7 +501,8 @@ public final class NodeTool implements Callable<Integer> {
   @Command(
       description = {
         "Deletes the hints for one node or all.",
-        "Those nodes then get the missed writes only through repair."
+        "Those nodes then get the missed writes only through repair.",
+        "A write at ANY that only a hint has is lost."
       })
   int truncatehints(
       @Parameters(arity = "0..1", paramLabel = "HOST_ID|ADDRESS") @Nullable String target) {

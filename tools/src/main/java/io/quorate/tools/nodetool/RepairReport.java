@@ -48,6 +48,12 @@ final class RepairReport {
         repair.purgedUntilMillis() == null
             ? "all are kept"
             : "purged up to " + SnapshotReports.time(repair.purgedUntilMillis()));
+    if (Boolean.TRUE.equals(repair.waitsForHints())) {
+      lines.add(
+          "  waits for",
+          "hints and logged batches that a node has not delivered, or that an absent node may have."
+              + " The wait is at most hint_grace_period");
+    }
     if (repair.held() != null && repair.purgedUntilMillis() != null) {
       lines.add("  except", held(repair.held()));
     }

@@ -1,0 +1,276 @@
+package io.quorate.simulation;
+
+import static io.quorate.protocol.ConsistencyLevel.ALL;
+import static io.quorate.protocol.ConsistencyLevel.ANY;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange.BeginTransition;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.Transition;
+import io.quorate.node.data.DataParts;
+import io.quorate.node.monitor.ProblemWatch;
+import io.quorate.simulation.Mutant.Edit;
+import io.quorate.simulation.PlantedMistake.Trial;
+import io.quorate.simulation.cluster.KeyedTables;
+import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.model.History;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, an acknowledged write that only a hint or a batch log has is thrown away. */
+class OnlyCopiesTest {
+  private static final int ROWS = 10;
+
+  private StoryCluster story;
+  private SimulatedHost holder;
+
+  /** Rows whose only replica is the last node. */
+  private List<Integer> keys;
+
+  private void begin(int nodes, String options, Consumer<SimulatedCluster> settings) {
+    story =
+        new StoryCluster(
+                nodes,
+                cluster -> {
+                  cluster.setHintWindow(TimeUnit.HOURS.toMillis(3));
+                  cluster.setRepairInterval(6_000);
+                  settings.accept(cluster);
+                })
+            .withTable(1, options);
+    holder = story.cluster.hosts().get(1);
+    keys = keysOf(story.last);
+    runRounds(2);
+  }
+
+  private void begin() {
+    begin(5, "", _ -> {});
+  }
+
+  private ClusterMetadata metadata() {
+    return story.cluster.metadata(story.first);
+  }
+
+  private List<Integer> keysOf(SimulatedHost replica) {
+    return IntStream.range(0, 10_000)
+        .filter(key -> replicaOf(key).internode().host().equals(replica.name()))
+        .limit(ROWS)
+        .boxed()
+        .toList();
+  }
+
+  private NodeInfo replicaOf(int key) {
+    return metadata().replicas("k", KeyedTables.token(key)).getFirst();
+  }
+
+  private void runRounds(int count) {
+    long wanted = metadata().repairRounds().compared() + count;
+    story.await(() -> metadata().repairRounds().compared() >= wanted);
+  }
+
+  private static String insertion(int key) {
+    return "INSERT INTO k.t (k, v) VALUES (" + key + ", 1)";
+  }
+
+  private void insertWhileTheReplicaIsDown(String suffix) {
+    story.last.kill();
+    story.runFor(10);
+    keys.forEach(key -> story.run(holder, ANY, insertion(key) + suffix));
+  }
+
+  private void pauseHints(boolean isPaused) {
+    story.cluster.node(holder).parts().data().hints().setPaused(isPaused, () -> {});
+  }
+
+  private int rowsAfterDelivery() {
+    story.runFor(60);
+    story.await(() -> story.cluster.serving().stream().noneMatch(story.cluster::hasHints));
+    return story.values();
+  }
+
+  @Test
+  void theReplicaIsDownForManyRounds() {
+    begin(3, "", _ -> {});
+    insertWhileTheReplicaIsDown("");
+    runRounds(4);
+    story.start(story.last);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
+  }
+
+  @Test
+  @Tag("soak")
+  void aTableThatPurgesByAgeGetsItsWritesToo() {
+    String byAge =
+        "WITH gc_grace_seconds = 0 AND compaction = {'class': 'SizeTieredCompactionStrategy',"
+            + " 'only_purge_repaired_tombstones': 'false'}";
+    begin(3, byAge, _ -> {});
+    insertWhileTheReplicaIsDown("");
+    runRounds(4);
+    story.start(story.last);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
+  }
+
+  @Test
+  @Tag("soak")
+  void aWriteWithAnOldTimestampIsDelivered() {
+    begin(3, "", _ -> {});
+    insertWhileTheReplicaIsDown(" USING TIMESTAMP 1");
+    runRounds(4);
+    story.start(story.last);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
+  }
+
+  @Test
+  @Tag("soak")
+  void aLoggedBatchComesBackWhole() {
+    begin(3, "", _ -> {});
+    List<Integer> near = keysOf(story.first);
+    story.last.kill();
+    story.runFor(10);
+    for (int i = 0; i < ROWS; i++) {
+      String both = insertion(keys.get(i)) + "; " + insertion(near.get(i));
+      story.run(holder, ANY, "BEGIN BATCH " + both + "; APPLY BATCH");
+    }
+    story.runFor(60);
+    for (SimulatedHost host : story.cluster.serving()) { // only the batch log is left
+      story.cluster.node(host).parts().data().hints().truncate(null, _ -> {});
+    }
+    runRounds(4);
+    story.start(story.last);
+    story.runFor(180);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(2 * ROWS);
+  }
+
+  /** The holder is no replica of the rows, and one of them is deleted while it is away. */
+  @Test
+  @Tag("soak")
+  void theHolderOfTheHintsIsDownForManyRounds() {
+    begin();
+    insertWhileTheReplicaIsDown("");
+    holder.kill();
+    story.start(story.last);
+    deleteARowAndPurge();
+    story.start(holder);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS - 1);
+  }
+
+  private void deleteARowAndPurge() {
+    story.run(story.first, ALL, "DELETE FROM k.t WHERE k = " + keys.getFirst());
+    runRounds(6);
+    story.compact(story.last);
+  }
+
+  @Test
+  @Tag("soak")
+  void theDeliveryIsPausedForManyRounds() {
+    begin(3, "", _ -> {});
+    pauseHints(true);
+    insertWhileTheReplicaIsDown("");
+    story.start(story.last);
+    deleteARowAndPurge();
+    pauseHints(false);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS - 1);
+  }
+
+  /** No other replica can take the hints, and the window for new hints is over. */
+  @Test
+  @Tag("soak")
+  void aNodeThatLeavesHandsItsHintsToAnyNode() {
+    begin(
+        5,
+        "",
+        cluster -> {
+          cluster.setHintWindow(30_000);
+          cluster.setTokensPerNode(1);
+        });
+    holder =
+        story.cluster.hosts().subList(1, 4).stream()
+            .filter(this::canLeaveAlone)
+            .findFirst()
+            .orElseThrow();
+    NodeInfo leaving = nodeOf(holder);
+    insertWhileTheReplicaIsDown("");
+    story.runFor(40);
+    new Registers(story.cluster, new History())
+        .change(BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
+    story.await(() -> metadata().isRemoved(leaving.hostId()));
+    story.runFor(30);
+    holder.kill();
+    story.start(story.last);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
+  }
+
+  private NodeInfo nodeOf(SimulatedHost host) {
+    return metadata().node(story.cluster.node(host).coordinator().localHostId());
+  }
+
+  /** Returns whether the last node gains no range from a node that leaves. */
+  private boolean canLeaveAlone(SimulatedHost host) {
+    BeginTransition leave = BeginTransition.of(Transition.Kind.LEAVE, nodeOf(host), false);
+    return metadata().apply(leave) instanceof ChangeOutcome.Applied applied
+        && !applied
+            .metadata()
+            .transitions()
+            .getFirst()
+            .receivers()
+            .contains(nodeOf(story.last).hostId());
+  }
+
+  @Test
+  @Tag("soak")
+  void afterTheGracePeriodTheWritesAreGivenUpWithAnAlert() {
+    begin(5, "", cluster -> cluster.setHintGrace(12_000));
+    insertWhileTheReplicaIsDown("");
+    holder.kill();
+    story.start(story.last);
+    runRounds(6);
+    deleteARowAndPurge();
+    story.start(holder);
+
+    assertThat(rowsAfterDelivery()).isZero();
+    DataParts data = story.cluster.node(holder).parts().data();
+    assertThat(data.onlyCopies().givenUp()).containsExactly(entry("k.t", (long) ROWS));
+    assertThat(data.hints().stats().delivered()).isZero();
+    assertThat(new ProblemWatch(story.cluster.node(holder).parts()).all())
+        .anySatisfy(
+            problem -> assertThat(problem.toString()).contains("WritesGivenUp", "10 to k.t"));
+  }
+
+  @Test
+  @Tag("soak")
+  void thePurgeGoesOnWhenTheWritesAreDelivered() {
+    theDeliveryIsPausedForManyRounds();
+    runRounds(3);
+
+    RepairRounds rounds = metadata().repairRounds();
+    assertThat(rounds.commonHorizonSeconds()).isEqualTo(rounds.horizonSeconds());
+  }
+
+  static List<PlantedMistake> mistakes() {
+    return List.of(
+        new PlantedMistake(
+            "repair.PURGE_IGNORES_HINTS_OF_ABSENT_NODES",
+            Trial.ofTest(() -> new OnlyCopiesTest().theHolderOfTheHintsIsDownForManyRounds()),
+            new Edit("metadata.RoundRules", "!newest.absent().isEmpty()", "false")),
+        new PlantedMistake(
+            "repair.PURGE_IGNORES_UNDELIVERED_HINTS",
+            Trial.ofTest(() -> new OnlyCopiesTest().theDeliveryIsPausedForManyRounds()),
+            new Edit("metadata.RoundRules", "by.hasUndelivered()", "false")));
+  }
+}
