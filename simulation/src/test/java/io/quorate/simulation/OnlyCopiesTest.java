@@ -14,6 +14,7 @@ import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Transition;
 import io.quorate.node.data.DataParts;
 import io.quorate.node.monitor.ProblemWatch;
+import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
 import io.quorate.simulation.cluster.KeyedTables;
@@ -152,6 +153,21 @@ class OnlyCopiesTest {
     story.runFor(180);
 
     assertThat(rowsAfterDelivery()).isEqualTo(2 * ROWS);
+  }
+
+  /** The replay can store no hint for the replica, so the batch waits in the log. */
+  @Test
+  @Tag("soak")
+  void aBatchWithoutAHintDoesNotStopTheRounds() {
+    begin(3, "", cluster -> cluster.setHintWindow(0));
+    String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
+    story.last.kill();
+    story.ask(holder, QueryParameters.of(ALL), "BEGIN BATCH " + both + "; APPLY BATCH");
+    runRounds(6);
+    assertThat(metadata().repairRounds().absences()).hasSize(1);
+    story.start(story.last);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(2);
   }
 
   /** The holder is no replica of the rows, and one of them is deleted while it is away. */

@@ -68,6 +68,7 @@ final class RoundClosing {
   private final Consumer<CloseRound> closed;
   private long startSeconds;
   private Map<UUID, Long> hintFiles = Map.of();
+  private boolean hasBatches;
   private volatile String waitsFor = "earlier writes";
 
   /**
@@ -134,7 +135,7 @@ final class RoundClosing {
 
   private Procedure awaitHintsAndRefills() {
     ClusterMetadata metadata = node.metadata();
-    boolean isInGracePeriod = node.clock().nanos() - beginNanos < rounds.graceNanos();
+    boolean isInGracePeriod = isInGracePeriod();
     SortedSet<UUID> undelivered = undelivered(metadata);
     if (!undelivered.isEmpty() && isInGracePeriod) {
       return fail("the delivery of hints");
@@ -159,11 +160,19 @@ final class RoundClosing {
     return undelivered;
   }
 
+  /** A batch may never end by itself: its replica is down, and the window for hints is over. */
   private Procedure awaitBatches() {
     return steps()
         .<Boolean>receive(
             answer -> data.batches().hasBefore(round, answer),
-            hasSome -> hasSome ? fail("logged batches") : NOTHING);
+            hasSome -> {
+              hasBatches = hasSome;
+              return hasSome && isInGracePeriod() ? fail("logged batches") : NOTHING;
+            });
+  }
+
+  private boolean isInGracePeriod() {
+    return node.clock().nanos() - beginNanos < rounds.graceNanos();
   }
 
   /** An import may still bring a row that a client has deleted since the restore began. */
@@ -261,7 +270,9 @@ final class RoundClosing {
     }
     boolean hasUndelivered =
         metadata.features().contains(Feature.HINT_GRACE)
-            && (data.hints().hasUndelivered(hintFiles) || data.batches().hasIncomplete());
+            && (data.hints().hasUndelivered(hintFiles)
+                || hasBatches
+                || data.batches().hasIncomplete());
     closed.accept(
         new CloseRound(
             round,
