@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,12 +126,14 @@ final class LocalActivity implements NodeActivity {
     Shard here = shards.currentOrFirst();
     Consumer<List<Snapshots.Listed>> give =
         listed ->
-            here.execute(() ->
-                answer.accept(
-                    listed.stream()
-                        .map(Snapshots.Listed::manifest)
-                        .filter(Objects::nonNull)
-                        .toList()));
+            engine
+                .autoSnapshots()
+                .listManifests(automatic -> {
+                  Stream<SnapshotManifest> others =
+                      listed.stream().map(Snapshots.Listed::manifest).filter(Objects::nonNull);
+                  List<SnapshotManifest> all = Stream.concat(others, automatic.stream()).toList();
+                  here.execute(() -> answer.accept(all));
+                });
     engine
         .snapshots()
         .list(

@@ -30,6 +30,7 @@ import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.Snapshots;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +45,7 @@ import java.util.function.Predicate;
  * <pre>
  *   POST /v1/snapshot?name=&amp;keyspace=&amp;table=&amp;series=&amp;keep=&amp;ttl_seconds=
  *        keyspace may also be a list of keyspaces and tables: shop,bank.accounts
- *   GET  /v1/snapshots
+ *   GET  /v1/snapshots                    with the auto snapshots, whose state is AUTO
  *   GET  /v1/auto-snapshots
  *   POST /v1/auto-snapshots/clear?name=   of a snapshot, a keyspace or a table; or all=true
  *   POST /v1/snapshots/clear?name=  /v1/snapshots/verify?name=
@@ -70,9 +71,7 @@ final class SnapshotApi {
   void addTo(AdminServer server) {
     server.post("/v1/snapshot", this::create);
     server.get("/v1/snapshots", this::list);
-    server.post(
-        "/v1/snapshots/clear",
-        (request, reply) -> snapshots().clear(name(request), answering(reply, Cleared::new)));
+    server.post("/v1/snapshots/clear", this::clear);
     server.post("/v1/snapshots/verify", this::verify);
     server.post("/v1/snapshots/export", this::export);
     server.post("/v1/snapshots/import", this::importFrom);
@@ -194,7 +193,38 @@ final class SnapshotApi {
   }
 
   private void list(Request request, Consumer<Reply> reply) {
-    snapshots().list(answering(reply, all -> all.stream().map(SnapshotApi::describe).toList()));
+    node.engine()
+        .autoSnapshots()
+        .listManifests(
+            automatic -> snapshots().list(answering(reply, all -> describe(all, automatic))));
+  }
+
+  private static List<ListedSnapshot> describe(
+      List<Snapshots.Listed> all, List<SnapshotManifest> automatic) {
+    List<ListedSnapshot> listed = new ArrayList<>();
+    all.forEach(one -> listed.add(describe(one)));
+    for (SnapshotManifest one : automatic) {
+      Intact intact = new Intact(contents(one), one.bytes(), one.bytes());
+      listed.add(new ListedSnapshot(one.name(), "AUTO", intact));
+    }
+    return listed;
+  }
+
+  /** Clears the auto snapshot with a name, or else the ordinary one. */
+  private void clear(Request request, Consumer<Reply> reply) {
+    String name = name(request);
+    Callback<String, IOException> answer = answering(reply, Cleared::new);
+    node.engine()
+        .autoSnapshots()
+        .clear(
+            one -> one.name().equals(name),
+            answer.onSuccess(cleared -> {
+              if (cleared.isEmpty()) {
+                snapshots().clear(name, answer);
+              } else {
+                answer.succeeded(name);
+              }
+            }));
   }
 
   private static ListedSnapshot describe(Snapshots.Listed one) {

@@ -151,6 +151,7 @@ public final class AutoSnapshots {
   /**
    * @param sinceNanos the time at which this process has made or found it
    * @param usesWallTime true if an earlier process has made it, at a time that was confirmed
+   * @param manifest without the schema
    * @param holding the present tables that keep their tombstones for it; safe for concurrent use
    */
   private record Kept(
@@ -158,9 +159,12 @@ public final class AutoSnapshots {
       List<String> links,
       long sinceNanos,
       boolean usesWallTime,
-      RemovedWrites removed,
-      List<SavedTable> saved,
+      SnapshotManifest manifest,
       Set<UUID> holding) {
+    RemovedWrites removed() {
+      return manifest.removed();
+    }
+
     long bytes() {
       return summary.bytes();
     }
@@ -249,9 +253,28 @@ public final class AutoSnapshots {
             .toList(),
         environment.clock().nanos(),
         !isNew && manifest.beganMillis() > 0,
-        manifest.removed(),
-        manifest.tables(),
+        listed(manifest, 0),
         ConcurrentHashMap.newKeySet());
+  }
+
+  /** Returns a manifest with an expiry, and without the schema, which may be large. */
+  private static SnapshotManifest listed(SnapshotManifest manifest, long expiresMillis) {
+    SnapshotManifest.Origin origin = manifest.origin();
+    return new SnapshotManifest(
+        manifest.name(),
+        manifest.series(),
+        manifest.beganMillis(),
+        manifest.createdMillis(),
+        expiresMillis,
+        new SnapshotManifest.Origin(
+            origin.hostId(),
+            origin.cluster(),
+            origin.epoch(),
+            List.of(),
+            List.of(),
+            SnapshotManifest.Schema.NONE),
+        manifest.tables(),
+        manifest.removed());
   }
 
   /** Sets the age at which snapshots are deleted. Until the first call, none expires. */
@@ -532,7 +555,7 @@ public final class AutoSnapshots {
 
   /** Returns the tables of all snapshots. Never blocks. */
   public List<SavedTable> savedTables() {
-    return published.stream().flatMap(one -> one.saved().stream()).toList();
+    return published.stream().flatMap(one -> one.manifest().tables().stream()).toList();
   }
 
   /** Reads all blocks of a file, and describes its damage; null if it has none. Blocks. */
@@ -560,6 +583,18 @@ public final class AutoSnapshots {
   /** Lists the snapshots, oldest first. */
   public void list(Consumer<List<Summary>> answer) {
     whenTaken(() -> answer.accept(summaries()));
+  }
+
+  /** Gives the manifests, without their schema, for a list of all snapshots of the node. */
+  public void listManifests(Consumer<List<SnapshotManifest>> answer) {
+    whenTaken(() -> {
+      long millis = lifetimeMillis;
+      answer.accept(
+          published.stream()
+              .map(Kept::manifest)
+              .map(one -> listed(one, millis == Long.MAX_VALUE ? 0 : one.createdMillis() + millis))
+              .toList());
+    });
   }
 
   private synchronized List<Summary> summaries() {

@@ -127,7 +127,8 @@ final class SnapshotCommands {
   @Command(
       description = {
         "Deletes snapshots.",
-        "For the snapshots of TRUNCATE and DROP, use 'autosnapshot clear'."
+        "This includes the node's auto snapshots, which undo a TRUNCATE or DROP. To clear these on"
+            + " all nodes, use 'autosnapshot clear'."
       })
   static int clearsnapshot(
       @Option(names = "-t", paramLabel = "NAME", description = "the snapshot with this name")

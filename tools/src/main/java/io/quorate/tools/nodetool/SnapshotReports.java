@@ -13,6 +13,7 @@ import io.quorate.tools.cli.TextTable;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -60,7 +61,10 @@ final class SnapshotReports {
     }
     return table
         + "\n"
-        + "New: not in the previous snapshot. Own: no longer used by a table, freed by clearing.\n";
+        + "New: not in the previous snapshot. Own: no longer used by a table, freed by clearing.\n"
+        + (Arrays.stream(all).anyMatch(one -> one.state().equals("AUTO"))
+            ? "An auto snapshot undoes a TRUNCATE or DROP; see 'nodetool autosnapshot'.\n"
+            : "");
   }
 
   static String verified(Verified answer) {

@@ -7,6 +7,7 @@ import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,33 @@ class AutoSnapshotCommandsTest {
       assertThat(tool(cluster, 0, "clear", "shop")).isEqualTo("cleared 3 auto snapshots\n");
       assertThat(tool(cluster, 0, "list")).isEqualTo("no auto snapshots\n");
       assertThat(cluster.directory(3).resolve("data/storage/auto-snapshots")).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void theCommandsForSnapshotsShowAndClearThemToo(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = new TestCluster(directory).startNodes(1);
+        Session session = Clients.builder().contactPoint(cluster.address(1)).build()) {
+      for (String keyspace : List.of("shop", "bank")) {
+        session.execute(
+            "CREATE KEYSPACE %s WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}"
+                .formatted(keyspace));
+        session.execute("CREATE TABLE " + keyspace + ".t (id int PRIMARY KEY)");
+        session.execute("INSERT INTO " + keyspace + ".t (id) VALUES (1)");
+        session.execute("TRUNCATE " + keyspace + ".t");
+      }
+      session.execute("DROP TABLE shop.t");
+      assertThat(cluster.tool(0, "listsnapshots"))
+          .containsPattern("truncated-\\d+-bank.t .* auto")
+          .containsPattern("dropped-\\d+-shop.t .* auto");
+      assertThat(session.execute("SELECT * FROM system_views.snapshots").rows()).hasSize(3);
+      assertThat(cluster.tool(0, "listsnapshots", "--no-ttl")).isEqualTo("no snapshots\n");
+      assertThat(cluster.tool(0, "clearsnapshot", "--all", "--older-than", "1h"))
+          .isEqualTo("no snapshot matches\n");
+      assertThat(cluster.tool(0, "clearsnapshot", "--all", "bank"))
+          .matches("cleared snapshot truncated-\\d+-bank.t\n");
+      assertThat(cluster.tool(0, "clearsnapshot", "--all")).contains("truncated-", "dropped-");
+      assertThat(cluster.directory(1).resolve("data/storage/auto-snapshots")).isEmptyDirectory();
     }
   }
 
