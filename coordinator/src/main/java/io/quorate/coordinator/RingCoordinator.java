@@ -112,6 +112,11 @@ public final class RingCoordinator implements Coordinator {
   }
 
   @Override
+  public long nowMicros() {
+    return timestamps.nowMicros();
+  }
+
+  @Override
   public String clockRefusal() {
     return timestamps.refusal();
   }

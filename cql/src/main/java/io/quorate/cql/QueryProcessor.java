@@ -128,7 +128,7 @@ public final class QueryProcessor {
             coordinator,
             clock,
             random,
-            new TimeUuids(clock, random),
+            new TimeUuids(coordinator::nowMicros, random),
             guardrails,
             largeData,
             new BackdatedWrites(clock),

@@ -90,6 +90,7 @@ public final class Cql {
     this.guardrails = guardrails;
     this.largeData = new LargeData(guardrails::storedData, table -> outliers);
     processor = processor(() -> wallSeconds);
+    coordinator.clockMicros = () -> wallSeconds * 1_000_000;
     coordinator.decoder = processor::decode;
     run(
         "CREATE KEYSPACE ks WITH replication = {'class': 'SimpleStrategy',"

@@ -56,6 +56,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +92,8 @@ final class FakeCoordinator implements Coordinator, Traces {
 
   /** The reason why this node gives no timestamps; empty when it does. */
   String clockRefusal = "";
+
+  LongSupplier clockMicros = () -> NOW_SECONDS * 1_000_000;
 
   /** The number of rows of a partition that a range read returns at a time. */
   int rowsPerPiece = Integer.MAX_VALUE;
@@ -163,6 +166,11 @@ final class FakeCoordinator implements Coordinator, Traces {
   @Override
   public long nextTimestampMicros() {
     return clockRefusal.isEmpty() ? timestampMicros++ : QueryParameters.NO_TIMESTAMP;
+  }
+
+  @Override
+  public long nowMicros() {
+    return clockMicros.getAsLong();
   }
 
   @Override

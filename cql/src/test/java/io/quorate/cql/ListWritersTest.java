@@ -64,6 +64,16 @@ class ListWritersTest {
   }
 
   @Test
+  void aRepeatedAssignmentDoesNotDependOnTheOtherListsOfItsRequest() {
+    cql.finalizeUpgrade();
+    cql.run(
+        "BEGIN BATCH USING TIMESTAMP 10 UPDATE t SET l = [9] WHERE k = 2;"
+            + " UPDATE t SET l = [1, 2] WHERE k = 1; APPLY BATCH");
+    set(10, "l = [1, 2]");
+    assertThat(cql.rows("SELECT l FROM t WHERE k = 1")).containsExactly("[1, 2]");
+  }
+
+  @Test
   void aLateRetryDoesNotBringBackARemovedElement() {
     cql.finalizeUpgrade();
     String batch =
@@ -87,8 +97,8 @@ class ListWritersTest {
   /** After a value from the future, two data centres at LOCAL_SERIAL choose the same timestamp. */
   @Test
   void conditionalUpdatesOfTwoNodesShareNoElement() {
-    ElementIds here = ElementIds.of(5, new TimeUuids(null, () -> 1));
-    ElementIds there = ElementIds.of(5, new TimeUuids(null, () -> 2));
+    ElementIds here = ElementIds.of(5, new TimeUuids(() -> 0, () -> 1));
+    ElementIds there = ElementIds.of(5, new TimeUuids(() -> 0, () -> 2));
     assertThat(here.next()).isNotEqualTo(there.next());
     assertThat(here.nextDescending()).isNotEqualTo(there.nextDescending());
   }

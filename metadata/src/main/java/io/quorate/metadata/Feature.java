@@ -144,6 +144,9 @@ public final class Feature {
   /** The repair rounds have a {@link HintGrace}, so that the purge waits for hints and batches. */
   public static final String HINT_GRACE = "hint-grace";
 
+  /** The identifiers of a new list do not depend on the other lists of its request. */
+  public static final String INDEPENDENT_LISTS = "independent-lists";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -163,6 +166,7 @@ public final class Feature {
                   HINT_GRACE,
                   HOST_IDS,
                   JAVA_PATTERNS,
+                  INDEPENDENT_LISTS,
                   INIT_SCRIPTS,
                   REPLICATION_CHECKS,
                   CONSTRAINTS,

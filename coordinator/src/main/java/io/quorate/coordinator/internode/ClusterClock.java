@@ -362,6 +362,12 @@ public final class ClusterClock {
     return timestamps.nextMicros();
   }
 
+  /** Returns the time of the timestamps, or the checked time while this node gives none. */
+  public long nowMicros() {
+    long micros = timestamps.readMicros();
+    return micros == HybridClock.NONE ? checked.wallMicros() : micros;
+  }
+
   /** Returns the reason why this node gives no timestamps, for the error message to the client. */
   public String refusal() {
     return describe(offsetMicros);

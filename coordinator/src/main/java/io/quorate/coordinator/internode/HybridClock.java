@@ -53,6 +53,12 @@ public final class HybridClock {
     }
   }
 
+  /** Returns a time that is not below any timestamp so far, or {@link #NONE}. Uses none up. */
+  long readMicros() {
+    ClockPace followed = pace;
+    return followed == null ? NONE : Math.max(nowMicros(followed), lastMicros.get());
+  }
+
   private long nowMicros(ClockPace followed) {
     long monotonic = monotonicMicros();
     return monotonic + followed.leadAt(monotonic);

@@ -45,6 +45,12 @@ public interface ClusterView {
    */
   long nextTimestampMicros();
 
+  /**
+   * Returns the time of the same clock, for identifiers and for the functions of CQL. While this
+   * node's clock is wrong, it is the time that the other nodes' clocks show.
+   */
+  long nowMicros();
+
   /** Returns the reason why there is no timestamp, for the error message to the client. */
   String clockRefusal();
 

@@ -1,6 +1,5 @@
 package io.quorate.cql.functions;
 
-import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.ExactNumbers;
@@ -21,7 +20,8 @@ public record ScalarFunction(String name, List<CqlType> parameters, CqlType resu
 
   /** The services of the node that functions use. */
   public interface Context {
-    Clock clock();
+    /** Returns the time of the cluster clock, in microseconds since 1970. */
+    long nowMicros();
 
     Randomness random();
 

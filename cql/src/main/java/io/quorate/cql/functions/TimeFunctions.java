@@ -38,7 +38,7 @@ final class TimeFunctions {
           source(
               "current_" + type,
               type,
-              context -> at(type, Math.floorDiv(context.clock().wallMicros(), 1_000L))));
+              context -> at(type, Math.floorDiv(context.nowMicros(), 1_000L))));
     }
     for (Scalar from : List.of(Scalar.TIMEUUID, Scalar.TIMESTAMP, Scalar.DATE)) {
       all.add(conversion("to_unix_timestamp", from, Scalar.BIGINT));

@@ -1,11 +1,11 @@
 package io.quorate.cql.functions;
 
-import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.TimeUuid;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 /**
  * Generates version 1 UUIDs (RFC 9562, section 5.1), each greater than the one before on this node,
@@ -22,11 +22,15 @@ public final class TimeUuids {
 
   private static final long HIGHEST = 0x7F7F7F7F7F7F7F7FL;
 
-  private final Clock clock;
+  private final LongSupplier clockMicros;
   private final AtomicReference<UUID> last;
 
-  public TimeUuids(Clock clock, Randomness random) {
-    this.clock = clock;
+  /**
+   * @param clockMicros the cluster clock, so that the UUIDs of all nodes have the order of their
+   *     statements
+   */
+  public TimeUuids(LongSupplier clockMicros, Randomness random) {
+    this.clockMicros = clockMicros;
     this.last = new AtomicReference<>(TimeUuid.of(0, lowHalf(random.nextLong())));
   }
 
@@ -37,7 +41,7 @@ public final class TimeUuids {
 
   public UUID next() {
     return last.updateAndGet(before -> {
-      long now = clock.wallMicros() * STEPS_PER_MICRO + EPOCH_STEPS;
+      long now = clockMicros.getAsLong() * STEPS_PER_MICRO + EPOCH_STEPS;
       long steps = TimeUuid.nextSteps(before.timestamp(), now);
       // Times may repeat after the clock has gone back, so the other half changes.
       long low = before.getLeastSignificantBits();
@@ -46,10 +50,8 @@ public final class TimeUuids {
   }
 
   /** Returns a UUID whose time is mirrored at 1970, so that later UUIDs sort first. */
-  public UUID nextDescending() {
-    UUID next = next();
-    long steps = next.timestamp();
-    return TimeUuid.of(EPOCH_STEPS - (steps - EPOCH_STEPS), next.getLeastSignificantBits());
+  public static UUID mirrored(UUID id) {
+    return TimeUuid.of(EPOCH_STEPS - (id.timestamp() - EPOCH_STEPS), id.getLeastSignificantBits());
   }
 
   /**
@@ -68,11 +70,20 @@ public final class TimeUuids {
     return TimeUuid.of(micros * STEPS_PER_MICRO + EPOCH_STEPS, low);
   }
 
-  /** As {@link #at}, with 21 random bits of this node. So two nodes hardly ever get one UUID. */
-  public UUID ownAt(long micros, int number) {
-    UUID shared = at(micros, number);
-    long node = (Objects.requireNonNull(last.get()).getLeastSignificantBits() & 0x7F7F7F) << 40;
-    return new UUID(shared.getMostSignificantBits(), shared.getLeastSignificantBits() | node);
+  /** Returns the UUID of this node for a time since 1970. */
+  public UUID ownAt(long micros) {
+    long low = Objects.requireNonNull(last.get()).getLeastSignificantBits();
+    return TimeUuid.of(micros * STEPS_PER_MICRO + EPOCH_STEPS, low);
+  }
+
+  /**
+   * As {@link #at}, with the time of a UUID and 21 bits of its other half. So the numbered UUIDs of
+   * two nodes are hardly ever equal or mixed.
+   */
+  public static UUID numbered(UUID own, int number) {
+    long low = own.getLeastSignificantBits();
+    long node = ((low ^ (low >>> 48)) & 0x7F7F7F) << 40;
+    return new UUID(own.getMostSignificantBits(), at(0, number).getLeastSignificantBits() | node);
   }
 
   static UUID lowestAt(long millis) {

@@ -6,28 +6,33 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.ByteSink;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the identifiers of the elements that one request writes to lists. Their order is that of
  * the elements.
  *
- * <p>An ordinary statement uses the clock of its node. Conditional updates of a row are ordered, so
- * the elements that they add must have the same order, although nodes with different clocks may
- * decide them. So their identifiers are made of the timestamp of the update.
+ * <p>Elements that a request adds share one time, and differ by a number. So their order among the
+ * elements of other requests does not depend on how many there are. An ordinary statement takes
+ * that time from the cluster clock, whatever timestamp the client has given. A conditional update
+ * takes its timestamp, which is above those of the earlier updates of its row.
  *
- * <p>The identifiers of a new list depend only on its request. Example: a driver sends {@code l =
- * [1, 2]} to node A, gets no answer, and sends it to node B with the same timestamp. With the
- * identifiers of two clocks, the list would be {@code [1, 2, 1, 2]}. But two different writes never
- * share an identifier: the removal of an element of the old list would hit the new list too.
+ * <p>The identifiers of a new list depend only on its value and its timestamp. Example: a driver
+ * sends {@code l = [1, 2]} to node A, gets no answer, and sends it to node B with the same
+ * timestamp. With the identifiers of two clocks, the list would be {@code [1, 2, 1, 2]}. But two
+ * different writes never share an identifier: the removal of an element of the old list would hit
+ * the new list too.
  *
  * <pre>
  *   time       the timestamp, counted in steps of 100 ns: between 1970 and 1984
- *   low half   number of the list in its request u16 | (hash of the write + index) u48
+ *   low half   earlier assignments to it in the request u16 | (hash of the write + index) u48
  * </pre>
  */
-public abstract class ElementIds {
+public final class ElementIds {
   private static final long LAST_NEW_LIST_STEPS = 1L << 52;
   private static final int HASH_BITS = 48;
   private static final long LAST_LIST_NUMBER = 0xFFFF;
@@ -35,28 +40,57 @@ public abstract class ElementIds {
   /** A timeuuid compares the bytes of its low half as signed numbers. */
   private static final long SIGN_BITS = 0x8080808080808080L;
 
+  private final Supplier<UUID> clock;
+
+  /** The time of the added elements; null before the first one. */
+  private @Nullable UUID time;
+
+  private int addedCount;
   private int newListCount;
   private boolean appendsNewLists;
 
+  /** The number of assignments to each list; null before the first one. */
+  private @Nullable Map<Object, Integer> assignments;
+
+  private ElementIds(Supplier<UUID> clock) {
+    this.clock = clock;
+  }
+
   /** Returns an identifier above all earlier ones, for an element at the end. */
-  public abstract UUID next();
+  public UUID next() {
+    return TimeUuids.numbered(time(), addedCount++);
+  }
 
   /** Returns an identifier below all earlier ones, for an element at the beginning. */
-  public abstract UUID nextDescending();
+  public UUID nextDescending() {
+    return TimeUuids.numbered(TimeUuids.mirrored(time()), Integer.MAX_VALUE - addedCount++);
+  }
+
+  private UUID time() {
+    if (time == null) {
+      time = clock.get();
+    }
+    return time;
+  }
 
   /**
    * Returns the identifiers for a list that replaces the old one. They are between those of all
    * elements that are added at the beginning and at the end.
+   *
+   * @param place equal for the assignments to one column of one row
    */
-  public final Supplier<UUID> ofNewList(
-      ValueSlot list, long timestampMicros, ClusterMetadata cluster) {
+  public Supplier<UUID> ofNewList(
+      Object place, ValueSlot list, long timestampMicros, ClusterMetadata cluster) {
     if (appendsNewLists) {
       return this::next;
     }
     if (!cluster.features().contains(Feature.DISTINCT_LISTS)) {
       return () -> TimeUuids.at(0, newListCount++); // a retry may reach a node of 0.3.0
     }
-    int number = newListCount++;
+    int number =
+        cluster.features().contains(Feature.INDEPENDENT_LISTS)
+            ? countAssignment(place)
+            : newListCount++;
     ByteSink write = new ByteSink(20);
     write.writeLong(Murmur3.token(list.bytes, list.offset, list.length));
     write.writeLong(timestampMicros);
@@ -74,34 +108,33 @@ public abstract class ElementIds {
     };
   }
 
+  /** Returns the number of earlier assignments to a list. */
+  private int countAssignment(Object place) {
+    if (assignments == null) {
+      assignments = new HashMap<>();
+    }
+    return assignments.merge(place, 1, Integer::sum) - 1;
+  }
+
   /**
    * Gives the elements of new lists the identifiers of appended ones, as Cassandra does. This is
    * for a batch that also changes single elements. Its deletion of the old list spares these, so
    * all elements must be in the order of the statements. Such a batch cannot be repeated safely
    * anyway.
    */
-  public final void appendNewLists() {
+  public void appendNewLists() {
     appendsNewLists = true;
   }
 
   /** Numbers the new lists from the start, because the request is computed again. */
-  final void restart() {
+  void restart() {
+    assignments = null;
     newListCount = 0;
   }
 
   /** Returns the identifiers for a request that is not conditional. */
   static ElementIds of(TimeUuids clock) {
-    return new ElementIds() {
-      @Override
-      public UUID next() {
-        return clock.next();
-      }
-
-      @Override
-      public UUID nextDescending() {
-        return clock.nextDescending();
-      }
-    };
+    return new ElementIds(clock::next);
   }
 
   /**
@@ -111,18 +144,6 @@ public abstract class ElementIds {
    *     {@code LOCAL_SERIAL}, another data centre may use the same one
    */
   public static ElementIds of(long timestampMicros, TimeUuids node) {
-    return new ElementIds() {
-      private int count;
-
-      @Override
-      public UUID next() {
-        return node.ownAt(timestampMicros, count++);
-      }
-
-      @Override
-      public UUID nextDescending() {
-        return node.ownAt(-timestampMicros, Integer.MAX_VALUE - count++);
-      }
-    };
+    return new ElementIds(() -> node.ownAt(timestampMicros));
   }
 }

@@ -443,6 +443,10 @@ public final class ExecutionContext implements ScalarFunction.Context {
   }
 
   @Override
+  public long nowMicros() {
+    return node.coordinator().nowMicros();
+  }
+
   public Clock clock() {
     return node.clock();
   }

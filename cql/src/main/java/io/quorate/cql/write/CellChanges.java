@@ -2,13 +2,16 @@ package io.quorate.cql.write;
 
 import io.quorate.cql.request.ValueSlot;
 import io.quorate.cql.request.Work;
+import io.quorate.protocol.types.ByteSink;
 import io.quorate.sstable.row.FragmentWriter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,9 @@ final class CellChanges {
   private @Nullable StoredCells stored;
 
   private byte @Nullable [] rowKey;
+  private @Nullable ByteSink singleRowKey;
+  private @Nullable UUID table;
+  private byte @Nullable [] partitionKey;
 
   /** The earlier changes of a transaction; null if they are not checked. */
   private @Nullable ChangedValues changed;
@@ -70,6 +76,22 @@ final class CellChanges {
     this.nowSeconds = nowSeconds;
   }
 
+  /** Begins the changes of a partition. */
+  void beginPartition(UUID tableId, byte[] key) {
+    table = tableId;
+    partitionKey = key;
+  }
+
+  /** Returns a value that is equal for all changes of the current column of the current row. */
+  Object place() {
+    ByteBuffer row =
+        singleRowKey == null
+            ? ByteBuffer.wrap(Objects.requireNonNull(rowKey))
+            : ByteBuffer.wrap(singleRowKey.array(), 0, singleRowKey.length());
+    ByteBuffer partition = ByteBuffer.wrap(Objects.requireNonNull(partitionKey));
+    return List.of(Objects.requireNonNull(table), partition, row, columnId);
+  }
+
   long timestampMicros() {
     return timestampMicros;
   }
@@ -89,6 +111,12 @@ final class CellChanges {
 
   void beginRow(byte[] key) {
     rowKey = key;
+    singleRowKey = null;
+  }
+
+  /** Begins the only row of a statement that reads nothing, without a copy of its key. */
+  void beginRow(ByteSink key) {
+    singleRowKey = key;
   }
 
   void beginOperation(ColumnOperation next) {

@@ -99,7 +99,11 @@ sealed interface ColumnOperation {
         ElementIds ids = context.elementIds();
         Supplier<UUID> next =
             column.type() instanceof ListType
-                ? ids.ofNewList(slot, changes.timestampMicros(), context.coordinator().metadata())
+                ? ids.ofNewList(
+                    changes.place(),
+                    slot,
+                    changes.timestampMicros(),
+                    context.coordinator().metadata())
                 : ids::next;
         putAll(column.type(), slot.bytes, slot.offset, slot.length, next, changes);
       }

@@ -284,11 +284,13 @@ public record ModificationPlan(
       CellChanges changes,
       long timestampMicros) {
     FragmentWriter writer = out.writer();
+    changes.beginPartition(table.id(), key);
     boolean onlyRows = target == Target.ROWS && staticOperations.isEmpty() && changesRows();
     ByteSink single =
         onlyRows && !changes.usesStored() && !checksKeys ? singleRowKey(context) : null;
     if (single != null) {
       out.beginRow(this, key, single);
+      changes.beginRow(single);
       writeRow(context, writer, changes, timestampMicros);
       return;
     }

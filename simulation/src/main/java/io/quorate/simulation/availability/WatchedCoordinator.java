@@ -263,6 +263,11 @@ final class WatchedCoordinator implements Coordinator {
   }
 
   @Override
+  public long nowMicros() {
+    return real.nowMicros();
+  }
+
+  @Override
   public String clockRefusal() {
     return real.clockRefusal();
   }
