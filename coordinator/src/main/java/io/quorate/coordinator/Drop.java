@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
  * transactions over several partitions, the metadata refuse that change until a {@link
  * TransactionPause} has drained. If this node dies meanwhile, the pause expires.
  *
- * <p>An ALTER KEYSPACE that takes a keyspace out of a data centre waits for a pause too.
+ * <p>An ALTER KEYSPACE that takes a keyspace out of a data centre waits for a pause too. Any ALTER
+ * KEYSPACE waits while the change before it takes its last step, and is then planned again.
  *
  * <p>Belongs to the shard that asked.
  */
@@ -41,6 +42,7 @@ final class Drop extends TimeoutWheel.Entry {
   private final long deadlineNanos;
   private final Callback<ChangeOutcome, RequestFailure> answer;
   private boolean isWaiting;
+  private boolean awaitsAlteration;
 
   Drop(
       Replicas replicas,
@@ -59,7 +61,12 @@ final class Drop extends TimeoutWheel.Entry {
   /** Takes the step that the metadata ask for. */
   void proceed() {
     ClusterMetadata metadata = ring.metadata();
-    if (!metadata.needsPause(change)) {
+    if (metadata.awaitsAlteration(change)) {
+      awaitsAlteration = true;
+      awaitChange(metadata);
+    } else if (awaitsAlteration) {
+      answer.succeeded(new ChangeOutcome.Conflict());
+    } else if (!metadata.needsPause(change)) {
       ring.change(change, deadlineNanos, answer.onSuccess(this::dropped));
     } else if (metadata.transactions().pauseOfDrop(keyspace, table) == null) {
       SortedSet<UUID> down =
@@ -70,10 +77,14 @@ final class Drop extends TimeoutWheel.Entry {
           deadlineNanos,
           answer.onSuccess(this::paused));
     } else {
-      isWaiting = true;
-      replicas.internode().timeouts().enter(this, deadlineNanos);
-      ring.whenApplied(metadata.epoch() + 1, deadlineNanos, this::changed);
+      awaitChange(metadata);
     }
+  }
+
+  private void awaitChange(ClusterMetadata known) {
+    isWaiting = true;
+    replicas.internode().timeouts().enter(this, deadlineNanos);
+    ring.whenApplied(known.epoch() + 1, deadlineNanos, this::changed);
   }
 
   private void paused(ChangeOutcome outcome) {
@@ -106,6 +117,13 @@ final class Drop extends TimeoutWheel.Entry {
   @Override
   public void timedOut() {
     isWaiting = false;
+    if (awaitsAlteration) {
+      answer.failed(
+          RequestFailure.metadataRefused(
+              "Nothing was changed: the earlier change of this keyspace has not ended in time. Try"
+                  + " again; 'nodetool cluster status' shows the nodes that it waits for"));
+      return;
+    }
     endPause();
     answer.failed(
         RequestFailure.metadataRefused(

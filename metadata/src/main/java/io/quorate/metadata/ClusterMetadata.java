@@ -400,7 +400,8 @@ public final class ClusterMetadata {
 
   /** Returns the change that a new one has to wait for, with the reason; null if it can start. */
   public @Nullable String waitsFor(MetadataChange.BeginTransition change) {
-    return transitionRules().waitsFor(change);
+    Overlaps.Blocker blocker = transitionRules().blocker(change);
+    return blocker == null ? null : blocker.describe();
   }
 
   /** Returns the nodes that a change of ownership still waits for, or fetches from. */
@@ -431,6 +432,68 @@ public final class ClusterMetadata {
     }
     Transition begun = applied.metadata().transition(epoch + 1);
     return begun == null ? null : applied.metadata().obstacle(begun, isDown);
+  }
+
+  /** Returns the change of the replication of a keyspace; null if none is running. */
+  public @Nullable Transition alterationOf(String keyspace) {
+    return topology.alterationOf(keyspace);
+  }
+
+  /**
+   * Returns an ALTER KEYSPACE that gives up the down nodes of the data centres that it drops, if it
+   * could not go on otherwise.
+   */
+  public MetadataChange.AlterKeyspace withoutDeadDatacenters(
+      MetadataChange.AlterKeyspace alter, Predicate<UUID> isDown) {
+    ClusterMetadata after =
+        applyAtOnce(alter) instanceof ChangeOutcome.Applied applied ? applied.metadata() : this;
+    Transition running = after.alterationOf(alter.name());
+    if (running == null
+        || !features.contains(Feature.LASTING_REPLICATION)
+        || after.obstacle(running, isDown) == null) {
+      return alter;
+    }
+    Replication before = Objects.requireNonNull(running.alteration()).before();
+    SortedSet<UUID> dead = new TreeSet<>();
+    for (NodeInfo node : nodes()) {
+      boolean leaves =
+          before.includes(node.datacenter()) && !alter.replication().includes(node.datacenter());
+      if (leaves && running.takesPart(node.hostId()) && isDown.test(node.hostId())) {
+        dead.add(node.hostId());
+      }
+    }
+    return alter.givingUp(dead);
+  }
+
+  /** Returns the warning for an ALTER KEYSPACE that gives up nodes. */
+  public String describeGivenUp(MetadataChange.AlterKeyspace alter) {
+    SortedSet<String> datacenters = new TreeSet<>();
+    nodes().stream()
+        .filter(node -> alter.givenUp().contains(node.hostId()))
+        .forEach(node -> datacenters.add(node.datacenter()));
+    return ("Too many nodes of %s are down, so the change of keyspace %s gives up the writes that"
+            + " only they have. If these nodes start again before they are removed, they hand the"
+            + " writes over.")
+        .formatted(String.join(" and ", datacenters), alter.name());
+  }
+
+  /** Returns whether an ALTER KEYSPACE ends in a conflict, until the one before it has ended. */
+  public boolean awaitsAlteration(MetadataChange change) {
+    return change instanceof MetadataChange.AlterKeyspace alter
+        && features.contains(Feature.LASTING_REPLICATION)
+        && alterationOf(alter.name()) instanceof Transition running
+        && running.step() == Transition.Step.READ_NEW
+        && !alter
+            .replication()
+            .equals(Objects.requireNonNull(keyspace(alter.name())).replication());
+  }
+
+  /** Returns the change of a replication that a change of nodes has to wait for; null if none. */
+  public @Nullable Transition alterationBefore(MetadataChange.BeginTransition change) {
+    Overlaps.Blocker blocker = transitionRules().blocker(change);
+    return blocker == null || blocker.transition().alteration() == null
+        ? null
+        : blocker.transition();
   }
 
   private TransitionRules transitionRules() {

@@ -147,6 +147,12 @@ public final class Feature {
   /** The identifiers of a new list do not depend on the other lists of its request. */
   public static final String INDEPENDENT_LISTS = "independent-lists";
 
+  /**
+   * No other change cancels a change of the replication, except a later one of the same keyspace. A
+   * data centre that leaves a keyspace can be given up.
+   */
+  public static final String LASTING_REPLICATION = "lasting-replication";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -167,6 +173,8 @@ public final class Feature {
                   HOST_IDS,
                   JAVA_PATTERNS,
                   INDEPENDENT_LISTS,
+
+                  LASTING_REPLICATION,
                   INIT_SCRIPTS,
                   REPLICATION_CHECKS,
                   CONSTRAINTS,

@@ -56,17 +56,48 @@ public sealed interface MetadataChange {
    * @param before the keyspace for which the change was planned, {@linkplain
    *     KeyspaceMetadata#onlyOptions without its content}. If the keyspace has other options by
    *     now, the change ends in a conflict. Null for a change without this condition
+   * @param givenUp nodes that the change leaves out although their data centre then has no quorum.
+   *     The new replication must have no replica there. If a change to this replication is running,
+   *     it goes on without them. Needs {@link Feature#LASTING_REPLICATION}
    */
   record AlterKeyspace(
       String name,
       Replication replication,
       boolean durableWrites,
       SyncMode commitLogSync,
-      @Nullable KeyspaceMetadata before)
+      @Nullable KeyspaceMetadata before,
+      SortedSet<UUID> givenUp)
       implements MetadataChange {
+    public AlterKeyspace {
+      givenUp = Collections.unmodifiableSortedSet(new TreeSet<>(givenUp));
+    }
+
+    public AlterKeyspace(
+        String name,
+        Replication replication,
+        boolean durableWrites,
+        SyncMode commitLogSync,
+        @Nullable KeyspaceMetadata before) {
+      this(name, replication, durableWrites, commitLogSync, before, new TreeSet<>());
+    }
+
     public AlterKeyspace(
         String name, Replication replication, boolean durableWrites, SyncMode commitLogSync) {
       this(name, replication, durableWrites, commitLogSync, null);
+    }
+
+    /** Returns the change that leaves the options of a keyspace as they are. */
+    public static AlterKeyspace keeping(KeyspaceMetadata keyspace) {
+      return new AlterKeyspace(
+          keyspace.name(),
+          keyspace.replication(),
+          keyspace.durableWrites(),
+          keyspace.commitLogSync(),
+          keyspace.onlyOptions());
+    }
+
+    AlterKeyspace givingUp(SortedSet<UUID> nodes) {
+      return new AlterKeyspace(name, replication, durableWrites, commitLogSync, before, nodes);
     }
 
     @Override

@@ -154,6 +154,22 @@ record MovingRange(
   }
 
   /**
+   * Returns this range without the old replicas in the data centres that a change has given up.
+   * These keep no replica, and have no quorum in the change. At least one old replica remains.
+   */
+  MovingRange withoutGivenUp(Transition transition) {
+    List<NodeInfo> counted =
+        old.stream()
+            .filter(node ->
+                !in(node.datacenter(), next).isEmpty()
+                    || hasQuorum(in(node.datacenter(), old), transition))
+            .toList();
+    return transition.alteration() == null || counted.isEmpty()
+        ? this
+        : new MovingRange(keyspace, tokens, counted, next, lacking, isUnowned);
+  }
+
+  /**
    * Returns false if a node is a new replica, and the new replicas lack a QUORUM or its
    * LOCAL_QUORUM that the old ones have.
    */

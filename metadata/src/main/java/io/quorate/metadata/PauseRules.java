@@ -77,9 +77,15 @@ final class PauseRules {
    */
   static boolean dropsDatacenter(ClusterMetadata metadata, MetadataChange.AlterKeyspace alter) {
     KeyspaceMetadata old = metadata.keyspace(alter.name());
-    if (old == null || metadata.isMoving(alter.name())) {
+    Transition running = metadata.alterationOf(alter.name());
+    Transition.Alteration replaced =
+        running != null && metadata.features().contains(Feature.LASTING_REPLICATION)
+            ? running.alteration()
+            : null;
+    if (old == null || (replaced == null && metadata.isMoving(alter.name()))) {
       return false;
     }
+    Replication before = replaced == null ? old.replication() : replaced.before();
     List<String> datacenters =
         metadata.members().stream()
             .filter(node -> !node.isWitness())
@@ -88,15 +94,13 @@ final class PauseRules {
             .toList();
     if (alter.replication() instanceof Replication.Simple) {
       // Any partition may then lack replicas in one of the data centres.
-      return old.replication() instanceof Replication.NetworkTopology && datacenters.size() > 1;
+      return old.replication() instanceof Replication.NetworkTopology
+          && before instanceof Replication.NetworkTopology
+          && datacenters.size() > 1;
     }
     return datacenters.stream()
-        .anyMatch(each -> isIn(old.replication(), each) && !isIn(alter.replication(), each));
-  }
-
-  private static boolean isIn(Replication replication, String datacenter) {
-    return !(replication instanceof Replication.NetworkTopology topology)
-        || topology.factors().getOrDefault(datacenter, 0) > 0;
+        .filter(each -> before.includes(each) && old.replication().includes(each))
+        .anyMatch(each -> !alter.replication().includes(each));
   }
 
   /** Returns the outcome of an ALTER KEYSPACE, without the pause that it has waited for. */

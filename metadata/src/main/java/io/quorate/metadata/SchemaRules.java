@@ -5,6 +5,7 @@ import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.IndexMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.LifetimeLimits;
+import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.UserTypes;
 import io.quorate.metadata.schema.ViewMetadata;
@@ -44,7 +45,7 @@ final class SchemaRules {
           : new ChangeOutcome.AlreadyExists(
               name, "", "Cannot add existing keyspace \"" + name + "\"");
     }
-    ChangeOutcome.@Nullable Invalid overlap = overlapIn(create.keyspace());
+    ChangeOutcome.@Nullable Invalid overlap = overlapIn(create.keyspace(), topology);
     return overlap == null ? schemaWith(create.keyspace()) : overlap;
   }
 
@@ -71,9 +72,59 @@ final class SchemaRules {
             old.lifetimeLimits(),
             old.annotations()));
     if (old.replication().equals(alter.replication())) {
-      return metadata.withSchema(changed, topology);
+      return givingUp(alter, changed, topology);
     }
-    return alterReplication(new Transition.Alteration(old.name(), old.replication()), changed);
+    Transition running = topology.alterationOf(old.name());
+    return running == null
+        ? alterReplication(alter, old.replication(), changed, topology)
+        : replace(running, alter, changed);
+  }
+
+  /**
+   * Replaces a running change of the replication. Until {@code READ_NEW}, its old replicas have all
+   * rows, so the next change can begin from them.
+   */
+  private ChangeOutcome replace(
+      Transition running,
+      MetadataChange.AlterKeyspace alter,
+      SortedMap<String, KeyspaceMetadata> changed) {
+    Replication before = Objects.requireNonNull(running.alteration()).before();
+    boolean mayReplace = metadata.features().contains(Feature.LASTING_REPLICATION);
+    if (topology.cancel(running.number(), false, nextEpoch)
+        instanceof Topology.Outcome.Changed cancelled) {
+      if (before.equals(alter.replication())) {
+        return metadata.withSchema(changed, cancelled.topology());
+      } else if (mayReplace) {
+        return alterReplication(alter, before, changed, cancelled.topology());
+      }
+    }
+    return mayReplace
+        ? new ChangeOutcome.Conflict()
+        : new ChangeOutcome.Invalid(
+            "the replication of keyspace "
+                + alter.name()
+                + " is already being changed: wait for the end of change "
+                + running.number()
+                + " (nodetool cluster status)");
+  }
+
+  /** Returns the new schema, whose change of the replication leaves out the nodes given up. */
+  private ChangeOutcome givingUp(
+      MetadataChange.AlterKeyspace alter,
+      SortedMap<String, KeyspaceMetadata> changed,
+      Topology owners) {
+    Transition running = owners.alterationOf(alter.name());
+    if (running == null || alter.givenUp().isEmpty()) {
+      return metadata.withSchema(changed, owners);
+    }
+    TransitionRules rules =
+        new TransitionRules(owners, changed.values(), nextEpoch, metadata.features());
+    return switch (rules.giveUp(running, alter.givenUp(), alter.replication())) {
+      case Topology.Outcome.Changed next -> metadata.withSchema(changed, next.topology());
+      case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
+      case Topology.Outcome.Unchanged _, Topology.Outcome.Conflict _ ->
+          metadata.withSchema(changed, owners);
+    };
   }
 
   /**
@@ -82,45 +133,31 @@ final class SchemaRules {
    * @param changed all keyspaces, this one with its new replication
    */
   private ChangeOutcome alterReplication(
-      Transition.Alteration alteration, SortedMap<String, KeyspaceMetadata> changed) {
-    KeyspaceMetadata keyspace = Objects.requireNonNull(changed.get(alteration.keyspace()));
-    Transition underWay = topology.alterationOf(keyspace.name());
-    if (underWay != null) {
-      boolean undoes =
-          underWay.alteration() != null
-              && underWay.alteration().before().equals(keyspace.replication());
-      return undoes
-              && topology.cancel(underWay.number(), false, nextEpoch)
-                  instanceof Topology.Outcome.Changed cancelled
-          ? metadata.withSchema(changed, cancelled.topology())
-          : new ChangeOutcome.Invalid(
-              "the replication of keyspace "
-                  + keyspace.name()
-                  + " is already being changed: wait for the end of change "
-                  + underWay.number()
-                  + " (nodetool cluster status)");
-    }
+      MetadataChange.AlterKeyspace alter,
+      Replication before,
+      SortedMap<String, KeyspaceMetadata> changed,
+      Topology owners) {
+    KeyspaceMetadata keyspace = Objects.requireNonNull(changed.get(alter.name()));
     if (keyspace.tables().isEmpty()) {
-      ChangeOutcome.@Nullable Invalid overlap = overlapIn(keyspace);
-      return overlap == null
-          ? metadata.withSchema(changed, topology.ownedSince(nextEpoch))
-          : overlap;
+      ChangeOutcome.@Nullable Invalid overlap = overlapIn(keyspace, owners);
+      return overlap == null ? metadata.withSchema(changed, owners.ownedSince(nextEpoch)) : overlap;
     }
     TransitionRules rules =
-        new TransitionRules(topology, changed.values(), nextEpoch, metadata.features());
-    return switch (rules.alter(alteration)) {
-      case Topology.Outcome.Changed begun -> metadata.withSchema(changed, begun.topology());
+        new TransitionRules(owners, changed.values(), nextEpoch, metadata.features());
+    return switch (rules.alter(new Transition.Alteration(alter.name(), before))) {
+      case Topology.Outcome.Changed begun -> givingUp(alter, changed, begun.topology());
       case Topology.Outcome.Unchanged unchanged ->
-          metadata.withSchema(changed, topology.ownedSince(nextEpoch));
+          metadata.withSchema(changed, owners.ownedSince(nextEpoch));
       case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
       case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
     };
   }
 
   /** Returns the error if changes in progress would overlap in a keyspace; otherwise null. */
-  private ChangeOutcome.@Nullable Invalid overlapIn(KeyspaceMetadata keyspace) {
+  private static ChangeOutcome.@Nullable Invalid overlapIn(
+      KeyspaceMetadata keyspace, Topology owners) {
     List<Overlaps.Overlap> overlaps =
-        Overlaps.of(topology.nodes(), topology.transitions(), List.of(keyspace));
+        Overlaps.of(owners.nodes(), owners.transitions(), List.of(keyspace));
     if (overlaps.isEmpty()) {
       return null;
     }

@@ -86,11 +86,10 @@ final class TransitionRules {
         : cleared.started(begun);
   }
 
-  /** Describes the change that a new one has to wait for; null if it can start. */
-  @Nullable String waitsFor(MetadataChange.BeginTransition change) {
+  /** Returns the change that a new one has to wait for; null if it can start. */
+  Overlaps.@Nullable Blocker blocker(MetadataChange.BeginTransition change) {
     Transition begun = new Transition(epoch, change.kind(), change.nodes(), change.dead(), null);
-    Overlaps.Blocker blocker = clearedFor(begun).blocker(begun);
-    return blocker == null ? null : blocker.describe();
+    return clearedFor(begun).blocker(begun);
   }
 
   private Overlaps.@Nullable Blocker blocker(Transition begun) {
@@ -117,11 +116,12 @@ final class TransitionRules {
   /**
    * Returns whether a running change is cancelled so that a new one can start. A join and a
    * catch-up begin again by themselves. So they give way to the removal or replacement of dead
-   * nodes, which is more urgent, and a catch-up also to an operator. Other changes give way only if
-   * they cannot go on without the dead nodes.
+   * nodes, which is more urgent, and a catch-up also to an operator. A node that leaves or moves
+   * gives way only if it cannot go on without the dead nodes. A change of the replication never
+   * does, because its statement has been acknowledged.
    */
   private boolean givesWay(Transition running, Transition begun) {
-    if (running.step() != Step.WRITE_BOTH) {
+    if (running.step() != Step.WRITE_BOTH || isLasting(running)) {
       return false;
     }
     if (running.kind() == Kind.CATCH_UP) {
@@ -130,6 +130,10 @@ final class TransitionRules {
     return !begun.dead().isEmpty()
         && (running.kind() == Kind.JOIN
             || obstacle(running, hostId -> begun.dead().contains(hostId)) != null);
+  }
+
+  private boolean isLasting(Transition transition) {
+    return transition.alteration() != null && features.contains(Feature.LASTING_REPLICATION);
   }
 
   private Outcome started(Transition begun) {
@@ -330,9 +334,42 @@ final class TransitionRules {
     if (refusal != null) {
       return new Outcome.Refused(now.name() + " " + refusal);
     }
-    Transition next = now.leavingOut(hostId);
+    return without(now, Set.of(hostId), moving);
+  }
+
+  /**
+   * Continues a change of the replication without nodes of the data centres that leave the
+   * keyspace. The other replicas may lack writes that these nodes have acknowledged. The nodes hand
+   * such writes over if they come back ({@link MissedRanges}).
+   */
+  Outcome giveUp(Transition now, Set<UUID> hostIds, Replication after) {
+    SortedSet<UUID> given = new TreeSet<>(hostIds);
+    given.removeIf(hostId -> {
+      NodeInfo node = nodes.get(hostId);
+      return node == null || after.includes(node.datacenter()) || !now.takesPart(hostId);
+    });
+    List<MovingRange> moving = moving(now);
+    for (MovingRange range : now.step() == Step.WRITE_BOTH ? moving : List.<MovingRange>of()) {
+      if (range.present(range.old(), now).stream()
+          .map(NodeInfo::hostId)
+          .allMatch(given::contains)) {
+        return new Outcome.Refused(
+            "all replicas of some rows of keyspace "
+                + range.keyspace()
+                + " are down, so the new replicas would be empty. Start these nodes, or remove them"
+                + " before the replication changes (nodetool removenode --force --accept-data-loss)");
+      }
+    }
+    return given.isEmpty() ? new Outcome.Unchanged() : without(now, given, moving);
+  }
+
+  private Outcome without(Transition now, Set<UUID> hostIds, List<MovingRange> moving) {
+    Transition next = now;
+    for (UUID hostId : hostIds) {
+      next = next.leavingOut(hostId);
+    }
     if (now.step() == Step.READ_NEW) {
-      MissedRanges missed = topology.missed().after(moving, Set.of(hostId), Set.of());
+      MissedRanges missed = topology.missed().after(moving, hostIds, Set.of());
       return new Outcome.Changed(on(topology.with(missed)).advanced(next));
     }
     // A receiver that has finished fetches again if it has to stand in for the absent node.
@@ -382,23 +419,40 @@ final class TransitionRules {
       return waits + "; start it, or cancel the change";
     }
     Transition next = now.leavingOut(hostId);
-    // A removal and a replacement are never one change, and each would wait for the other's node.
-    String remedy =
-        now.dead().isEmpty()
-            ? "start it, replace it (replace_node), or remove it (nodetool removenode)"
-            : "start it. If it is gone for good, replace all dead nodes (replace_node), or remove"
-                + " all of them with one 'nodetool removenode'. That gives up the writes that only"
-                + " they have";
     return moving.stream()
-        .filter(range -> range.hostIds().anyMatch(hostId::equals) && !range.hasQuorums(next))
+        .filter(range -> range.hostIds().anyMatch(hostId::equals))
+        .filter(range -> !range.withoutGivenUp(now).hasQuorums(next))
         .findFirst()
         .map(range ->
             waits
                 + ": without it, rows of keyspace "
                 + range.keyspace()
                 + " have no quorum; "
-                + remedy)
+                + remedy(now, node))
         .orElse(null);
+  }
+
+  private String remedy(Transition now, @Nullable NodeInfo down) {
+    if (!now.dead().isEmpty()) {
+      // A removal and a replacement are never one change, and each would wait for the other's node.
+      return "start it. If it is gone for good, replace all dead nodes (replace_node), or remove"
+          + " all of them with one 'nodetool removenode'. That gives up the writes that only"
+          + " they have";
+    }
+    Transition.Alteration alteration = now.alteration();
+    if (alteration == null || !isLasting(now)) {
+      return "start it, replace it (replace_node), or remove it (nodetool removenode)";
+    }
+    boolean isLeaving =
+        down != null
+            && keyspaces.stream()
+                .filter(keyspace -> keyspace.name().equals(alteration.keyspace()))
+                .noneMatch(keyspace -> keyspace.replication().includes(down.datacenter()));
+    return isLeaving
+        ? "start it, or remove it (nodetool removenode). That gives up the writes that only its data"
+            + " centre has"
+        : "start it. If it is gone for good, it has to be replaced or removed before the replication"
+            + " changes; 'nodetool cluster cancel' ends a change that has begun";
   }
 
   /** Returns the nodes that a transition still waits for, or fetches from. */

@@ -38,7 +38,9 @@ class AbsentNodesTest {
   @SuppressWarnings("ImmutableEnumChecker") // an edit is immutable
   enum Scenario {
     /** Two replicas are cut off, and acknowledge writes at QUORUM for the old owners. */
-    A_QUORUM_IS_CUT_OFF(new Edit("metadata.TransitionRules", "!range.hasQuorums(next)", "false")) {
+    A_QUORUM_IS_CUT_OFF(
+        new Edit(
+            "metadata.TransitionRules", "!range.withoutGivenUp(now).hasQuorums(next)", "false")) {
       @Override
       void play(Play play) {
         play.cutOff(3, 4);

@@ -84,10 +84,11 @@ class WrongClockTest {
         mistake(
             "DROPS_BATCHES_BY_ITS_OWN_CLOCK",
             test::aNodeThatHearsNoClockKeepsItsBatches,
+            new Edit("coordinator.replica.WriteCopies", "!isJudgedByAge ||", "!ON && $"),
             new Edit(
-                "coordinator.write.BatchLog",
-                "replicas.clock().confirmedSeconds()",
-                "replicas.clock().wallSeconds()")),
+                "coordinator.replica.WriteCopies",
+                "clock.confirmedSeconds()",
+                "clock.wallSeconds()")),
         mistake(
             "DROPS_HINTS_BY_ITS_OWN_CLOCK",
             test::aClockThatIsDaysAheadDropsNoHint,
@@ -123,8 +124,8 @@ class WrongClockTest {
                 "clock.wallMicros()")));
   }
 
-  private static PlantedMistake mistake(String name, Executable test, Edit edit) {
-    return new PlantedMistake("clocks." + name, PlantedMistake.Trial.ofTest(test), edit);
+  private static PlantedMistake mistake(String name, Executable test, Edit... edits) {
+    return new PlantedMistake("clocks." + name, PlantedMistake.Trial.ofTest(test), edits);
   }
 
   private static StoryCluster three(String options) {

@@ -80,6 +80,7 @@ final class KeyspaceChanges {
             schema.metadata().features().contains(Feature.REPLICATION_CHECKS)
                 ? old.onlyOptions()
                 : null);
+    change = schema.metadata().withoutDeadDatacenters(change, node -> !cluster.isAlive(node));
     checkNodes(schema.metadata(), change);
     warnOfSync(options, change.durableWrites(), warnings);
     warnings.ofFastPath(alter.properties(), "simple");

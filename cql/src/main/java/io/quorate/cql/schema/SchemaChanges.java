@@ -171,14 +171,18 @@ public final class SchemaChanges {
   }
 
   private static List<String> warnings(PlannedChange planned, ClusterMetadata now) {
-    return planned.change() instanceof MetadataChange.AlterKeyspace alter
-            && now.isMoving(alter.name())
-        ? List.of(
-            "The replicas of keyspace "
-                + alter.name()
-                + " are changing in the background. No repair is needed. 'nodetool cluster status'"
-                + " shows the progress.")
-        : planned.warnings();
+    if (!(planned.change() instanceof MetadataChange.AlterKeyspace alter
+        && now.isMoving(alter.name()))) {
+      return planned.warnings();
+    }
+    String moving =
+        "The replicas of keyspace "
+            + alter.name()
+            + " are changing in the background. No repair is needed. 'nodetool cluster status'"
+            + " shows the progress.";
+    return alter.givenUp().isEmpty()
+        ? List.of(moving)
+        : List.of(now.describeGivenUp(alter), moving);
   }
 
   /** Computes the change. Returns null when there is nothing to do. */

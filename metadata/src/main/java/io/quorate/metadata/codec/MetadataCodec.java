@@ -97,6 +97,7 @@ public final class MetadataCodec {
   private static final int REPLACED = 1;
   private static final int ALTERATION = 1;
   private static final int OPTIONS_BEFORE = 1;
+  private static final int GIVEN_UP = 2;
 
   private MetadataCodec() {}
 
@@ -160,6 +161,7 @@ public final class MetadataCodec {
           out.beginSection(OPTIONS_BEFORE);
           SchemaCodec.writeKeyspace(out, c.before());
         }
+        out.writeSection(GIVEN_UP, c.givenUp(), MetadataOutput::writeUuid);
       }
       case MetadataChange.DropKeyspace c -> {
         out.writeUTF(c.name());
@@ -287,7 +289,8 @@ public final class MetadataCodec {
               SchemaCodec.readReplication(in),
               in.readBoolean(),
               in.readEnum(SyncMode.values()),
-              in.beginSection(OPTIONS_BEFORE) ? SchemaCodec.readKeyspace(in) : null);
+              in.beginSection(OPTIONS_BEFORE) ? SchemaCodec.readKeyspace(in) : null,
+              new TreeSet<>(in.readSection(GIVEN_UP, MetadataInput::readUuid)));
       case 3 -> new MetadataChange.DropKeyspace(in.readText(), in.readBoolean());
       case 4 ->
           new MetadataChange.CreateTable(

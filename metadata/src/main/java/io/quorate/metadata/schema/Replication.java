@@ -15,6 +15,12 @@ public sealed interface Replication {
   /** Returns the number of replicas in all data centres, assuming that there are enough nodes. */
   int totalFactor();
 
+  /** Returns whether a data centre may have replicas. */
+  default boolean includes(String datacenter) {
+    return !(this instanceof NetworkTopology topology)
+        || topology.factors().getOrDefault(datacenter, 0) > 0;
+  }
+
   /** The next {@code factor} nodes on the ring, in any data centre and rack. */
   record Simple(int factor) implements Replication {
     @Override

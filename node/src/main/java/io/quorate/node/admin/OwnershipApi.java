@@ -20,6 +20,7 @@ import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.metadata.NodeLookup;
 import io.quorate.node.monitor.FeedStatus;
+import io.quorate.node.monitor.SomeNames;
 import io.quorate.node.ownership.NextChange;
 import io.quorate.node.ownership.OwnershipPlan;
 import io.quorate.node.ownership.Rebuild;
@@ -31,6 +32,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -54,7 +58,9 @@ import org.jspecify.annotations.Nullable;
  *   POST /v1/transition/skip?node=&amp;change=    stops waiting for a node
  * </pre>
  *
- * <p>Changes continue in the background; {@code /v1/transition} shows their progress.
+ * <p>Changes continue in the background; {@code /v1/transition} shows their progress. With {@code
+ * may_wait=true}, a change of nodes is not refused because the replication of a keyspace is still
+ * changing. The answer then names that change, and the caller repeats its request.
  */
 final class OwnershipApi {
   private final NodeCore node;
@@ -213,7 +219,7 @@ final class OwnershipApi {
 
   private void move(Request request, Consumer<Reply> reply) {
     NodeInfo moved = moved(node.metadata(), request);
-    begin(MetadataChange.BeginTransition.of(Transition.Kind.MOVE, moved, false), reply);
+    begin(MetadataChange.BeginTransition.of(Transition.Kind.MOVE, moved, false), request, reply);
   }
 
   /** Returns the node that a request names, by host ID, address or endpoint. */
@@ -240,6 +246,7 @@ final class OwnershipApi {
     }
     begin(
         MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, self, request.isTrue("force")),
+        request,
         reply);
   }
 
@@ -294,7 +301,7 @@ final class OwnershipApi {
         return;
       }
     }
-    begin(removal, reply);
+    begin(removal, request, reply);
   }
 
   private void cancel(Request request, Consumer<Reply> reply) {
@@ -381,7 +388,13 @@ final class OwnershipApi {
   }
 
   /** Starts a change, and returns its description. Refuses it if it could not go on. */
-  private void begin(MetadataChange.BeginTransition begin, Consumer<Reply> reply) {
+  private void begin(MetadataChange.BeginTransition begin, Request request, Consumer<Reply> reply) {
+    Transition earlier = node.metadata().alterationBefore(begin);
+    if (earlier != null && request.isTrue("may_wait")) {
+      awaitAlteration(earlier, begin, reply);
+      return;
+    }
+    List<String> warnings = new ArrayList<>(lostWrites(node.metadata(), begin.dead()));
     String obstacle = node.metadata().obstacle(begin, this::isDown);
     if (obstacle != null) {
       reply.accept(Reply.error(409, "the change cannot begin now. It " + obstacle));
@@ -392,14 +405,51 @@ final class OwnershipApi {
         () -> {
           ClusterMetadata metadata = node.metadata();
           Transition begun = metadata.transitionOf(begin.nodes().getFirst().hostId());
+          if (begin.kind() != Transition.Kind.MOVE) {
+            warnings.addAll(feeds.warningsOfRemoval(begin.nodes().size()));
+          }
           return new Begun(
-              transition(),
-              begun == null ? null : describe(metadata, begun, null),
-              begin.kind() == Transition.Kind.MOVE
-                  ? null
-                  : feeds.warningsOfRemoval(begin.nodes().size()));
+              transition(), begun == null ? null : describe(metadata, begun, null), warnings, null);
         },
         reply);
+  }
+
+  /** Describes the ranges that dead nodes have lost, and whose rows they have not handed over. */
+  private static List<String> lostWrites(ClusterMetadata metadata, Set<UUID> dead) {
+    SortedSet<String> keyspaces = new TreeSet<>();
+    metadata.missed().all().stream()
+        .filter(missed -> !missed.isGained() && dead.contains(missed.hostId()))
+        .forEach(missed -> keyspaces.add(missed.keyspace()));
+    return keyspaces.isEmpty()
+        ? List.of()
+        : List.of(
+            "the removed nodes were down when they lost rows of "
+                + SomeNames.of(keyspaces)
+                + ". Their removal gives up the writes that only they have");
+  }
+
+  /**
+   * Answers a request that has to wait for a change of the replication. If that change waits for a
+   * data centre that it drops, the removal of a node there is the consent to go on without it.
+   */
+  private void awaitAlteration(
+      Transition earlier, MetadataChange.BeginTransition begin, Consumer<Reply> reply) {
+    ClusterMetadata metadata = node.metadata();
+    String name = Objects.requireNonNull(earlier.alteration()).keyspace();
+    MetadataChange.AlterKeyspace alter =
+        metadata.withoutDeadDatacenters(
+            MetadataChange.AlterKeyspace.keeping(Objects.requireNonNull(metadata.keyspace(name))),
+            this::isDown);
+    Change awaited = describe(metadata, earlier, transitions.progress().get(earlier.number()));
+    if (alter.givenUp().stream().anyMatch(begin.dead()::contains)) {
+      List<String> warnings = List.of(metadata.describeGivenUp(alter));
+      change(alter, () -> new Begun(transition(), null, warnings, awaited), reply);
+    } else if (awaited.obstacle() != null) {
+      reply.accept(
+          Reply.error(409, earlier.name() + " has to end first. It " + awaited.obstacle()));
+    } else {
+      reply.accept(Reply.json(new Begun(transition(), null, null, awaited)));
+    }
   }
 
   private void change(MetadataChange change, Supplier<Record> done, Consumer<Reply> reply) {

@@ -23,8 +23,17 @@ public interface OwnershipAnswers {
   /** A new node whose change has not begun. The reason is null if it is about to begin. */
   record Waiting(Participant node, @Nullable String reason) {}
 
-  /** The answer to a request that starts a change. The change is null if it is complete. */
-  record Begun(@Inline Changes changes, @Nullable Change begun, @Nullable List<String> warnings) {}
+  /**
+   * The answer to a request that starts a change.
+   *
+   * @param begun null if the change is complete, or has not begun
+   * @param awaited a change of the replication that has to end first. The request must be repeated
+   */
+  record Begun(
+      @Inline Changes changes,
+      @Nullable Change begun,
+      @Nullable List<String> warnings,
+      @Nullable Change awaited) {}
 
   /**
    * The change of nodes, or of the replication of a keyspace.

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * writes reach this node directly: by then the other replicas know the new owners, and refuse
  * requests of coordinators that do not.
  *
- * <p>A change of ownership suspends the rebuild. Afterwards it starts over, with the new ranges and
- * sources.
+ * <p>A change of ownership delays or suspends the rebuild. Afterwards it starts over, with the new
+ * ranges and sources.
  *
  * <p>Owned by the first shard.
  */
@@ -151,14 +151,15 @@ public final class Rebuild {
       throw new IllegalArgumentException(
           "a rebuild of this node is already in progress: see 'nodetool netstats'");
     }
-    if (metadata.isChanging()) {
-      throw new IllegalArgumentException("ownership is changing: wait until that is complete");
-    }
-    List<Streaming.Piece> pieces = pieces(metadata, datacenter, keyspace);
+    List<Streaming.Piece> pieces = pieces(metadata.settled(), datacenter, keyspace);
     StorageTask task = streamingFactory.newTask("rebuild from " + datacenter);
     Job begun = new Job(datacenter, keyspace, task, finished);
     job = begun;
-    fetch(begun, pieces);
+    if (metadata.isChanging()) {
+      runningFor = metadata.ownershipEpoch();
+    } else {
+      fetch(begun, pieces);
+    }
     return task;
   }
 

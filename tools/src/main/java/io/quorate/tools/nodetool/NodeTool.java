@@ -594,7 +594,7 @@ public final class NodeTool implements Callable<Integer> {
           boolean noWait) {
     TransitionWatch watch = watch();
     if (noWait || !watch.hasLeft()) {
-      Begun begun = begin("/v1/decommission", Map.of("force", Boolean.toString(force)));
+      Begun begun = watch.begin("/v1/decommission", Map.of("force", Boolean.toString(force)));
       if (noWait) {
         return print(begun, _ -> STARTED);
       }
@@ -662,16 +662,8 @@ public final class NodeTool implements Callable<Integer> {
 
   /** Starts a change of ownership, and waits for its end unless {@code noWait} is set. */
   int begin(String path, Map<String, String> parameters, boolean noWait, String done) {
-    Begun begun = begin(path, parameters);
+    Begun begun = watch().begin(path, parameters);
     return noWait ? print(begun, _ -> STARTED) : print(watch().awaitEnd(begun), _ -> done + "\n");
-  }
-
-  private Begun begin(String path, Map<String, String> parameters) {
-    Begun begun = node().post(path, parameters, Begun.class);
-    if (begun.warnings() != null) {
-      begun.warnings().forEach(warning -> progress().println("warning: " + warning));
-    }
-    return begun;
   }
 
   /** Returns the writer for lines about the progress of a command. */

@@ -14,7 +14,9 @@ import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.Pause;
 import java.io.PrintWriter;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -133,6 +135,28 @@ final class TransitionWatch {
         return now;
       }
       String line = OwnershipReports.line(current);
+      if (!line.equals(lastLine)) {
+        lastLine = line;
+        progress.println(line);
+      }
+      Pause.millis(PAUSE_MILLIS, INTERRUPTED);
+    }
+  }
+
+  /** Starts a change of nodes, after the changes of the replication that are in its way. */
+  Begun begin(String path, Map<String, String> parameters) {
+    Map<String, String> patient = new LinkedHashMap<>(parameters);
+    patient.put("may_wait", "true");
+    String lastLine = "";
+    while (true) {
+      Begun answer = node.post(path, patient, Begun.class);
+      if (answer.warnings() != null) {
+        answer.warnings().forEach(warning -> progress.println("warning: " + warning));
+      }
+      if (answer.awaited() == null) {
+        return answer;
+      }
+      String line = "waiting for " + OwnershipReports.line(answer.awaited());
       if (!line.equals(lastLine)) {
         lastLine = line;
         progress.println(line);
