@@ -173,7 +173,6 @@ public final class Feature {
                   HOST_IDS,
                   JAVA_PATTERNS,
                   INDEPENDENT_LISTS,
-
                   LASTING_REPLICATION,
                   INIT_SCRIPTS,
                   REPLICATION_CHECKS,

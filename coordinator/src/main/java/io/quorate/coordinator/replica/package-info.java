@@ -21,7 +21,9 @@
  *       range.
  *   <li>{@code Reconciliation}: merges the rows of several replicas.
  *   <li>{@code MemoryHold}: the memory of the rows that a request keeps while it waits.
- *   <li>{@code PurgeHorizon}: tells compaction which tombstones all replicas have.
+ *   <li>{@code PurgeHorizon}: tells compaction which tombstones all replicas have. {@code
+ *       WriteCopies}: decides by that horizon whether a hint, a logged batch or a register is
+ *       applied or dropped.
  *   <li>{@code FutureHorizon}: notices that the clocks have gone back behind the horizon.
  *   <li>{@code ReplicaSearch}: finds the nearest rows of this node for a {@code VectorRequest}.
  * </ul>

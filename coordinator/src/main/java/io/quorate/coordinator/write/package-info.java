@@ -9,6 +9,8 @@
  *   <li>{@code HintDelivery}: sends a stored hint to the present owners of its row. {@code
  *       SharedHints}: the hints that have crossed to a data centre together with those of another
  *       target.
+ *   <li>{@code OnlyCopies}: records the writes that only this node has, when they are sent or given
+ *       up.
  * </ul>
  *
  * <p>Invariant: a write is never undone. Each replica that did not acknowledge it gets a hint,

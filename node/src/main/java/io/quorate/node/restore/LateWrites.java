@@ -93,7 +93,7 @@ final class LateWrites {
 
   /** Waits for as long as the delivery makes progress. */
   private Procedure awaitDelivery(Map<UUID, Long> files) {
-    long delivered = data.hints().stats().delivered();
+    long ended = endedHints();
     Procedure check =
         steps()
             .then(() ->
@@ -101,9 +101,11 @@ final class LateWrites {
                     ? NOTHING
                     : fail(
                         "undelivered hints may have writes at ANY; see 'nodetool listpendinghints', or add --partial"));
-    return attempt(check)
-        .orElse(
-            why -> data.hints().stats().delivered() > delivered ? awaitDelivery(files) : fail(why));
+    return attempt(check).orElse(why -> endedHints() > ended ? awaitDelivery(files) : fail(why));
+  }
+
+  private long endedHints() {
+    return data.hints().stats().delivered() + data.hints().stats().expired();
   }
 
   private Procedure sendFrom(@Nullable RangePosition from) {
