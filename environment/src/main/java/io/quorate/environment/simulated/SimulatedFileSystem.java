@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -437,6 +438,19 @@ public final class SimulatedFileSystem implements FileSystem {
     if (changes != null) {
       changes.forEach(change -> change.applyTo(durableNames));
     }
+    // A directory was empty when it was removed. Once that is durable, no file of it can return.
+    for (Path other : List.copyOf(unsyncedNames.keySet())) {
+      if (isInRemovedChild(other, normal(directory))) {
+        Objects.requireNonNull(unsyncedNames.remove(other))
+            .forEach(change -> change.applyTo(durableNames));
+      }
+    }
+  }
+
+  private boolean isInRemovedChild(Path path, Path parent) {
+    return path.startsWith(parent)
+        && !path.equals(parent)
+        && !directories.contains(parent.resolve(path.getName(parent.getNameCount())));
   }
 
   @Override

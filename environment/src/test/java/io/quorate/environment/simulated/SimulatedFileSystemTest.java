@@ -49,6 +49,21 @@ class SimulatedFileSystemTest {
   }
 
   @Test
+  void noFileReturnsFromADirectoryWhoseRemovalIsSynced() throws IOException {
+    Path inner = DIRECTORY.resolve("inner");
+    for (long seed = 0; seed < 20; seed++) {
+      SimulatedFileSystem disk = disk(seed);
+      disk.createDirectories(inner);
+      disk.replace(inner.resolve("file"), new byte[1]);
+      disk.delete(inner.resolve("file"));
+      disk.delete(inner);
+      disk.syncDirectory(DIRECTORY);
+      disk.losePower();
+      assertThat(disk.exists(inner.resolve("file"))).isFalse();
+    }
+  }
+
+  @Test
   void aNameNeedsASyncOfItsDirectory() throws IOException {
     boolean kept = false;
     boolean lost = false;
