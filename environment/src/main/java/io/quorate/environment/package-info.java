@@ -36,6 +36,8 @@
  * io.quorate.environment.Pacer}, and over long distances keeps a {@link
  * io.quorate.environment.connections.CongestionWindow} of requests in flight.
  *
+ * <p>{@link io.quorate.environment.steps.IrreversibleStep} marks the places that destroy data.
+ *
  * <p>There are two implementations, and the same node runs on both. {@code environment.real} uses
  * Netty and NIO. {@code environment.simulated} runs any number of hosts in one thread, on virtual
  * time and from one seed. Its network loses, duplicates and reorders messages, and its disk loses

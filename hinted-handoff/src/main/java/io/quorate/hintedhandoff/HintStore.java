@@ -3,6 +3,7 @@ package io.quorate.hintedhandoff;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
+import io.quorate.environment.steps.IrreversibleStep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -357,6 +358,7 @@ public final class HintStore {
    * @param discarded the number of the others
    */
   void done(UUID target, long fileNumber, long upToOffset, long arrived, long discarded) {
+    IrreversibleStep.DELIVERED_HINT.reachedIf(() -> arrived + discarded > 0);
     delivered.addAndGet(arrived);
     expired.addAndGet(discarded);
     onThread(
@@ -445,6 +447,7 @@ public final class HintStore {
           TargetHints hints = targets.get(target);
           long deleted = hints == null ? 0 : hints.truncate();
           if (deleted > 0) {
+            IrreversibleStep.UNDELIVERED_HINT.reached();
             lost.accept(target);
           }
           log.info("deleted {} hints for node {}", deleted, target);

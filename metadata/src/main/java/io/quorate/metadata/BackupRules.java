@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup.Step;
 import java.util.ArrayList;
@@ -365,6 +366,7 @@ final class BackupRules {
     Predicate<KeptBackup> isRead = each -> isRead(each, backup.createdMillis());
     boolean isByDate = !metadata.features().contains(Feature.CLOCK_REWINDS);
     kept = schedule.retained(all, isRead, isByDate);
+    IrreversibleStep.SCHEDULED_BACKUP.reachedIf(() -> kept.size() < all.size());
     if (metadata.features().contains(Feature.BACKUP_RETENTION)) {
       oldestWithLogs = Math.max(oldestWithLogs, schedule.oldestWithLogs(kept, isRead, isByDate));
     }
@@ -461,6 +463,7 @@ final class BackupRules {
           backup.name() + " is the last complete backup: make another one first, or use --force");
       return;
     }
+    IrreversibleStep.BACKUP_BY_COMMAND.reached();
     kept = kept.stream().filter(each -> !each.equals(backup)).toList();
     if (running == null) {
       end(true);

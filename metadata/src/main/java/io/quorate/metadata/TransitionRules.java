@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.Receivers.Fetch;
 import io.quorate.metadata.Topology.Outcome;
 import io.quorate.metadata.Transition.Kind;
@@ -501,6 +502,9 @@ final class TransitionRules {
 
   /** Completes a transition. The others no longer wait for nodes that have left the cluster. */
   private Topology ended(Transition transition) {
+    IrreversibleStep.FEWER_REPLICAS.reachedIf(
+        () -> transition.kind() == Kind.REPLICATION || transition.kind() == Kind.LEAVE);
+    IrreversibleStep.DEAD_NODE.reachedIf(() -> !transition.dead().isEmpty());
     Topology ended = topology.after(transition, epoch);
     for (Transition each : List.copyOf(ended.transitions())) {
       Transition other = ended.transition(each.number()); // an earlier iteration may complete it

@@ -6,6 +6,7 @@ import io.quorate.environment.CheckedFile;
 import io.quorate.environment.DiskFullException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.environment.steps.IrreversibleStep;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -189,6 +190,7 @@ final class DurableLog {
       }
       // Oldest first, so that a crash leaves no gap in the log.
       while (!closed.isEmpty() && closed.peekFirst().lastIndex() <= snapshotIndex) {
+        IrreversibleStep.RAFT_LOG_SEGMENT.reached();
         files.delete(closed.removeFirst().path());
         files.syncDirectory(directory);
       }

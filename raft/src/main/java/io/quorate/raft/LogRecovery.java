@@ -12,6 +12,7 @@ import static io.quorate.raft.DurableLog.VOTERS;
 
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.OtherVersionException;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.raft.DurableLog.Segment;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -204,6 +205,7 @@ final class LogRecovery {
         if (!isLast || hasLaterFrame(bytes, at)) {
           throw new LogCorruption(path + " is corrupt at byte " + at);
         }
+        IrreversibleStep.END_OF_RAFT_LOG.reached();
         files.shorten(path, at);
         break;
       }

@@ -1,6 +1,7 @@
 package io.quorate.raft;
 
 import io.quorate.environment.Invariant;
+import io.quorate.environment.steps.IrreversibleStep;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -210,6 +211,7 @@ final class RaftLog {
 
   private void cutFrom(long index) {
     Invariant.check(index > commit, "a committed entry is never cut off", index, commit);
+    IrreversibleStep.END_OF_RAFT_LOG.reached();
     entries.subList(Math.toIntExact(index - baseIndex - 1), entries.size()).clear();
     configurations.cutFrom(index);
     persisted = Math.min(persisted, index - 1);

@@ -4,6 +4,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.DiskFullException;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.commitlog.CommitLog;
 import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.commitlog.CommitLogReplay;
@@ -137,6 +138,7 @@ final class Recovery {
     for (String name : files.list(path)) {
       try {
         if (!known.contains(name)) {
+          IrreversibleStep.UNFINISHED_SSTABLES.reached();
           files.delete(path.resolve(name));
         }
       } catch (IOException e) {

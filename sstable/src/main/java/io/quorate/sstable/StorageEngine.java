@@ -8,6 +8,7 @@ import io.quorate.environment.Invariant;
 import io.quorate.environment.Pacer;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.commitlog.CommitLog;
 import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.commitlog.LogAppender;
@@ -512,6 +513,7 @@ public final class StorageEngine {
   }
 
   private void empty(Table table, long epoch, Callback<Done, IOException> answer) {
+    IrreversibleStep.TRUNCATE.reached();
     table.beginTruncation();
     shards.onEach(
         shard -> {

@@ -10,6 +10,7 @@ import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
@@ -166,10 +167,12 @@ final class RegisterSweep {
     if (table == null) {
       // This node may just not know the table yet, after a restart.
       if (register.epoch() <= metadata.epoch() && !keepsForUndo(partition.table())) {
+        IrreversibleStep.ABANDONED_REGISTER.reached();
         node.acceptor().drop(partition, () -> true);
       }
     } else if (register.epoch() <= metadata.epoch() && isAbandoned(partition, table)) {
       if (node.clock().wallMicros() - usedMicros(register) > idleMicros) {
+        IrreversibleStep.ABANDONED_REGISTER.reached();
         node.acceptor().drop(partition, () -> isAbandoned(partition, table));
       }
     } else if (!register.isSettled()) {
@@ -246,6 +249,7 @@ final class RegisterSweep {
               public void granted(Map<NodeInfo, PaxosReply> replies) {
                 Forget last =
                     new Forget(partition, register.committedNumber(), true, register.promised());
+                IrreversibleStep.IDLE_REGISTER.reached();
                 long endNanos = node.clock().nanos() + timeoutNanos;
                 for (NodeInfo owner : owners) { // after a failure, the next sweep tries again
                   PaxosRound.send(

@@ -18,6 +18,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Messaging.Traffic;
 import io.quorate.environment.NodeAddress;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
@@ -378,6 +379,10 @@ public final class Replicas {
       answer.failed(UNCONFIRMED_TIME);
       return;
     }
+    (writer == WriteClass.BACKGROUND
+            ? IrreversibleStep.EXPIRY_IN_REPAIR
+            : IrreversibleStep.EXPIRY_IN_READ_REPAIR)
+        .reachedIf(() -> mayHaveExpiredAfter(0, read.limits(), missing));
     repairs.increment();
     Mutation whole = Mutation.of(read.table().id(), read.token(), read.key(), missing);
     int partBytes = RowCopies.partBytes(read.table(), whole, local.maxMutationBytes());

@@ -13,6 +13,7 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.ValueSlot;
 import io.quorate.cql.request.Work;
 import io.quorate.environment.Callback;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -211,6 +212,8 @@ final class FeedExecution {
       } else if (stored.knownBelow() != null) {
         addKey(TOO_LARGE, key);
       }
+      IrreversibleStep.EXPIRY_IN_CHANGE_FEED.reachedIf(
+          () -> !isShown && !stored.isTooLarge() && expires(stored.row(new RowReader())));
       if (isShown || stored.knownBelow() != null) {
         absent.remove(key);
         clearUpTo(key);

@@ -9,6 +9,7 @@ import io.quorate.cql.request.Schema;
 import io.quorate.cql.request.Work;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.Annotations;
@@ -187,6 +188,7 @@ final class TableChanges {
    * @throws RequestException when this node's clock is wrong and the statement has no timestamp
    */
   private long droppedAtMicros(ParsedStatement.DropColumns drop) {
+    IrreversibleStep.DROP_COLUMN.reached();
     Long given = drop.timestampMicros();
     long micros = given == null ? cluster.nextTimestampMicros() : given;
     if (given == null && micros == QueryParameters.NO_TIMESTAMP) {

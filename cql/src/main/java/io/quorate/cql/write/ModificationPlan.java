@@ -11,6 +11,7 @@ import io.quorate.cql.where.ClusteringRestriction;
 import io.quorate.cql.where.ClusteringSlices;
 import io.quorate.cql.where.NamedRow;
 import io.quorate.cql.where.Restrictions;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ErrorCode;
@@ -392,6 +393,7 @@ public record ModificationPlan(
     if (marksRow) {
       int ttlSeconds = changes.ttlSeconds();
       if (ttlSeconds > 0) {
+        IrreversibleStep.EXPIRY_OF_A_WRITE.reached();
         writer.rowLiveness(timestampMicros, ttlSeconds, context.nowSeconds() + ttlSeconds);
       } else {
         writer.rowLiveness(timestampMicros);

@@ -34,6 +34,7 @@ public final class SimulatedHost {
   private int shardCount;
   private int incarnation;
   private boolean up;
+  private long crashedAtNanos;
   private long pausedUntilNanos;
   private long preemptedUntilNanos;
   private long clockOffsetMicros;
@@ -161,7 +162,8 @@ public final class SimulatedHost {
   private void powerLost() {
     up = false;
     messaging = null;
-    world.crashNanos.add(world.nowNanos());
+    crashedAtNanos = world.nowNanos();
+    world.crashNanos.add(crashedAtNanos);
     world.listening().values().removeIf(listening -> listening.host() == this);
   }
 
@@ -250,6 +252,11 @@ public final class SimulatedHost {
   /** Returns the end of the last pause that a thread has made in the middle of a task. */
   public long preemptedUntilNanos() {
     return preemptedUntilNanos;
+  }
+
+  /** Returns when the host has last lost power, or its process was killed; 0 if never. */
+  public long crashedAtNanos() {
+    return crashedAtNanos;
   }
 
   /** Returns the end of the last pause. */

@@ -136,6 +136,11 @@ public final class SimulatedWorld {
     watcher = looks;
   }
 
+  /** Returns the host whose task is running; null outside all hosts. */
+  public @Nullable SimulatedHost actingHost() {
+    return current == null ? null : current.host;
+  }
+
   /** Runs the next event. Returns false when there is none. */
   public boolean step() {
     EventQueue.Event event = queue.poll();

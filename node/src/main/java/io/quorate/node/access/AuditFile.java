@@ -9,6 +9,7 @@ import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.LogLimit;
+import io.quorate.environment.steps.IrreversibleStep;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -221,6 +222,7 @@ final class AuditFile {
   }
 
   private void rotate() throws IOException {
+    IrreversibleStep.OLDEST_AUDIT_FILE.reachedIf(() -> files.exists(withAge(FILES - 1)));
     for (int age = FILES - 1; age > 0; age--) {
       if (files.exists(withAge(age - 1))) {
         files.rename(withAge(age - 1), withAge(age));

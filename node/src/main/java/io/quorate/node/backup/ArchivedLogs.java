@@ -2,6 +2,7 @@ package io.quorate.node.backup;
 
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.ObjectStore;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.commitlog.ArchivePart;
 import io.quorate.sstable.commitlog.ArchivePart.Content;
 import io.quorate.sstable.commitlog.CommitLogArchive.Doubt;
@@ -235,6 +236,7 @@ public record ArchivedLogs(Exports folder) {
   void stepBack(UUID host, long epoch, long micros) throws IOException {
     folder.store().put(logOf(host) + "/" + STEPS + "/" + epoch + "-" + micros, new byte[0]);
     for (Part part : parts(host, micros + 1, Long.MAX_VALUE)) {
+      IrreversibleStep.SUPERSEDED_ARCHIVED_LOGS.reached();
       folder.store().unencrypted().put(key(part) + SUPERSEDED + epoch, new byte[0]);
     }
     // From here on the gap keeps the log from counting. A doubt could last for years.
@@ -289,6 +291,7 @@ public record ArchivedLogs(Exports folder) {
             Matcher name = NAME.matcher(entry.key());
             // The name of a mark begins with that of its part.
             if (name.lookingAt() && Long.parseLong(name.group(2)) < micros) {
+              IrreversibleStep.OLD_ARCHIVED_LOGS.reached();
               folder.store().delete(entry.key());
             }
           }

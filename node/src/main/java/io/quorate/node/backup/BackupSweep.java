@@ -3,6 +3,7 @@ package io.quorate.node.backup;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.MissingKeyException;
 import io.quorate.environment.ObjectStore;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
@@ -226,6 +227,7 @@ public final class BackupSweep {
       if (!decidesAllTables && !tableIds.contains(file.table())) {
         undecided.add(file);
       } else if (!used.contains(file.key())) {
+        IrreversibleStep.OBJECTS_OF_BACKUPS.reached();
         store.delete(file.key());
       }
     }

@@ -8,6 +8,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.Restore;
@@ -156,6 +157,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   private void drop(TableRemoval removal) {
     for (UUID id : removal.tableIds()) {
       if (known.table(id) == null) {
+        IrreversibleStep.DROP_TABLE.reached();
         engine.dropTable(id, logging("dropping", id, () -> dropping.remove(id)));
       } else {
         dropping.remove(id);

@@ -7,6 +7,7 @@ import io.quorate.coordinator.feed.FeedState;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.LogLimit;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
@@ -177,6 +178,7 @@ public final class FeedUpkeep implements NodeService {
   }
 
   private Procedure remove(long below) {
+    IrreversibleStep.FEED_ENTRIES.reached();
     StorageEngine engine = node.engine();
     return steps()
         // On a full disk the flush fails, and the removal makes room.

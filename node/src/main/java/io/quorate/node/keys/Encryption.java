@@ -7,6 +7,7 @@ import io.quorate.environment.MissingKeyException;
 import io.quorate.environment.encrypted.EncryptedFiles;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.encrypted.MasterKeys;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.node.keys.DataFiles.Area;
 import io.quorate.node.keys.DataFiles.Entry;
 import io.quorate.sstable.table.StorageTask;
@@ -172,6 +173,7 @@ public final class Encryption {
     if (!next.ids().contains(keys().currentId())) {
       throw new MissingKeyException(dataFiles.data(), keys().currentId(), next.source());
     }
+    IrreversibleStep.OLD_MASTER_KEY.reachedIf(() -> !next.ids().containsAll(keys().ids()));
     checkKeys(next);
     for (String id : keys().ids()) {
       if (ofBackups.contains(id) && !next.ids().contains(id)) {

@@ -4,6 +4,7 @@ import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.environment.Callback;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
@@ -142,6 +143,7 @@ public final class Cleanup implements NodeService {
   private Procedure cleanUp(TableMetadata table, List<TokenRange> tokens) {
     // The next pass finds out whether rows are left, for example in a memtable.
     clean.remove(table.keyspace());
+    IrreversibleStep.CLEANUP.reached();
     StorageEngine engine = node.engine();
     return node.catchUp()
         .await(node.ring()::whenDurable)

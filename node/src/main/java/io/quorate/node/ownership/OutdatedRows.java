@@ -7,6 +7,7 @@ import io.quorate.coordinator.paxos.Acceptor;
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.replica.GainGuard;
 import io.quorate.environment.Backoff;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Transition;
@@ -272,6 +273,7 @@ public final class OutdatedRows implements GainGuard {
     if (table == null) {
       return NOTHING;
     }
+    IrreversibleStep.REGAINED_RANGE.reached();
     long beforeMicros = oldBeforeMicros(now, table, tokens);
     return steps()
         .io(answer -> node.engine().maintenance().removeOld(tableId, tokens, beforeMicros, answer));

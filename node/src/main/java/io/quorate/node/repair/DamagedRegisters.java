@@ -6,6 +6,7 @@ import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.stream.RangeFetch;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
@@ -120,6 +121,7 @@ public final class DamagedRegisters implements NodeService {
     private final Set<String> damagedSources = new TreeSet<>();
 
     Procedure restore() {
+      IrreversibleStep.REGISTERS_BESIDE_DAMAGE.reached();
       StorageEngine engine = node.engine();
       return steps()
           .await(fetches.acceptor()::forgetRegisters)

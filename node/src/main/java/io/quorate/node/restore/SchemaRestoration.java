@@ -2,6 +2,7 @@ package io.quorate.node.restore;
 
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Randomness;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
@@ -131,6 +132,7 @@ final class SchemaRestoration {
     } else if (stage == Stage.ALTER) {
       for (TableMetadata table : existing) {
         if (cluster.truncatedAt(table) <= options.beginEpoch()) {
+          IrreversibleStep.RESTORE_WITH_REPLACE.reached();
           left.add(new Step(new MetadataChange.TruncateTable(table.id()), List.of()));
         }
       }

@@ -5,6 +5,7 @@ import io.quorate.environment.CheckedFile;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.commitlog.CommitLogFormat.Segment;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
@@ -249,6 +250,7 @@ public final class CommitLogArchive {
   private void deleteBefore(long segmentId) throws IOException {
     for (Segment segment : segmentsIn(directory)) {
       if (segment.id() < segmentId) {
+        IrreversibleStep.UNARCHIVED_SEGMENTS.reached();
         files.delete(segment.path());
       }
     }

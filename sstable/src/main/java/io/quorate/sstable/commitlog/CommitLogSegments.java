@@ -6,6 +6,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.commitlog.CommitLogFormat.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -306,6 +307,7 @@ final class CommitLogSegments {
    */
   private boolean deleteOrReuse(ClosedSegment segment) {
     Path path = segment.path();
+    IrreversibleStep.COMMIT_LOG_SEGMENT.reached();
     boolean isShared = segment.begun() && archive.keep(new Segment(segment.id(), path));
     try {
       if (!isShared && isReusable(segment)) {

@@ -1,5 +1,6 @@
 package io.quorate.sstable.maintenance;
 
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.compaction.CompactionStrategy;
 import io.quorate.sstable.file.SSTable;
@@ -90,6 +91,7 @@ final class OtherWindows implements PartitionCopy.Outside {
     if (!here.isNone()) {
       open(older, token, partition, cursors);
     }
+    IrreversibleStep.MERGE_OF_A_WINDOW.reachedIf(() -> !cursors.isEmpty());
     return cursors.isEmpty() && here.isNone() ? null : new OutsideRows(cursors, here);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.sstable.maintenance;
 
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.block.CompressionDictionary;
 import io.quorate.sstable.compaction.CompactionPlan;
 import io.quorate.sstable.compaction.CompactionSettings;
@@ -367,6 +368,10 @@ final class RewriteJob extends CompactionJob {
                 ? Long.MIN_VALUE
                 : purgeLimit.leastTimestampMicros(
                     token, leastTimestampMicros, others, here.beforeSeconds());
+        (table.settings().compaction().purgesByAge()
+                ? IrreversibleStep.PURGE_BY_AGE
+                : IrreversibleStep.PURGE)
+            .reachedIf(() -> below > Long.MIN_VALUE);
         return here.below(below);
       } catch (IOException e) {
         throw new UncheckedIOException(e); // a filter of another SSTable is unreadable
@@ -443,6 +448,12 @@ final class RewriteJob extends CompactionJob {
     long now = compaction.confirmedSeconds();
     boolean mayHaveExpired =
         part.stage.inputs().stream().anyMatch(input -> input.statistics().minLocalSeconds() <= now);
+    IrreversibleStep.EXPIRY_IN_COMPACTION.reachedIf(() ->
+        isMerge
+            && part.stage.inputs().stream()
+                .map(SSTable::statistics)
+                .anyMatch(
+                    each -> each.expiries().expiringBytes() > 0 && each.minLocalSeconds() <= now));
     return isMerge && mayHaveExpired ? now : RowMerger.NEVER_SECONDS;
   }
 
@@ -453,6 +464,7 @@ final class RewriteJob extends CompactionJob {
       subcompactions.clear();
       replaced.addAll(parts.remove().stage.replaced());
     }
+    IrreversibleStep.COMPACTED_SSTABLES.reached();
     // Later stages delete inputs with rows of this one, so none may follow if it had no effect.
     hasNextStage = replace(files, List.copyOf(replaced), written) && !parts.isEmpty();
     replaced.clear();

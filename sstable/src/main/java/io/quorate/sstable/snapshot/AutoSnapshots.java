@@ -8,6 +8,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.ObjectStore;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.Mutation;
@@ -730,6 +731,7 @@ public final class AutoSnapshots {
   /** Needs no sync: a start removes a snapshot that lacks any of its files. */
   private void remove(Kept one, String why) throws IOException {
     String name = one.summary().name();
+    IrreversibleStep.AUTO_SNAPSHOT.reached();
     delete(List.of(name + SUFFIX));
     delete(one.links());
     kept.remove(name);

@@ -9,6 +9,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Pacer;
 import io.quorate.environment.Timer;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
@@ -633,6 +634,7 @@ public final class Snapshots {
           if (!files.list(directory).contains(name)) {
             throw new IOException("there is no snapshot " + name);
           }
+          IrreversibleStep.SNAPSHOT_BY_COMMAND.reached();
           remove(name);
           return name;
         });
@@ -704,6 +706,7 @@ public final class Snapshots {
             .filter(each -> each.series().equals(made.series()) && !each.name().equals(made.name()))
             .toList();
     for (SnapshotManifest old : others.subList(0, Math.max(0, others.size() + 1 - keep))) {
+      IrreversibleStep.SNAPSHOT_OF_A_SERIES.reached();
       remove(old.name());
     }
   }
@@ -726,6 +729,7 @@ public final class Snapshots {
           continue;
         }
         if (manifest.expiresMillis() <= confirmed) {
+          IrreversibleStep.EXPIRED_SNAPSHOT.reached();
           remove(manifest.name());
         } else {
           // If only this clock says that it has expired, ask again: soon, if it has only just.

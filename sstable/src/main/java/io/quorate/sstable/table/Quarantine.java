@@ -2,6 +2,7 @@ package io.quorate.sstable.table;
 
 import io.quorate.environment.CheckedFile;
 import io.quorate.environment.FileSystem;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.commitlog.CommitLogReplay;
 import io.quorate.sstable.file.SSTable;
@@ -153,6 +154,7 @@ public final class Quarantine {
 
   /** Deletes a file of writes that no manifest lists. */
   public void deleteWrites(Table table, long number) throws IOException {
+    IrreversibleStep.QUARANTINED_WRITES.reached();
     writes.remove(number);
     files.delete(pathOfWrites(table, number));
     files.syncDirectory(directory); // otherwise a power loss leaves a file that nothing deletes
