@@ -248,6 +248,23 @@ class OnlyCopiesTest {
             .contains(nodeOf(story.last).hostId());
   }
 
+  /** The holder begins its replay with old metadata, and learns the horizon from a refusal. */
+  @Test
+  @Tag("soak")
+  void aReplayThatIsPlannedAgainBringsNoDeletedRowBack() {
+    begin(5, "", cluster -> cluster.setHintGrace(4_000));
+    String both = insertion(keys.getFirst()) + "; " + insertion(keys.getLast());
+    story.last.kill();
+    story.ask(holder, QueryParameters.of(ALL), "BEGIN BATCH " + both + "; APPLY BATCH");
+    holder.kill();
+    story.start(story.last);
+    story.runFor(60); // the other copy of the batch is replayed
+    deleteARowAndPurge();
+    story.start(holder);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(1);
+  }
+
   @Test
   @Tag("soak")
   void afterTheGracePeriodTheWritesAreGivenUpWithAnAlert() {

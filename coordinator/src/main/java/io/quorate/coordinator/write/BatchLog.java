@@ -20,6 +20,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.Shard;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
@@ -339,6 +340,7 @@ public final class BatchLog {
           nowNanos() + timeoutNanos,
           () -> {
             if (!isForUndo(entry)) {
+              IrreversibleStep.LATE_WRITE.reached();
               removeHere(entry.removal());
             }
           },
@@ -371,6 +373,7 @@ public final class BatchLog {
       }
       deferred.remove(removal.id());
     }
+    IrreversibleStep.BATCH_LOG_ENTRY.reached();
     erase(removal, () -> {});
   }
 
@@ -461,6 +464,13 @@ public final class BatchLog {
           TableMetadata table = metadata.table(mutation.tableId());
           if (table == null || epoch < metadata.truncatedAt(table)) {
             planned.succeeded(Done.DONE); // the table was dropped or truncated meanwhile
+            return;
+          }
+          // A new plan passes the new fence, so it must also respect the new horizon.
+          if (WriteCopies.fate(metadata, table, mutation, epoch, true, replicas.clock())
+              != Fate.APPLY) {
+            planned.failed(
+                RequestFailure.metadataRefused("the purge horizon has passed the batch"));
             return;
           }
           new WriteCoordination(
@@ -866,6 +876,7 @@ public final class BatchLog {
         }
         case KEEP -> keep();
         case DROP, GIVE_UP -> {
+          IrreversibleStep.PART_OF_AN_OLD_BATCH.reached();
           TableMetadata table = ring.metadata().table(mutation.tableId());
           if (table != null && !progress.isComplete) {
             onlyCopies.giveUp(table);
