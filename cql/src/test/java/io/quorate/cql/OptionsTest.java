@@ -134,13 +134,13 @@ class OptionsTest {
         .extracting(column -> column.name())
         .containsExactly("keyspace_name", "commitlog_sync", "durable_writes", "replication");
     assertNamed(warnings("ALTER KEYSPACE ks WITH commitlog_sync = 'batch'"), "");
-    assertNamed(warnings("ALTER KEYSPACE ks WITH durable_writes = false"), "");
+    assertNamed(warnings("ALTER KEYSPACE ks WITH durable_writes = false"), "durable_writes");
     assertThat(cql.error("ALTER KEYSPACE ks WITH commitlog_sync = 'group'"))
         .contains("durable_writes = true");
     assertNamed(
         warnings(
             "CREATE KEYSPACE k2 WITH replication = {'class': 'SimpleStrategy'} AND durable_writes = false AND commitlog_sync = 'group'"),
-        "commitlog_sync");
+        "durable_writes commitlog_sync");
     assertNamed(
         warnings("ALTER KEYSPACE system_auth WITH replication = {'class': 'SimpleStrategy'}"),
         "replication");

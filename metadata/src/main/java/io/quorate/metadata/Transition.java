@@ -56,6 +56,10 @@ public record Transition(
     SortedSet<UUID> awaited,
     SortedSet<UUID> receivers,
     SortedSet<UUID> absent) {
+  /** The warning of each removal and replacement. No live node can tell if such writes exist. */
+  public static final String LOST_WITH_THE_DEAD =
+      "writes that only a dead node has are given up: those at ONE or ANY, and those whose other"
+          + " copies are in damaged files";
 
   /** The number of nodes that a description names. */
   private static final int NAMED_NODES = 3;

@@ -77,6 +77,7 @@ class DamagedReplicasTest {
   void oneUndamagedReplicaIsEnough() throws IOException {
     writeOneRow();
     assertThat(refillsAfterDamageOf(cluster.hosts().subList(0, 2)))
+        .anyMatch(refill -> refill.outcome().contains("only the damaged replicas had may be lost"))
         .extracting(StorageTask::state)
         .containsExactly(StorageTask.State.DONE, StorageTask.State.DONE);
     assertThat(rows.stored(1).values()).containsExactly(7L, 7L, 7L);

@@ -175,7 +175,9 @@ class HalfAliveTest {
         .isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
     assertThat(story.world.nowNanos() - beginNanos).isLessThan(TimeUnit.MILLISECONDS.toNanos(100));
     cluster.mayFail(victim);
-    assertThat(admin(via(), "removenode?node=" + hostId)).doesNotContain("error");
+    assertThat(admin(via(), "removenode?node=" + hostId))
+        .doesNotContain("error")
+        .contains("writes that only a dead node has are given up");
     story.await(() -> cluster.metadata().isRemoved(hostId));
     story.await(() -> !cluster.serves(victim));
   }

@@ -92,6 +92,13 @@ final class KeyspaceChanges {
 
   private static void warnOfSync(
       KeyspaceOptions options, boolean isDurable, OptionWarnings warnings) {
+    if (Boolean.FALSE.equals(options.durableWrites())) {
+      warnings.add(
+          "durable_writes",
+          "is false, so a crash loses a node's writes since its last"
+              + " flush. An acknowledged write can be lost if that hits several of its replicas,"
+              + " or one while ownership changes");
+    }
     if (!isDurable
         && options.commitLogSync() != null
         && options.commitLogSync() != SyncMode.DEFAULT) {

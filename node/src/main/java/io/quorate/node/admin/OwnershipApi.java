@@ -408,6 +408,9 @@ final class OwnershipApi {
           if (begin.kind() != Transition.Kind.MOVE) {
             warnings.addAll(feeds.warningsOfRemoval(begin.nodes().size()));
           }
+          if (!begin.dead().isEmpty()) {
+            warnings.add(Transition.LOST_WITH_THE_DEAD);
+          }
           return new Begun(
               transition(), begun == null ? null : describe(metadata, begun, null), warnings, null);
         },

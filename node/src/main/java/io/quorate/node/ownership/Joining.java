@@ -423,7 +423,8 @@ public final class Joining {
     }
     NodeInfo replaced = newcomer.replaced() == null ? null : metadata.node(newcomer.replaced());
     if (replaced != null) {
-      return "takes the place of " + replaced.internode() + ": fetching its rows";
+      return "takes the place of %s: fetching its rows. Note that %s"
+          .formatted(replaced.internode(), Transition.LOST_WITH_THE_DEAD);
     }
     boolean hasListened = core.clock().nanos() - begunNanos >= HEAR_NANOS;
     return metadata.nodes().stream()

@@ -8,6 +8,7 @@ import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
@@ -308,6 +309,7 @@ public final class DamagedRows implements NodeService {
     }
 
     private Procedure removeOld(List<TokenRange> tokens, long beforeMicros) {
+      IrreversibleStep.ROWS_BESIDE_DAMAGE.reached();
       return steps()
           .io(answer ->
               node.engine().maintenance().removeOld(table.id(), tokens, beforeMicros, answer));
@@ -353,11 +355,16 @@ public final class DamagedRows implements NodeService {
               .map(piece -> piece.tokens.first() + " to " + piece.tokens.last())
               .toList();
       if (doubtful.isEmpty()) {
-        log.info("the damaged rows of {} have been fetched from other replicas", table);
         int ranges = pieces.size();
-        task.end(
-            StorageTask.State.DONE,
-            ranges == 1 ? "1 token range was restored" : ranges + " token ranges were restored");
+        String restored =
+            ranges == 1 ? "1 token range was restored" : ranges + " token ranges were restored";
+        String caveat =
+            incomplete.isEmpty()
+                ? "writes at ONE that only this node had may be lost"
+                : "another replica had damaged SSTables too, so writes that only the damaged"
+                    + " replicas had may be lost";
+        log.warn("the damaged rows of {} have been fetched from other replicas; {}", table, caveat);
+        task.end(StorageTask.State.DONE, restored + "; " + caveat);
       } else {
         String loss =
             "all replicas had damaged SSTables, so rows may be lost. Compare these tokens with a"
