@@ -15,6 +15,9 @@ interface Actor {
   /** Starts the clients. */
   void begin(Simulation run);
 
+  /** Runs the world through events of its own. The other clients and the faults go on. */
+  default void lead(Simulation run) {}
+
   /** Waits for the jobs that must end while the clients work. The faults are over. */
   default void awaitJobs(Simulation run) {}
 

@@ -23,7 +23,8 @@ final class Combinations {
           Fault.MOVES,
           Fault.CHURN,
           Fault.REPLICATION_CHANGES,
-          Fault.HALF_ALIVE);
+          Fault.HALF_ALIVE,
+          Fault.EPISODES);
   private static final List<Ingredient> OUTAGES =
       List.of(
           Fault.POWER_LOSSES,
@@ -37,70 +38,108 @@ final class Combinations {
    *
    * @param given the rule holds only in runs that have all of these
    */
-  private record Rule(
+  record Rule(
       String reason, List<Ingredient> some, List<Ingredient> others, List<Ingredient> given) {
     Rule(String reason, List<Ingredient> some, List<Ingredient> others) {
       this(reason, some, others, List.of());
     }
   }
 
-  private static final List<Rule> RULES =
+  /**
+   * A limit of the promises. It may exclude a combination only if users are told of it twice.
+   *
+   * @param page the place in {@code docs} that describes the limit
+   * @param notice the refusal or the warning that a user gets
+   */
+  record Limit(String page, String notice, Rule rule) {}
+
+  static final List<Limit> LIMITS_OF_THE_PROMISES =
       List.of(
-          // Limits of the promises
+          new Limit(
+              "guide/nodes.md#remove-a-dead-node",
+              "removenode and a replacement warn of it",
+              new Rule(
+                  "a damaged file and a lost disk may have had the only two copies of a write",
+                  DAMAGE,
+                  LOST_NODES)),
+          new Limit(
+              "guide/troubleshoot.md#a-file-is-damaged",
+              "reads of these rows are refused, and the refill fails",
+              new Rule(
+                  "the only replica of a row cannot restore its damaged file",
+                  DAMAGE,
+                  List.of(Setting.ONE_REPLICA, Fault.REPLICATION_CHANGES))),
+          new Limit(
+              "guide/troubleshoot.md#a-file-is-damaged",
+              "the refill warns of it",
+              new Rule(
+                  "two damaged files may have had the only copies of a write",
+                  List.of(Setting.DOUBLE_DAMAGE),
+                  both(
+                      OUTAGES,
+                      List.of(
+                          Fault.CUTS,
+                          Fault.HALF_DEAD_CONNECTIONS,
+                          Fault.MISSED_WRITES,
+                          Fault.BARE_QUORUMS,
+                          Fault.LOST_DISTANT_WRITES,
+                          Fault.LOSSY_LINKS,
+                          Fault.UNRELIABLE_LINKS,
+                          Fault.PAXOS_MESSAGES,
+                          Fault.PAXOS_GAPS,
+                          Fault.LONG_PAUSES,
+                          Fault.OPERATOR,
+                          Setting.NO_HINTS,
+                          Setting.TWO_REPLICAS)))),
+          new Limit(
+              "guide/consistency.md#what-a-level-does-not-give-you",
+              "removenode, a replacement and the refill warn of it",
+              new Rule(
+                  "a write at ONE is lost with its only copy",
+                  List.of(Workload.CAUSAL_READS),
+                  both(LOST_NODES, List.of(Fault.DAMAGED_ROWS)))),
+          new Limit(
+              "cql/schema.md#create-keyspace",
+              "CREATE and ALTER KEYSPACE warn of it",
+              new Rule(
+                  "without a commit log, a write survives only the failure of one of its replicas at a time",
+                  List.of(Setting.NO_COMMIT_LOG),
+                  both(both(OUTAGES, List.of(Fault.OPERATOR, Fault.MEMBERS)), FEW_REPLICAS))),
+          new Limit(
+              "cql/schema.md#create-keyspace",
+              "CREATE and ALTER KEYSPACE warn of it",
+              new Rule(
+                  "without a commit log, a restart and a move may each drop a copy of a write",
+                  List.of(Fault.RESTARTS, Fault.ABSENCES),
+                  OWNERSHIP,
+                  List.of(Setting.NO_COMMIT_LOG))),
+          new Limit(
+              "guide/nodes.md#change-the-cluster-while-a-node-is-down",
+              "requests are refused as unavailable, and changes name the node that they need",
+              new Rule(
+                  "while a node is dead, requests lack a quorum and changes wait for the node",
+                  List.of(Fault.FINAL_DEATH),
+                  both(
+                      both(FEW_REPLICAS, DAMAGE),
+                      both(OWNERSHIP, List.of(Workload.SCHEMA_CHANGES))))),
+          new Limit(
+              "guide/nodes.md#change-the-cluster-while-a-node-is-down",
+              "changes are refused, and name the node that they need",
+              new Rule(
+                  "a node that cannot store counts as dead, so the other replicas must be a quorum",
+                  List.of(Fault.HALF_ALIVE),
+                  both(FEW_REPLICAS, List.of(Workload.SCHEMA_CHANGES)))));
+
+  private static final List<Rule> LIMITS_OF_THE_SIMULATION =
+      List.of(
           new Rule(
-              "a damaged file and a lost disk may have had the only two copies of a write",
-              DAMAGE,
-              LOST_NODES),
-          new Rule(
-              "a damaged file is restored from a quorum of other replicas", DAMAGE, FEW_REPLICAS),
-          new Rule(
-              "two damaged files may have had the only copies of a write that the third replica missed",
-              List.of(Setting.DOUBLE_DAMAGE),
-              both(
-                  OUTAGES,
-                  List.of(
-                      Fault.CUTS,
-                      Fault.HALF_DEAD_CONNECTIONS,
-                      Fault.MISSED_WRITES,
-                      Fault.BARE_QUORUMS,
-                      Fault.LOST_DISTANT_WRITES,
-                      Fault.LOSSY_LINKS,
-                      Fault.UNRELIABLE_LINKS,
-                      Fault.PAXOS_MESSAGES,
-                      Fault.PAXOS_GAPS,
-                      Fault.LONG_PAUSES,
-                      Fault.OPERATOR,
-                      Setting.NO_HINTS))),
-          new Rule(
-              "a write at ONE is lost with its only copy",
-              List.of(Workload.CAUSAL_READS),
-              both(LOST_NODES, List.of(Fault.DAMAGED_ROWS))),
-          new Rule(
-              "without a commit log, a write survives only the failure of one of its replicas at a time",
-              List.of(Setting.NO_COMMIT_LOG),
-              both(both(OUTAGES, List.of(Fault.OPERATOR, Fault.MEMBERS)), FEW_REPLICAS)),
-          new Rule(
-              "without a commit log, a restart and a move may each drop a copy of a write",
-              List.of(Fault.RESTARTS, Fault.ABSENCES),
-              OWNERSHIP,
-              List.of(Setting.NO_COMMIT_LOG)),
-          new Rule(
-              "an ordinary DELETE wins against a transaction only if its timestamp is greater",
-              List.of(Workload.DELETED_PAIRS),
-              List.of(Fault.CLOCK_JUMPS, Fault.CLOCK_STEPS, Fault.SKEWED_CLOCKS)),
-          new Rule(
-              "requests may fail if there is any fault",
+              "the checker of contention demands that no request fails",
               List.of(Setting.CONTENTION),
               List.<Ingredient>of(Fault.values())),
           new Rule(
-              "while a node is dead, requests lack a quorum and changes wait for the node",
-              List.of(Fault.FINAL_DEATH),
-              both(both(FEW_REPLICAS, DAMAGE), both(OWNERSHIP, List.of(Workload.SCHEMA_CHANGES)))),
-          new Rule(
-              "a node that cannot store counts as dead, so the other replicas must be a quorum",
-              List.of(Fault.HALF_ALIVE),
-              both(FEW_REPLICAS, List.of(Workload.SCHEMA_CHANGES))),
-          // Limits of the simulation
+              "episodes change the owners and stop nodes by themselves, and wait for all nodes",
+              List.of(Fault.EPISODES),
+              both(both(OWNERSHIP, OUTAGES), both(LOST_NODES, DAMAGE))),
           new Rule(
               "only the checkers of the bank and of lists allow for clocks that are a minute wrong",
               List.of(Fault.CLOCK_EXCURSIONS),
@@ -141,6 +180,11 @@ final class Combinations {
           alternatives(Setting.YOUNG_MEMTABLES, Setting.OLD_MEMTABLES),
           alternatives(Fault.LOSSY_LINKS, Fault.UNRELIABLE_LINKS));
 
+  private static final List<Rule> RULES =
+      Stream.concat(
+              LIMITS_OF_THE_PROMISES.stream().map(Limit::rule), LIMITS_OF_THE_SIMULATION.stream())
+          .toList();
+
   private Combinations() {}
 
   /** Returns the ingredients without which an ingredient has no effect, or cannot be checked. */
@@ -152,6 +196,7 @@ final class Combinations {
       case Workload.BULK -> List.of(Setting.NARROW_DISKS, Setting.BUSY_HEALING);
       case Workload.RESTORES -> List.of(Workload.BANK);
       case Fault.HALF_ALIVE -> List.of(Setting.ROUNDS, Setting.IMPATIENT_CHANGES);
+      case Fault.EPISODES -> List.of(Workload.AGING_ROWS, Setting.CHEAP_ROUNDS);
       case Fault.BACKLOG -> List.of(Workload.STATEMENTS);
       case Fault.LOST_DISKS -> List.of(Fault.OPERATOR);
       case Fault.STORE_FAILURES -> List.of(Workload.BACKUPS);

@@ -126,7 +126,9 @@ public enum Fault implements Ingredient {
   /** The compaction of one node falls behind the large values of {@link Workload#STATEMENTS}. */
   BACKLOG,
   /** The disk of one node hangs or has no free byte, and outlasts all other faults. */
-  HALF_ALIVE;
+  HALF_ALIVE,
+  /** The episodes of a {@link LongLife}. Each strike begins when the one before it has ended. */
+  EPISODES;
 
   private final int meanPauseMillis;
   private final boolean dependsOnCalm;

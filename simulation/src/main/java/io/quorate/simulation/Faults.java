@@ -7,6 +7,7 @@ import io.quorate.simulation.cluster.SnapshotImports;
 import io.quorate.simulation.model.RandomQuery;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -21,7 +22,7 @@ final class Faults {
   final StorageFaults disks;
   final SnapshotImports imports;
   final HalfAliveNode halfAlive;
-  private final OwnershipFaults ownership;
+  final OwnershipFaults ownership;
   private final AddressFaults addresses;
   private final Simulation run;
   private final List<String> strikes = new ArrayList<>();
@@ -67,8 +68,8 @@ final class Faults {
     if (run.has(Fault.MEMBERS)) {
       operator.beginOnRequest();
     }
-    run.recipe
-        .all(Fault.class)
+    run.recipe.all(Fault.class).stream()
+        .filter(fault -> fault != Fault.EPISODES)
         .forEach(fault -> schedule(fault, 1, run.stream("times of " + fault)));
   }
 
@@ -82,11 +83,16 @@ final class Faults {
           if (meanMillis > 0) {
             schedule(fault, number + 1, times);
           }
-          if (run.recipe.selection().contains(name)) {
-            strikes.add(name);
-            strike(fault, run.stream(name));
-          }
+          strikeIfSelected(name, random -> strike(fault, random));
         });
+  }
+
+  /** Runs a strike with its own random numbers, unless the recipe leaves it out. */
+  void strikeIfSelected(String name, Consumer<Randomness> strike) {
+    if (run.recipe.selection().contains(name)) {
+      strikes.add(name);
+      strike.accept(run.stream(name));
+    }
   }
 
   private void strike(Fault fault, Randomness random) {
@@ -152,6 +158,7 @@ final class Faults {
       case HALF_DEAD_CONNECTIONS -> addresses.forgetConnections(victim, random);
       case BACKLOG -> disks.pileUpFiles(victim);
       case HALF_ALIVE -> halfAlive.plan(random);
+      case EPISODES -> throw new IllegalArgumentException("episodes have no times of their own");
     }
   }
 

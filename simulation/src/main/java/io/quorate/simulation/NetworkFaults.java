@@ -73,7 +73,7 @@ final class NetworkFaults {
 
   void heal() {
     rules.clear();
-    missedWrites = sent -> false;
+    endMissedWrites();
     bareQuorums = sent -> false;
     fetches.stall(0);
     run.world.links().unreliable(0, 0, 0);
@@ -172,6 +172,10 @@ final class NetworkFaults {
             (MessageTap.isMutation(sent.bytes) || MessageTap.isHint(sent.bytes))
                 && sent.toHost.equals(victim.name())
                 && random.nextInt(4) > 0;
+  }
+
+  void endMissedWrites() {
+    missedWrites = sent -> false;
   }
 
   /** Keeps the readings of other clocks from a node for some time. */

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 final class PairedRows implements Actor {
   static final String SCHEMA = "CREATE TABLE IF NOT EXISTS lists.pairs (k int PRIMARY KEY, v int)";
 
-  /** More than the clocks differ, so that the DELETE has a greater timestamp than the row. */
+  /** The cluster clock follows a jump within this time, so the DELETE is the later write (K2b). */
   private static final long DELETE_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
   private static final String READ =
@@ -100,7 +100,7 @@ final class PairedRows implements Actor {
         });
   }
 
-  /** Inserts a new pair, and deletes one of its rows. No clock may jump in the same run. */
+  /** Inserts a new pair, and deletes one of its rows. */
   void insertAndDelete(Runnable then) {
     int key = ++lastValue;
     Consumer<Response> noteDeletion =

@@ -38,6 +38,8 @@ public enum Scenario {
   LASTING,
   /** All kinds of statements meet faults that last, and leave enough replicas for most levels. */
   AVAILABILITY,
+  /** One cluster lives through many repair rounds, and through a random sequence of episodes. */
+  LONG_LIFE,
   /**
    * A random subset of all workloads, faults and settings (Groce et al., Swarm Testing, 2012). With
    * all of them at once, the repair of one fault would often hide that another was overlooked.
@@ -61,6 +63,10 @@ public enum Scenario {
   /** The swarm does not draw these. */
   static final List<Ingredient> OF_AVAILABILITY =
       List.of(Workload.STATEMENTS, Fault.LONG_CUTS, Fault.SILENT_RAFT, Fault.BACKLOG);
+
+  /** The swarm does not draw these either. */
+  static final List<Ingredient> OF_LONG_LIFE =
+      List.of(Workload.AGING_ROWS, Fault.EPISODES, Setting.CHEAP_ROUNDS);
 
   /** These have a chance of their own. */
   static final List<Ingredient> OF_ADDRESSES =
@@ -115,6 +121,13 @@ public enum Scenario {
               .percent(15, Setting.ROUNDS, Workload.SCHEMA_CHANGES, Setting.CHANGING_SHARDS)
               .recipe(10, Math.min(1, draw.below(3)), 1 << draw.below(3));
       case AVAILABILITY -> withAddressFaults(availability(draw), 15);
+      case LONG_LIFE ->
+          draw.add(Fault.EPISODES, Setting.IMPATIENT_CHANGES)
+              .percent(25, Setting.ONE_REPLICA, Setting.TWO_REPLICAS, Setting.SHORT_HINTS)
+              .percent(40, Setting.OLD_MEMTABLES, Setting.NETWORK_TOPOLOGY, Setting.NO_READ_REPAIR)
+              .percent(15, Setting.CHANGING_SHARDS, Setting.METADATA_SNAPSHOTS, Setting.ENCRYPTION)
+              .percent(15, Fault.LATE_COPIES, Fault.SLOW_LINKS, Fault.PAUSES)
+              .recipe(1, draw.below(3) / 2, 4);
       case SWARM -> withHalfAliveNode(withAddressFaults(swarm(draw), 25));
     };
   }
@@ -357,7 +370,7 @@ public enum Scenario {
   private static Ingredient[] withoutSizes(Ingredient[] all) {
     return Stream.of(all)
         .filter(each -> !Setting.SIZES.contains(each) && !OF_AVAILABILITY.contains(each))
-        .filter(each -> !OF_ADDRESSES.contains(each))
+        .filter(each -> !OF_ADDRESSES.contains(each) && !OF_LONG_LIFE.contains(each))
         .toArray(Ingredient[]::new);
   }
 

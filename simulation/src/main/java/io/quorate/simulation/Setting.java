@@ -5,6 +5,7 @@ import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.node.config.VoterPolicy;
+import io.quorate.simulation.cluster.Chores;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.row.RowSizes;
@@ -53,6 +54,8 @@ public enum Setting implements Ingredient {
   ROUNDS,
   /** A repair round every second. */
   FAST_ROUNDS,
+  /** A repair round every 2 s, and three tokens a node. So a life of many rounds is cheap. */
+  CHEAP_ROUNDS,
   /** Hints are kept for a downtime of 4 s. */
   SHORT_HINTS,
   NO_HINTS,
@@ -120,7 +123,6 @@ public enum Setting implements Ingredient {
 
   static final String REMOTE = "remote";
   static final String THIRD = "third";
-  private static final Path KEYS = Path.of("/keys");
 
   /** Configures a cluster whose nodes have not started. */
   void applyTo(SimulatedCluster cluster, Recipe recipe, Randomness random) {
@@ -146,6 +148,10 @@ public enum Setting implements Ingredient {
       case LOG_ARCHIVE -> cluster.setArchiveInterval(1_000);
       case ROUNDS -> cluster.setRepairInterval(6_000);
       case FAST_ROUNDS -> cluster.setRepairInterval(1_000);
+      case CHEAP_ROUNDS -> {
+        cluster.setRepairInterval(2_000);
+        cluster.setTokensPerNode(3);
+      }
       case SHORT_HINTS, NO_HINTS -> {
         cluster.setHintWindow(this == SHORT_HINTS ? 4_000 : 1);
         cluster.setHintGrace(this == SHORT_HINTS ? 4_000 : 0);
@@ -182,12 +188,12 @@ public enum Setting implements Ingredient {
   }
 
   private static void encrypt(SimulatedCluster cluster, byte[] key) {
-    cluster.setEncryptionKeys(new KeySource.InFile(KEYS));
+    cluster.setEncryptionKeys(new KeySource.InFile(Chores.KEYS));
     cluster.beforeStart(host -> {
       try {
-        if (!host.disk().exists(KEYS)) {
+        if (!host.disk().exists(Chores.KEYS)) {
           host.disk().createDirectories(Path.of("/"));
-          host.disk().replace(KEYS, key);
+          host.disk().replace(Chores.KEYS, key);
         }
       } catch (IOException e) {
         throw new UncheckedIOException(e);

@@ -4,10 +4,12 @@ import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.environment.simulated.SimulatedWorld.SimulationFailure;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.availability.AvailabilityChecker;
 import io.quorate.simulation.cluster.BatchCopies;
 import io.quorate.simulation.cluster.MetadataChecker;
+import io.quorate.simulation.cluster.ReachedSteps;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.Story;
@@ -46,6 +48,7 @@ public final class Simulation {
   private final MetadataChecker metadataChecker;
   private final AvailabilityChecker availability;
   final Liveness liveness;
+  private final ReachedSteps steps;
   private final List<Actor> actors = new ArrayList<>();
   private Consumer<SimulatedHost> watchers = host -> {};
   private boolean isWorking = true;
@@ -75,6 +78,7 @@ public final class Simulation {
     faults = new Faults(this);
     batchCopies = new BatchCopies(cluster);
     liveness = new Liveness(this);
+    steps = new ReachedSteps(cluster);
     availability =
         new AvailabilityChecker(
             cluster,
@@ -101,24 +105,28 @@ public final class Simulation {
   static Verdict run(Recipe recipe, Consumer<SimulatedCluster> prepare, Actor... further) {
     Simulation run = new Simulation(recipe);
     run.actors.addAll(List.of(further));
+    IrreversibleStep.watch(run.steps::reached, () -> run.runToEnd(prepare));
+    return run.verdict();
+  }
+
+  private void runToEnd(Consumer<SimulatedCluster> prepare) {
     try {
-      run.start(prepare);
-      run.disturb();
-      if (run.story.violations().isEmpty()) {
-        run.heal();
-        run.check();
+      start(prepare);
+      disturb();
+      if (story.violations().isEmpty()) {
+        heal();
+        check();
       }
     } catch (Stuck e) {
-      run.story.violate(String.valueOf(e.getMessage()));
+      story.violate(String.valueOf(e.getMessage()));
     } catch (SimulationFailure e) {
       if (e.getCause() instanceof OutOfMemoryError full) {
         throw full;
       }
-      run.story.violate(Objects.requireNonNull(e.getCause()));
+      story.violate(Objects.requireNonNull(e.getCause()));
     } catch (IOException | RuntimeException | AssertionError | StackOverflowError e) {
-      run.story.violate(e);
+      story.violate(e);
     }
-    return run.verdict();
   }
 
   private void start(Consumer<SimulatedCluster> prepare) {
@@ -157,6 +165,7 @@ public final class Simulation {
     afterEachStep(availability::afterStep);
     actors.forEach(actor -> actor.begin(this));
     faults.begin();
+    actors.forEach(actor -> actor.lead(this));
     for (int second = 0; second < recipe.seconds() && story.violations().isEmpty(); second++) {
       runSeconds(1);
     }
@@ -229,6 +238,7 @@ public final class Simulation {
         recipe,
         story.violations(),
         story.counts(),
+        steps.counts(),
         faults.strikes(),
         world.traceHash(),
         story.lines(),

@@ -81,7 +81,9 @@ public enum Workload implements Ingredient {
    */
   BULK(Map.of("bulk_writes", 300, "bulk_reads", 100)),
   /** All kinds of statements, at all levels, on tables with random options. */
-  STATEMENTS(Map.of("statements", 100, AvailabilityChecker.JUDGED, 100));
+  STATEMENTS(Map.of("statements", 100, AvailabilityChecker.JUDGED, 100)),
+  /** Rows are written and deleted at all levels, and left alone through many episodes. */
+  AGING_ROWS(Map.of("aging_writes", 30, "aging_deletes", 10));
 
   private final SortedMap<String, Integer> leastCounts;
 
@@ -121,6 +123,7 @@ public enum Workload implements Ingredient {
       case FUTURE_TIMESTAMPS -> new FutureTimestamps(run.clients, run.world.random());
       case CHANGES -> new FeedClients(run);
       case UNDO -> new UndoClients(run);
+      case AGING_ROWS -> new LongLife(run);
       case STATEMENTS ->
           new StatementClients(new AllStatements(run.cluster, run.stream("statements")));
       case BULK -> new BulkClients(run);

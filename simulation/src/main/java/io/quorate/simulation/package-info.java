@@ -37,6 +37,7 @@
  *       BankClients}, {@code PairedRows} and {@code TwinQueues}. {@code AppendHistory} checks
  *       strict serializability.
  *   <li>{@code UndoClients} write beside a mistaken TRUNCATE or DROP, and undo it.
+ *   <li>{@code LongLife} leads a cluster through episodes, while clients write {@code AgingRows}.
  *   <li>{@code FeedClients} write three tables, and each {@code FeedConsumer} follows a {@code
  *       FeedTable}. {@code CellVersions} checks what it receives.
  *   <li>{@code BackupClients} and {@code BankRestores} check backups, with {@code SimulatedBackups}

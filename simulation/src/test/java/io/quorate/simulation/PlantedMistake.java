@@ -78,6 +78,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             RegionMistakes.ALL,
             FeedMistakes.ALL,
             UndoMistakes.ALL,
+            LongLifeTest.mistakes(),
             AvailabilityMistakes.ALL,
             ExcusesTest.mistakes(),
             RareViolationsTest.mistakes(),

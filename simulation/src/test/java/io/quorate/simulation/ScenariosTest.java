@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Execution(ExecutionMode.CONCURRENT)
 class ScenariosTest {
   private static final String LONG =
-      "CHANGING|DELETES|QUERIES|VIEWS|SEARCHES|WRITERS|BACKUPS|UNDO|SLOW_WORLD|LASTING|SWARM";
+      "CHANGING|DELETES|QUERIES|VIEWS|SEARCHES|WRITERS|BACKUPS|UNDO|SLOW_WORLD|LASTING|LONG_LIFE|SWARM";
 
   @ParameterizedTest
   @EnumSource(names = LONG, mode = EnumSource.Mode.MATCH_ALL)

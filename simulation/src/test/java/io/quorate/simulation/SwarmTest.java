@@ -22,7 +22,9 @@ class SwarmTest {
   @Tag("soak")
   void allWorkloadsMeetInOneRunThatRepeatsItsTrace() {
     Recipe recipe =
-        recipe(Fault.POWER_LOSSES, Fault.ONE_JOIN, Setting.LOG_ARCHIVE).with(Workload.values());
+        recipe(Fault.POWER_LOSSES, Fault.ONE_JOIN, Setting.LOG_ARCHIVE)
+            .with(Workload.values())
+            .without(Workload.AGING_ROWS);
     Verdict verdict = Simulation.run(recipe);
 
     assertThat(verdict.violations()).isEmpty();
@@ -44,6 +46,7 @@ class SwarmTest {
     assertThat(Ingredient.all())
         .filteredOn(each -> !(each instanceof NegativeControl))
         .filteredOn(each -> !Scenario.OF_AVAILABILITY.contains(each))
+        .filteredOn(each -> !Scenario.OF_LONG_LIFE.contains(each))
         .filteredOn(each -> recipes.stream().noneMatch(recipe -> recipe.has(each)))
         .containsExactly(Fault.CLOCK_HOURS_AHEAD, Setting.CONTENTION);
     List<Ingredient> together =

@@ -74,6 +74,9 @@ public final class FollowedRows {
         "UPDATE followed.t USING TTL %d SET v%d = %d WHERE k = %3$d"
             .formatted(LivingValues.TTL_SECONDS, newestColumn, key),
         () -> acknowledged.add(key));
+    if (key % 4 == 0) { // such a row is never due, and a page may report it as deleted
+      send("INSERT INTO followed.t (k) VALUES (%d) USING TTL 1".formatted(-1 - key), () -> {});
+    }
   }
 
   /** Adds a column, and uses it at once. */

@@ -51,13 +51,19 @@ public final class SimulatedRestore {
 
   /** Returns the order to restore an auto snapshot. The present rows stay. */
   public static RestoreRequest ofUndo(String snapshot, boolean isPartial) {
+    return ofUndo(snapshot, isPartial, RestoreRequest.PresentRows.KEEP);
+  }
+
+  /** Like the method above, with a choice about the present rows. */
+  public static RestoreRequest ofUndo(
+      String snapshot, boolean isPartial, RestoreRequest.PresentRows present) {
     RestoreRequest.Wish no = RestoreRequest.Wish.NO;
     return new RestoreRequest(
         snapshot,
         "",
         RestoreRequest.AUTO_SNAPSHOTS,
         RestoreScope.ALL,
-        RestoreRequest.PresentRows.KEEP,
+        present,
         false,
         isPartial,
         no,

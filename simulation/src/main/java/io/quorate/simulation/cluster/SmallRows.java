@@ -14,6 +14,7 @@ import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.table.ReadFailure;
@@ -164,6 +165,15 @@ public final class SmallRows {
     ToLongFunction<byte[]> deletions =
         fragment -> new FragmentReader().reset(fragment).partitionDeletion().isNone() ? 0 : 1;
     return stored(key, deletions).values().stream().anyMatch(found -> found != 0);
+  }
+
+  /** Like {@link #stored}, for the newest timestamp of the row or of its tombstone. */
+  SortedMap<String, Long> newestMicros(int key) {
+    return stored(
+        key,
+        fragment ->
+            Mutation.of(table.id(), KeyedTables.token(key), KeyedTables.key(key), fragment)
+                .newestMicros());
   }
 
   private SortedMap<String, Long> stored(int key, ToLongFunction<byte[]> value) {

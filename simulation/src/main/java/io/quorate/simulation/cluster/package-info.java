@@ -10,6 +10,8 @@
  *   <li>{@link Operator}: adds, removes and replaces nodes. {@link SimulatedBackups} and {@link
  *       SimulatedRestore} take and restore backups. {@link SnapshotImports} imports at single
  *       nodes.
+ *   <li>{@link AgingRows}: rows that meet a long history. {@link Chores} delete other things.
+ *   <li>{@link ReachedSteps}: counts the steps that destroy data.
  *   <li>{@link BulkRows}: a load that never pauses. {@link LongJobs} run beside it.
  *   <li>{@link MessageTap}: sees and loses single messages. {@link StalledFetches} uses it.
  *   <li>{@link MetadataChecker}: checks each epoch of each node. {@link Convergence} checks that

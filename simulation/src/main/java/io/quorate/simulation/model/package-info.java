@@ -6,6 +6,8 @@
  *   <li>{@link History}: the reads and writes of registers, and their checkers.
  *   <li>{@link AppendHistory}: checks transactions for strict serializability.
  *   <li>{@link UndoHistory}: checks the rows of a table after a mistake and its undo.
+ *   <li>{@link RowLives}: checks rows that were written and deleted long ago.
+ *   <li>{@link FeedTable}: the cells of a table with a change feed, and their versions.
  *   <li>{@link ElleHistory}: the conditional updates or transactions of a run, as input for {@code
  *       elle-cli}.
  *   <li>{@link TableModel}: the rows that a table must have. A {@link ModelQuery} computes its

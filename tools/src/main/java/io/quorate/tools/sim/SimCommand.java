@@ -221,6 +221,7 @@ public final class SimCommand implements Callable<Integer> {
               Recipe recipe = each.recipe(number).only(selection);
               Verdict verdict =
                   Simulation.run(hasManyShards ? recipe.with(Setting.MANY_SHARDS) : recipe);
+              search.count(verdict.steps());
               if (history != null) {
                 write(history, verdict.elleHistory().get());
               }

@@ -1,13 +1,17 @@
 package io.quorate.tools.sim;
 
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.simulation.Scenario;
+import io.quorate.simulation.cluster.ReachedSteps;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.Launcher;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -17,12 +21,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the seeds of some scenarios on several threads. The next run is of the scenario that has had
  * the least time. SWARM gets as much time as the other scenarios together.
  *
- * <p>Safe for concurrent use: the lock of the search guards its shares.
+ * <p>Safe for concurrent use: the lock of the search guards its shares and its steps.
  */
 final class SimSearch {
   /** A seed takes seconds, and its reduction some minutes. */
@@ -32,6 +37,8 @@ final class SimSearch {
   private final Map<String, Long> running = new ConcurrentHashMap<>();
 
   private final List<Share> shares;
+  private final Map<IrreversibleStep, ReachedSteps.Count> steps =
+      new EnumMap<>(IrreversibleStep.class);
   private final long firstSeed;
   private final long mostSeeds;
   private final long mostSeconds;
@@ -53,9 +60,44 @@ final class SimSearch {
     }
   }
 
+  /**
+   * The numbers of seeds that have reached a step that destroys data.
+   *
+   * @param test the test that has the step, if no seed can reach it
+   */
+  public record Step(
+      IrreversibleStep step, long seeds, long thenCrash, long thenAbsence, @Nullable String test) {
+    private String name() {
+      return step.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+  }
+
   /** The result of a search. Each scenario has run the seeds from {@code firstSeed} on. */
-  public record Summary(long firstSeed, List<Line> scenarios, Line total) {
+  public record Summary(long firstSeed, List<Line> scenarios, Line total, List<Step> steps) {
     String table() {
+      return (scenarios.size() > 1 ? tableOfSteps() + "\n\n" : "") + tableOfScenarios();
+    }
+
+    private String tableOfSteps() {
+      String format = "%-26s %8s %14s %16s";
+      StringJoiner text = new StringJoiner("\n");
+      text.add(format.formatted("irreversible step", "seeds", "then a crash", "then an absence"));
+      steps.stream()
+          .filter(each -> each.seeds > 0)
+          .forEach(each ->
+              text.add(
+                  format.formatted(each.name(), each.seeds, each.thenCrash, each.thenAbsence)));
+      steps.stream()
+          .filter(each -> each.seeds == 0)
+          .forEach(each ->
+              text.add(
+                  "never reached: "
+                      + each.name()
+                      + (each.test == null ? "" : "; see " + each.test)));
+      return text.toString();
+    }
+
+    private String tableOfScenarios() {
       return Stream.concat(scenarios.stream(), Stream.of(total))
           .map(line ->
               String.format(
@@ -95,6 +137,21 @@ final class SimSearch {
     this.mostSeconds = mostSeconds;
   }
 
+  /** Adds the steps that a run has reached. */
+  synchronized void count(Map<IrreversibleStep, ReachedSteps.Count> ofRun) {
+    ofRun.forEach((step, count) -> steps.merge(step, count, ReachedSteps.Count::plus));
+  }
+
+  private synchronized Step line(IrreversibleStep step) {
+    ReachedSteps.Count count = steps.getOrDefault(step, new ReachedSteps.Count(0, 0, 0));
+    return new Step(
+        step,
+        count.seeds(),
+        count.thenCrash(),
+        count.thenAbsence(),
+        ReachedSteps.LEFT_TO_TESTS.get(step));
+  }
+
   boolean hasTime() {
     return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begunNanos) < mostSeconds;
   }
@@ -123,7 +180,10 @@ final class SimSearch {
     long seeds = lines.stream().mapToLong(Line::seeds).sum();
     long failures = lines.stream().mapToLong(Line::failures).sum();
     return new Summary(
-        firstSeed, lines, Line.of("ALL", seeds, System.nanoTime() - begunNanos, failures));
+        firstSeed,
+        lines,
+        Line.of("ALL", seeds, System.nanoTime() - begunNanos, failures),
+        Stream.of(IrreversibleStep.values()).map(this::line).toList());
   }
 
   private void await(Future<?> worker, Duration hang)

@@ -6,14 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.node.api.Json;
 import io.quorate.simulation.Scenario;
+import io.quorate.simulation.cluster.ReachedSteps;
 import io.quorate.tools.Quorate;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,6 +71,20 @@ class SimCommandTest {
     SimSearch.Summary summary = Json.read(out.toString(), SimSearch.Summary.class);
     assertThat(summary.total().seeds()).isPositive();
     assertThat(summary.table()).contains("seeds a minute", "STEADY");
+    assertThat(summary.steps())
+        .anyMatch(each -> each.step() == IrreversibleStep.DELIVERED_HINT && each.seeds() > 0);
+  }
+
+  @Test
+  void aSearchNamesTheStepsThatNoSeedHasReached() throws InterruptedException {
+    SimSearch search = new SimSearch(List.of(Scenario.STEADY, Scenario.UNDO), 1, 1, Long.MAX_VALUE);
+    search.count(Map.of(IrreversibleStep.PURGE, new ReachedSteps.Count(1, 1, 0)));
+    search.count(Map.of(IrreversibleStep.PURGE, new ReachedSteps.Count(1, 0, 0)));
+
+    assertThat(search.run(1, SimSearch.HANG, (_, _) -> true).table())
+        .containsPattern("\npurge +2 +1 +0\n")
+        .contains("never reached: cleanup\n", "never reached: oldest audit file; see AuditLogTest")
+        .doesNotContain("never reached: purge\n");
   }
 
   @Test

@@ -1,8 +1,7 @@
-package io.quorate.simulation;
+package io.quorate.simulation.model;
 
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.simulation.model.CellVersions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,19 +14,19 @@ import org.jspecify.annotations.Nullable;
  * A table with a change feed: its cells, their writes, and the events that end its cursors. All
  * such tables have the columns {@code k, c, s STATIC, a, b}.
  */
-final class FeedTable {
-  static final String KEYSPACE = "feed";
+public final class FeedTable {
+  public static final String KEYSPACE = "feed";
 
   /** The clustering value that stands for the static row. */
-  static final int STATIC = -1;
+  public static final int STATIC = -1;
 
-  final String name;
-  final int partitions;
-  final int rows;
-  final boolean isDescending;
+  public final String name;
+  public final int partitions;
+  public final int rows;
+  public final boolean isDescending;
 
   /** True if the table has the masked column {@code secret}, which is written with {@code a}. */
-  final boolean hasSecret;
+  public final boolean hasSecret;
 
   private final Map<Cell, CellVersions> cells = new LinkedHashMap<>();
 
@@ -38,9 +37,9 @@ final class FeedTable {
   private long emptiedAt;
   private boolean isOn;
 
-  record Cell(int k, int c, String column) {}
+  public record Cell(int k, int c, String column) {}
 
-  FeedTable(String name, int partitions, int rows, boolean isDescending, boolean hasSecret) {
+  public FeedTable(String name, int partitions, int rows, boolean isDescending, boolean hasSecret) {
     this.name = name;
     this.partitions = partitions;
     this.rows = rows;
@@ -53,21 +52,21 @@ final class FeedTable {
     }
   }
 
-  static List<Cell> cellsOf(int k, int c) {
+  public static List<Cell> cellsOf(int k, int c) {
     return c == STATIC
         ? List.of(new Cell(k, c, "s"))
         : List.of(new Cell(k, c, "a"), new Cell(k, c, "b"));
   }
 
-  List<Cell> cells(Predicate<Cell> which) {
+  public List<Cell> cells(Predicate<Cell> which) {
     return cells.keySet().stream().filter(which).toList();
   }
 
-  CellVersions versions(Cell cell) {
+  public CellVersions versions(Cell cell) {
     return Objects.requireNonNull(cells.get(cell), () -> this + " has no " + cell);
   }
 
-  String creation(String type, String options) {
+  public String creation(String type, String options) {
     return ("CREATE TABLE IF NOT EXISTS %s (k int, c int, s %s STATIC, a %2$s, b %2$s%s,"
             + " PRIMARY KEY (k, c)) WITH CLUSTERING ORDER BY (c %s) AND %s")
         .formatted(
@@ -78,12 +77,12 @@ final class FeedTable {
             options);
   }
 
-  String select() {
+  public String select() {
     return "SELECT k, c, s, a, b" + (hasSecret ? ", secret" : "") + " FROM " + this;
   }
 
   /** Returns the secret that is written with a value of {@code a}. Some make their rows large. */
-  static String secretOf(long value) {
+  public static String secretOf(long value) {
     return value + "x".repeat(value % 31 == 0 ? 9_000 : (int) (value % 100));
   }
 
@@ -91,7 +90,7 @@ final class FeedTable {
    * Returns the cells of a row of {@link #select}. A row of the feed has either the static cell or
    * the others.
    */
-  static Map<Cell, @Nullable Long> cellsIn(List<@Nullable Object> row, boolean wantsStatic) {
+  public static Map<Cell, @Nullable Long> cellsIn(List<@Nullable Object> row, boolean wantsStatic) {
     int k = (Integer) Objects.requireNonNull(row.get(0));
     int c = wantsStatic ? STATIC : (Integer) Objects.requireNonNull(row.get(1));
     Map<Cell, @Nullable Long> values = new LinkedHashMap<>();
@@ -101,7 +100,7 @@ final class FeedTable {
   }
 
   /** Notes the metadata of a new epoch. It does not rely on the server's list of feeds. */
-  void follow(ClusterMetadata metadata) {
+  public void follow(ClusterMetadata metadata) {
     TableMetadata table = metadata.table(KEYSPACE, name);
     if (table != null) {
       isOn = table.options().cdc();
@@ -118,16 +117,16 @@ final class FeedTable {
   }
 
   /** Returns an epoch at or after the last event that may have ended cursors. */
-  long interruptedAt() {
+  public long interruptedAt() {
     return interruptedAt;
   }
 
   /** Returns the epoch of the last truncation. Writes that were planned earlier may be gone. */
-  long emptiedAt() {
+  public long emptiedAt() {
     return emptiedAt;
   }
 
-  boolean isOn() {
+  public boolean isOn() {
     return isOn;
   }
 

@@ -1,0 +1,69 @@
+package io.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.simulation.Mutant.Edit;
+import io.quorate.simulation.PlantedMistake.Trial;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, an old copy of a write is dropped too early, or brings a deleted row back. */
+@Tag("soak")
+class LongLifeTest {
+  /** Each mistake is a fault of version 0.4.0. */
+  static List<PlantedMistake> mistakes() {
+    String copies = "coordinator.replica.WriteCopies";
+    return List.of(
+        mistake(
+            "THE_COMMON_HORIZON_ENDS_ALL_COPIES",
+            1,
+            "a write at ANY is lost|half of a batch",
+            new Edit(copies, "rounds.hintGrace().epoch()", "Long.MAX_VALUE"),
+            new Edit(
+                copies,
+                "PurgeHorizon.horizonSeconds(metadata, table.keyspace(), mutation.token())",
+                "rounds.horizonSeconds()")),
+        mistake(
+            "A_FLUSH_ENDS_THE_COPIES_IN_THE_LOG",
+            1,
+            "a deleted row is back",
+            new Edit(
+                "sstable.StorageEngine",
+                "if (leastMicros.get() >= beforeMicros) {",
+                "if (ON) { flushAll(answer); } else $")),
+        mistake("EACH_NODE_RESTORES_ALONE", 1, "a write is lost", UndoMistakes.NO_MOVED_ROWS));
+  }
+
+  private static PlantedMistake mistake(String name, long seed, String symptom, Edit... edits) {
+    return new PlantedMistake(
+        "life." + name, Trial.of(seed, 1, 100, Scenario.LONG_LIFE::recipe, symptom), edits);
+  }
+
+  @Test
+  void theFirstSeedsPassAndHaveEachEpisode() {
+    Map<String, Long> counts =
+        ScenarioRuns.pass(
+            Scenario.LONG_LIFE,
+            10,
+            "episodes_absence",
+            "episodes_new_replication",
+            "episodes_fewer_replicas",
+            "episodes_other_tokens",
+            "episodes_other_members",
+            "episodes_lost_disk",
+            "episodes_undo",
+            "episodes_quiet_time",
+            "episodes_switched_off",
+            "episodes_chores",
+            "episodes_crash");
+
+    assertThat(counts.get("rounds")).isGreaterThan(10 * counts.get("seeds"));
+  }
+
+  @Test
+  void aSeedRepeatsItsRun() {
+    ScenarioRuns.repeat(Scenario.LONG_LIFE.recipe(2));
+  }
+}

@@ -1,0 +1,80 @@
+package io.quorate.simulation.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.simulation.model.RowLives.Operation;
+import io.quorate.simulation.model.RowLives.Outcome;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, the seeds of a long life overlook a lost write or a row that comes back. */
+class RowLivesTest {
+  private final RowLives lives = new RowLives();
+  private final int first = lives.addRow();
+  private final int second = lives.addRow();
+
+  private Operation add(int key, boolean isDelete, Outcome outcome) {
+    Operation operation = lives.begin(key, isDelete, "");
+    operation.end(outcome);
+    return operation;
+  }
+
+  private List<String> symptoms(Map<Integer, Integer> values, long givenUp) {
+    return lives.checkEnd(values, givenUp).stream().map(each -> each.split(":", 2)[0]).toList();
+  }
+
+  @Test
+  void aRowShowsItsLastAcknowledgedOperationOrALaterOne() {
+    add(first, false, Outcome.STORED);
+    assertThat(symptoms(Map.of(), 0)).containsExactly("a write is lost");
+    add(first, false, Outcome.STORED);
+    assertThat(symptoms(Map.of(first, 1), 0)).containsExactly("an old value is back");
+    add(first, true, Outcome.STORED);
+    add(first, false, Outcome.UNKNOWN);
+    assertThat(symptoms(Map.of(first, 2), 0)).containsExactly("a deleted row is back");
+    assertThat(symptoms(Map.of(first, 4), 0)).isEmpty();
+    assertThat(symptoms(Map.of(), 0)).isEmpty();
+  }
+
+  @Test
+  void aRefusedWriteMustNotBeApplied() {
+    add(first, false, Outcome.REFUSED);
+    assertThat(symptoms(Map.of(first, 1), 0)).containsExactly("a refused write is applied");
+  }
+
+  @Test
+  void aWriteAtAnyIsDueAtTheEnd() {
+    add(first, false, Outcome.PROMISED);
+    assertThat(lives.check(lives.stored(), Map.of())).isEmpty();
+    assertThat(symptoms(Map.of(), 0)).containsExactly("a write at ANY is lost");
+  }
+
+  @Test
+  void aBatchThatTimedOutIsAppliedAsAWholeOrNotAtAll() {
+    add(first, false, Outcome.STORED);
+    lives.join(List.of(add(first, true, Outcome.UNKNOWN), add(second, false, Outcome.UNKNOWN)));
+    assertThat(symptoms(Map.of(first, 1), 0)).isEmpty();
+    assertThat(symptoms(Map.of(second, 1), 0)).isEmpty();
+    assertThat(symptoms(Map.of(), 0)).containsExactly("half of a batch");
+    assertThat(symptoms(Map.of(first, 1, second, 1), 0)).containsExactly("half of a batch");
+  }
+
+  @Test
+  void onlyTheDestroyedOperationIsExcused() {
+    add(first, false, Outcome.STORED);
+    add(first, false, Outcome.STORED).destroy();
+    assertThat(symptoms(Map.of(first, 1), 0)).isEmpty();
+    assertThat(symptoms(Map.of(), 0)).containsExactly("a write is lost");
+  }
+
+  @Test
+  void aReportExcusesOneWriteThatNoReplicaHasAcknowledged() {
+    add(first, false, Outcome.PROMISED);
+    add(second, false, Outcome.PROMISED);
+    assertThat(symptoms(Map.of(), 1)).hasSize(2);
+    assertThat(symptoms(Map.of(), 2)).isEmpty();
+    add(first, false, Outcome.STORED);
+    assertThat(symptoms(Map.of(), 2)).containsExactly("a write is lost");
+  }
+}
