@@ -164,6 +164,11 @@ public record RepairRounds(
     return Math.min(horizonSeconds, hintGrace.horizonSeconds());
   }
 
+  /** Returns the epoch from which on no horizon has passed a write, whatever its timestamp. */
+  public long horizonEpoch() {
+    return Math.min(fence, hintGrace.epoch());
+  }
+
   /** Returns the ranges of a keyspace that have a horizon of their own. */
   public HeldRanges held(String keyspace) {
     return held.getOrDefault(keyspace, HeldRanges.NONE);

@@ -224,14 +224,14 @@ final class TransactionMistakes {
               "PURGE_IGNORES_INTENTS",
               TransactionRace.TOMBSTONE_IS_COMPACTED,
               "node.repair.RoundClosing",
-              "for (HeldIntent intent : intents) {",
-              "$ if (ON) { break; }"),
+              "return intents.stream()",
+              "return !ON && intents.stream()"),
           mistake(
               "PURGE_IGNORES_INTENTS_OF_ABSENT_NODES",
               TransactionRace.INTENT_IS_ABSENT,
               "node.repair.RoundClosing",
-              "least < passedSeconds",
-              "false"),
+              "each.timestampMicros() - 1 <",
+              "!ON && $"),
           mistake(
               "NEW_OWNER_LACKS_THE_LIST",
               TransactionRace.INTENT_MOVES,

@@ -503,7 +503,25 @@ enum TransactionRace {
         assertThat(race.end(race.a, race.b)).isEqualTo("none 1");
       }),
 
-  /** The same, but the replicas with the intent are absent while the horizon passes it. */
+  /** A blocked transaction keeps the tombstones only in the ranges of its replicas. */
+  HORIZON_MOVES_BESIDE_AN_INTENT(
+      cluster -> cluster.setRepairInterval(1_000),
+      race -> {
+        commitUnresolved(race);
+        race.hold(m -> m.table() != null); // so no recovery succeeds
+        long blockedSeconds = race.cluster.wallSeconds(race.coordinator);
+        awaitRounds(race, 5);
+        assertThat(race.cluster.metadata().repairRounds().commonHorizonSeconds())
+            .isGreaterThan(blockedSeconds);
+        race.end();
+        race.run(30_000);
+        assertThat(race.end(race.a, race.b)).isEqualTo("1 1");
+      }),
+
+  /**
+   * A row with an intent is deleted, and the replicas with the intent are absent while the horizon
+   * passes it.
+   */
   INTENT_IS_ABSENT(
       cluster -> cluster.setRepairInterval(1_000),
       race -> {

@@ -12,7 +12,7 @@ final class UndoMistakes {
       new Edit(
           "node.restore.RestoreTurn", "steps().forEach(restoredTables(), this::repair)", "NOTHING");
   private static final Edit NO_HOLD =
-      new Edit("coordinator.replica.PurgeHorizon", "rounds.awaitsImport(tableId, least)", "false");
+      new Edit("metadata.RepairRounds", "ownHorizonSeconds <= imports", "!ON && $");
 
   /** A node restores only the rows that it still owns. */
   static final Edit NO_MOVED_ROWS = new Edit("node.restore.MovedRows", "files.isEmpty()", "true");
@@ -71,7 +71,9 @@ final class UndoMistakes {
               Trial.ofTest(
                   () -> new UndoOwnersTest().aNewNodeGetsItsRowsAndKeepsTheLaterDeletions()),
               new Edit(
-                  "node.repair.RoundClosing", "ImportAdmission.holdPurgeForUndo(node)", "NOTHING")),
+                  "node.repair.RoundClosing",
+                  "ImportAdmission.holdPurgeForUndo(node, tables)",
+                  "NOTHING")),
           new PlantedMistake(
               "undo.THE_OWN_EXPORT_IS_ENOUGH",
               Trial.ofTest(() -> new UndoOwnersTest().fewerReplicasNeedTheExportsOfTheOtherNodes()),
@@ -79,6 +81,11 @@ final class UndoMistakes {
                   "node.restore.LocalImports",
                   "now.replication().equals(before.replication())",
                   "true")),
+          story(
+              "PURGE_IGNORES_LATE_WRITES",
+              UndoTest::aDeletionHidesALateWriteOfAnEmptyTable,
+              new Edit(
+                  "node.repair.ImportAdmission", "withLateWrites.contains(saved.id())", "false")),
           story(
               "PURGES_IMPORTED_TOMBSTONES",
               test -> test.restoredTombstonesReachTheReplicaThatMissedThem(""),

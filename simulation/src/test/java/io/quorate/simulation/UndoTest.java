@@ -222,6 +222,56 @@ class UndoTest {
     assertThat(story.values()).isEqualTo(ROWS);
   }
 
+  /**
+   * No auto snapshot has a row. The undo takes the rows from the batch log of their coordinator.
+   */
+  @Test
+  @Tag("soak")
+  void aDeletionHidesALateWriteOfAnEmptyTable() {
+    lateWritesOfAnEmptyTable(0);
+    story.run("DELETE FROM k.t WHERE k = 0");
+    passHorizon();
+    passHorizon();
+    story.cluster.hosts().forEach(story::compact);
+    undo(snapshots().getFirst());
+
+    assertThat(story.values()).isZero();
+  }
+
+  /** The write is older than the horizon of the cluster, for which the purge has waited. */
+  @Test
+  @Tag("soak")
+  void aWriteThatAHintHasHadForManyRoundsIsRestored() {
+    lateWritesOfAnEmptyTable(60);
+    undo(snapshots().getFirst());
+
+    assertThat(story.values()).isOne();
+  }
+
+  /** Truncates the table while only a hint has the row 0. */
+  private void lateWritesOfAnEmptyTable(int waitSeconds) {
+    story =
+        new StoryCluster(
+                3,
+                cluster -> {
+                  cluster.setHintWindow(3_600_000);
+                  cluster.setRepairInterval(6_000);
+                })
+            .withTable(1, "");
+    SimulatedHost replica = proposerOf(0);
+    SimulatedHost holder = replica == story.first ? story.last : story.first;
+    HintedHandoff hints = story.cluster.node(holder).parts().data().hints();
+    hints.setPaused(true, () -> {});
+    replica.kill();
+    story.runFor(20);
+    story.run(holder, ConsistencyLevel.ANY, insert(0));
+    story.start(replica);
+    story.runFor(5 + waitSeconds);
+    story.run("TRUNCATE k.t");
+    hints.setPaused(false, () -> {});
+    story.await(() -> !story.cluster.hasHints(holder));
+  }
+
   @Test
   @Tag("ci")
   void aTruncationSplitsNoLoggedBatch() {

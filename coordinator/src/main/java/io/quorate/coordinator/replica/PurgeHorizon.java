@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>So are all ranges, while the rounds wait for hints and logged batches ({@code HintGrace}).
  *
- * <p>So is a table with data that the rounds have not seen: in an auto snapshot, which an undo may
- * bring back, or from an import.
+ * <p>So are the tokens of a table with data that the rounds have not seen: in an auto snapshot,
+ * which an undo may bring back, or from an import.
  *
  * <p>A table that names {@code gc_grace_seconds} also keeps its tombstones for that time.
  *
@@ -188,23 +188,30 @@ public final class PurgeHorizon implements PurgeRule {
     int grace = table.options().leastGraceSeconds();
     long keptSince = grace == 0 ? Long.MAX_VALUE : nowSeconds - grace;
     AutoSnapshots snapshots = undoable;
-    boolean mayBeUndone = snapshots != null && snapshots.holdsPurgeOf(tableId, table.toString());
-    if (mayBeUndone || rounds.awaitsImport(tableId, least)) {
-      return Horizon.of(duringAbsence(rounds, 0, keptSince));
+    List<TokenRange> undone =
+        snapshots != null ? snapshots.heldTokens(tableId, table.toString()) : List.of();
+    boolean isHeld = !undone.isEmpty() || rounds.awaitsImport(tableId, least);
+    Horizon byAge =
+        settings.compaction().purgesByAge()
+            ? AFTER_GRACE.horizon(tableId, settings, nowSeconds)
+            : null;
+    if (!isHeld && byAge != null) {
+      return byAge;
     }
-    if (settings.compaction().purgesByAge()) {
-      return AFTER_GRACE.horizon(tableId, settings, nowSeconds);
-    }
-    if (least == rounds.horizonSeconds() && grace == 0) {
+    if (!isHeld && least == rounds.horizonSeconds() && grace == 0) {
       return Horizon.of(before(rounds.horizonSeconds()));
     }
-    Purge everywhere = duringAbsence(rounds, least, keptSince);
+    Purge everywhere = duringAbsence(rounds, isHeld ? 0 : least, keptSince);
     return new Horizon() {
       @Override
       public Purge at(long token) {
-        return least == rounds.commonHorizonSeconds()
-            ? everywhere
-            : duringAbsence(rounds, horizonSeconds(now, keyspace, token), keptSince);
+        long seconds =
+            least == rounds.commonHorizonSeconds() ? least : horizonSeconds(now, keyspace, token);
+        if (isHeld
+            && (TokenRange.anyContains(undone, token) || rounds.awaitsImport(tableId, seconds))) {
+          return everywhere;
+        }
+        return byAge != null ? byAge.at(token) : duringAbsence(rounds, seconds, keptSince);
       }
 
       @Override

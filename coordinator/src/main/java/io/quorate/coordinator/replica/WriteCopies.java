@@ -2,7 +2,6 @@ package io.quorate.coordinator.replica;
 
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
@@ -81,8 +80,7 @@ public final class WriteCopies {
    */
   public static boolean isBelowHorizon(
       ClusterMetadata metadata, TableMetadata table, Mutation mutation, long plannedEpoch) {
-    RepairRounds rounds = metadata.repairRounds();
-    return plannedEpoch < Math.min(rounds.fence(), rounds.hintGrace().epoch())
+    return plannedEpoch < metadata.repairRounds().horizonEpoch()
         && mutation.oldestMicros()
             < TimeUnit.SECONDS.toMicros(
                 PurgeHorizon.horizonSeconds(metadata, table.keyspace(), mutation.token()));

@@ -37,6 +37,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -326,9 +327,13 @@ public final class BatchLog {
   }
 
   private boolean isForUndo(BatchEntry entry) {
+    return forUndo(entry).findAny().isPresent();
+  }
+
+  private Stream<Mutation> forUndo(BatchEntry entry) {
     return entry.decoded().stream()
-        .anyMatch(
-            each -> local.engine().autoSnapshots().includes(Mutation.of(each), entry.epoch()));
+        .map(Mutation::of)
+        .filter(each -> local.engine().autoSnapshots().includes(each, entry.epoch()));
   }
 
   /**
@@ -530,6 +535,32 @@ public final class BatchLog {
               }
             },
             refusal -> answer.accept(true)));
+  }
+
+  /**
+   * Gives the tables, by their ids before a TRUNCATE or DROP, to which an undo would send writes
+   * from this log.
+   *
+   * @param answer called on the current shard
+   */
+  public void tablesForUndo(Callback<Set<UUID>, ReplicaRefusal> answer) {
+    boolean hasSnapshots = !local.engine().autoSnapshots().savedTables().isEmpty();
+    tablesForUndo(
+        hasSnapshots ? RangePosition.startOf(Long.MIN_VALUE) : null, new TreeSet<>(), answer);
+  }
+
+  private void tablesForUndo(
+      @Nullable RangePosition from, Set<UUID> tables, Callback<Set<UUID>, ReplicaRefusal> answer) {
+    if (from == null) {
+      answer.succeeded(tables);
+      return;
+    }
+    readEntries(
+        from,
+        answer.onSuccess(page -> {
+          visit(page, entry -> forUndo(entry).forEach(each -> tables.add(each.tableId())));
+          tablesForUndo(page.next(), tables, answer);
+        }));
   }
 
   /**

@@ -133,7 +133,10 @@ record TableRemoval(
     tables.forEach(table -> since.put(table.id(), before.truncatedAt(table)));
     RepairRounds rounds = before.repairRounds();
     return new RemovedWrites(
-        epoch, rounds.fence(), TimeUnit.SECONDS.toMicros(rounds.horizonSeconds()), since);
+        epoch,
+        rounds.horizonEpoch(),
+        TimeUnit.SECONDS.toMicros(rounds.commonHorizonSeconds()),
+        since);
   }
 
   /** Returns the permissions that the statement has revoked, in roles without credentials. */

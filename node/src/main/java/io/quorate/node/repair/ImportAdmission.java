@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -49,18 +50,23 @@ public final class ImportAdmission {
   }
 
   /**
-   * Keeps the tombstones of the tables whose auto snapshots at this node have rows that it no
-   * longer owns. Their present owners may have no snapshot, and would purge the deletions of rows
-   * that an undo sends them. The hold lasts for two rounds, so each round renews it.
+   * Keeps the tombstones of the tables to whose replicas an undo would send writes from this node.
+   * These are the rows of its auto snapshots that it no longer owns, and the late writes in its
+   * batch log. The replicas do not know of them, and would purge their deletions. The hold lasts
+   * for two rounds, so each round renews it.
+   *
+   * @param withLateWrites the ids that the tables had before the statement
    */
-  static Procedure holdPurgeForUndo(NodeCore node) {
+  static Procedure holdPurgeForUndo(NodeCore node, Set<UUID> withLateWrites) {
     ClusterMetadata metadata = node.metadata();
     SortedSet<UUID> tables = new TreeSet<>();
     Map<String, List<TokenRange>> ownedByKeyspace = new HashMap<>();
     for (SavedTable saved : node.engine().autoSnapshots().savedTables()) {
       String[] names = saved.name().split("\\.", 2);
       TableMetadata table = metadata.table(names[0], names[1]);
-      if (table != null && !saved.files().isEmpty()) {
+      if (table != null && withLateWrites.contains(saved.id())) {
+        tables.add(table.id());
+      } else if (table != null && !saved.files().isEmpty()) {
         List<TokenRange> owned =
             ownedByKeyspace.computeIfAbsent(
                 table.keyspace(), keyspace -> metadata.ownedTokens(node.hostId(), keyspace));

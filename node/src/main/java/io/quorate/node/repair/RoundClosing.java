@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
  *   <li>It keeps the horizon of its ranges if it has an open Paxos proposal from before the last
  *       round. The update may still be applied with its old timestamp. It does the same while a
  *       restore runs.
- *   <li>It notes its oldest intent. The transaction may still be applied with that timestamp, so
- *       the round counts as begun no later, and no newer tombstone is purged.
+ *   <li>It also keeps that horizon if it has an intent from before the round. The transaction may
+ *       still be applied with the timestamp of the intent.
  *   <li>It flushes all memtables, so that no crash can lose a tombstone that other nodes purge.
  * </ol>
  *
@@ -66,7 +66,7 @@ final class RoundClosing {
   private final long round;
   private final long beginNanos;
   private final Consumer<CloseRound> closed;
-  private long startSeconds;
+  private final long startSeconds;
   private Map<UUID, Long> hintFiles = Map.of();
   private boolean hasBatches;
   private volatile String waitsFor = "earlier writes";
@@ -100,7 +100,7 @@ final class RoundClosing {
         steps()
             .then(this::awaitHintsAndRefills)
             .then(this::awaitBatches)
-            .then(() -> ImportAdmission.holdPurgeForUndo(node))
+            .then(this::noteUndoableWrites)
             .run(this::noteRestore)
             .then(this::noteOpenProposals)
             .then(this::noteIntents)
@@ -175,6 +175,14 @@ final class RoundClosing {
     return node.clock().nanos() - beginNanos < rounds.graceNanos();
   }
 
+  private Procedure noteUndoableWrites() {
+    return steps()
+        .<Set<UUID>, ReplicaRefusal>ask(
+            data.batches()::tablesForUndo,
+            ReplicaRefusal::why,
+            tables -> ImportAdmission.holdPurgeForUndo(node, tables));
+  }
+
   /** An import may still bring a row that a client has deleted since the restore began. */
   private void noteRestore() {
     Restore restore = node.metadata().restore();
@@ -206,22 +214,22 @@ final class RoundClosing {
     return node.metadata().transactions().tables().isEmpty()
         ? NOTHING
         : steps()
-            .ask(data.serial()::intents, ReplicaRefusal::why, this::beginBefore)
+            .ask(data.serial()::intents, ReplicaRefusal::why, this::failIfOld)
             .ifFailed(this::keepHorizon);
   }
 
-  private Procedure beginBefore(List<HeldIntent> intents) {
-    RepairRounds earlier = node.metadata().repairRounds();
-    long passedSeconds = Math.max(earlier.equalSeconds(), earlier.horizonSeconds());
-    long least = Long.MAX_VALUE;
-    for (HeldIntent intent : intents) {
-      // A deletion in the transaction may have the timestamp before that of the intent.
-      long seconds = TimeUnit.MICROSECONDS.toSeconds(intent.timestampMicros() - 1);
-      startSeconds = Math.min(startSeconds, seconds);
-      least = Math.min(least, seconds);
-    }
-    // Earlier rounds have not heard of such an intent, and no round lowers the horizon.
-    return least < passedSeconds ? fail("it has an old intent") : NOTHING;
+  private Procedure failIfOld(List<HeldIntent> intents) {
+    RepairRounds rounds = node.metadata().repairRounds();
+    // No horizon passes this time before the next round is closed, whatever the clocks do.
+    long passedSeconds =
+        Math.max(
+            rounds.newest().startSeconds(),
+            Math.max(rounds.equalSeconds(), rounds.horizonSeconds()));
+    // A deletion in the transaction may have the timestamp before that of the intent.
+    return intents.stream()
+            .anyMatch(each -> each.timestampMicros() - 1 < TimeUnit.SECONDS.toMicros(passedSeconds))
+        ? fail("it has an old intent")
+        : NOTHING;
   }
 
   private Procedure flushAndReport() {

@@ -12,6 +12,7 @@ import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import io.quorate.sstable.table.StorageEvents;
@@ -538,20 +539,25 @@ public final class AutoSnapshots {
   }
 
   /**
-   * Returns whether an undo could bring rows into a table. A row that a client deletes meanwhile
-   * must stay deleted, so the table must keep its tombstones. Never blocks.
+   * Returns the tokens whose rows an undo could bring from this node's files into a table. A row
+   * that a client deletes meanwhile must stay deleted, so the table must keep its tombstones there.
+   * Never blocks.
    *
    * @param name keyspace and table. The table may have been created again, with another id
    */
-  public boolean holdsPurgeOf(UUID table, String name) {
-    boolean found = false;
+  public List<TokenRange> heldTokens(UUID table, String name) {
+    List<TokenRange> tokens = new ArrayList<>();
     for (Kept one : published) {
-      if (!one.removed().tables().isEmpty() && one.summary().tables().contains(name)) {
-        one.holding().add(table);
-        found = true;
+      for (SavedTable saved : one.manifest().tables()) {
+        if (saved.name().equals(name) && !saved.files().isEmpty()) {
+          one.holding().add(table);
+          saved
+              .files()
+              .forEach(file -> tokens.add(new TokenRange(file.minToken(), file.maxToken())));
+        }
       }
     }
-    return found;
+    return TokenRange.union(tokens);
   }
 
   /** Returns the tables of all snapshots. Never blocks. */

@@ -18,7 +18,7 @@ import java.util.UUID;
  * </pre>
  *
  * @param epoch the epoch of the statement
- * @param fence the last closed repair round before the statement
+ * @param fence the horizon had passed no write that was planned since this epoch
  * @param horizonMicros the purge horizon before the statement
  * @param sinceEpochs the epoch of the previous truncation of each table, or 0
  */
