@@ -153,6 +153,9 @@ public final class Feature {
    */
   public static final String LASTING_REPLICATION = "lasting-replication";
 
+  /** Nodes ask each other for the auto snapshots of dropped columns, and then erase the values. */
+  public static final String ERASED_COLUMNS = "erased-columns";
+
   /** The features that this build supports. */
   public static final SortedSet<String> KNOWN =
       Collections.unmodifiableSortedSet(
@@ -165,6 +168,7 @@ public final class Feature {
                   COUNTER_LEADERS,
                   COUNTER_TERMS,
                   DISTINCT_LISTS,
+                  ERASED_COLUMNS,
                   PAUSED_SCHEDULES,
                   PEER_CATCH_UP,
                   FORMER_REPLICAS,

@@ -29,7 +29,7 @@ final class UndoMistakes {
                   "{ if (ON) { flushRest.run(); } else { $; } }")),
           mistake(
               "PAXOS_READS_A_SEALED_TABLE",
-              0,
+              5,
               "a lock has two owners",
               new Edit(
                   "coordinator.paxos.Acceptor",
@@ -47,7 +47,7 @@ final class UndoMistakes {
               new Edit("coordinator.paxos.Acceptor", "planned < sealedAt", "false")),
           mistake(
               "CUT_BATCHES_ARE_DISCARDED",
-              18,
+              26,
               "half of a write: APPLY BATCH",
               new Edit("coordinator.write.BatchLog", "lacksQuorum |= isForUndo(entry);", "")),
           mistake(
@@ -55,7 +55,7 @@ final class UndoMistakes {
               0,
               "a deleted row is back",
               new Edit("coordinator.replica.PurgeHorizon", "snapshots != null", "false")),
-          mistake("NO_REPAIR", 0, "the undo lacks a write", NO_REPAIR),
+          mistake("NO_REPAIR", 1, "the undo lacks a write", NO_REPAIR),
           mistake(
               "PURGES_BEFORE_ANY_COMPARISON",
               6,
@@ -64,7 +64,7 @@ final class UndoMistakes {
               NO_HOLD),
           new PlantedMistake(
               "undo.EACH_NODE_RESTORES_ALONE",
-              Trial.of(1, 2, 100, Scenario.UNDO::recipe, "the undo lacks a write"),
+              Trial.of(3, 2, 100, Scenario.UNDO::recipe, "the undo lacks a write"),
               NO_MOVED_ROWS),
           new PlantedMistake(
               "undo.NEW_OWNERS_PURGE",
@@ -81,6 +81,23 @@ final class UndoMistakes {
                   "node.restore.LocalImports",
                   "now.replication().equals(before.replication())",
                   "true")),
+          erasure(
+              "ERASES_BESIDE_ANOTHER_NODES_SNAPSHOT",
+              DroppedValuesTest::theSnapshotOfOneNodeKeepsThemOnAllNodes,
+              new Edit("node.data.ColumnErasure", "member.isWitness()", "true")),
+          erasure(
+              "ERASES_WHILE_A_NODE_IS_DOWN",
+              DroppedValuesTest::theSnapshotOfOneNodeKeepsThemOnAllNodes,
+              new Edit(
+                  "node.data.ColumnErasure", "fail(member.internode() + \" is down\")", "NOTHING")),
+          erasure(
+              "ERASES_BY_OLD_METADATA",
+              DroppedValuesTest::aNodeThatHasMissedTheUndoKeepsThem,
+              new Edit("node.data.ColumnErasure", "node.catchUp()", "NOTHING")),
+          erasure(
+              "READS_RETURN_ERASED_CELLS",
+              DroppedValuesTest::noRepairBringsThemBack,
+              new Edit("sstable.EngineShard", "files.erasedCells(tableId)", "ErasedCells.NONE")),
           story(
               "PURGE_IGNORES_LATE_WRITES",
               UndoTest::aDeletionHidesALateWriteOfAnEmptyTable,
@@ -123,6 +140,11 @@ final class UndoMistakes {
   private static PlantedMistake mistake(String name, long seed, String symptom, Edit... edits) {
     return new PlantedMistake(
         "undo." + name, Trial.of(seed, 1, 200, Scenario.UNDO::recipe, symptom), edits);
+  }
+
+  private static PlantedMistake erasure(String name, Consumer<DroppedValuesTest> test, Edit edit) {
+    return new PlantedMistake(
+        "undo." + name, Trial.ofTest(() -> test.accept(new DroppedValuesTest())), edit);
   }
 
   private static PlantedMistake story(String name, Consumer<UndoTest> test, Edit edit) {

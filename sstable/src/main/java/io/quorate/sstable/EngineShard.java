@@ -17,6 +17,7 @@ import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.ApplyOutcome;
+import io.quorate.sstable.row.ErasedCells;
 import io.quorate.sstable.row.FragmentAssembler;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionMerger;
@@ -255,6 +256,11 @@ final class EngineShard {
 
   BlockBuffers blockBuffers() {
     return blockBuffers;
+  }
+
+  /** Any thread. */
+  ErasedCells erasedCells(UUID tableId) {
+    return files.erasedCells(tableId);
   }
 
   RowSizes rowSizes() {

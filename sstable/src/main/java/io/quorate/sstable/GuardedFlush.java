@@ -126,6 +126,8 @@ final class GuardedFlush {
             _ -> Purge.NONE,
             hasFailed ? this::beginsPartition : _ -> true);
     rows.limitTo(range);
+    long leastMicros = memtables.stream().mapToLong(Memtable::minTimestampMicros).min().orElse(0);
+    rows.erase(files.erasedCells(table.id()).since(leastMicros));
     copy = new Copy(rows, out);
     return copy;
   }

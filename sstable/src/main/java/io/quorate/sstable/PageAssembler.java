@@ -1,6 +1,7 @@
 package io.quorate.sstable;
 
 import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.ErasedCells;
 import io.quorate.sstable.row.FragmentAssembler;
 import io.quorate.sstable.row.FragmentRows;
 import io.quorate.sstable.row.PartitionMerger;
@@ -38,6 +39,7 @@ final class PageAssembler {
   private final int mostVisits;
   private final FragmentRows copiedRows = new FragmentRows();
   private final PartitionMerger merger = new PartitionMerger();
+  private ErasedCells erased = ErasedCells.NONE;
   private final FragmentAssembler assembler = new FragmentAssembler();
 
   /** The mapper sees these only at the end, because the read may be given up and repeated. */
@@ -85,6 +87,12 @@ final class PageAssembler {
     this.copied = copied;
     this.mostVisits = mostVisits;
     this.rowSizes = rowSizes;
+  }
+
+  /** Leaves out the cells of dropped columns. */
+  PageAssembler erasing(ErasedCells cells) {
+    erased = cells;
+    return this;
   }
 
   /** Makes the assembler run a task after every few partitions. */
@@ -231,6 +239,7 @@ final class PageAssembler {
     }
     RangePosition end = endIn(start);
     merger.begin(command.limits().nowSeconds(), command.purge());
+    merger.erase(erased);
     if (copy != null) {
       byte[] fragment = copy.rows().fragment();
       copiedRows.reset(fragment, 0, fragment.length).addDeletionsTo(merger);

@@ -95,6 +95,7 @@ final class PartitionReader {
       candidates = PartitionSources.candidates(candidates, token, limits, buffers, false);
       PartitionMerger merger = owner.merger();
       merger.begin(limits.nowSeconds(), Purge.NONE);
+      merger.erase(owner.erasedCells(command.tableId()));
       PartitionSources sources = new PartitionSources(merger, partition, limits);
       addMemtables(sources);
       int searched = 0;
@@ -186,6 +187,7 @@ final class PartitionReader {
     buffers.reuse();
     PartitionMerger merger = new PartitionMerger();
     merger.begin(covered.nowSeconds(), Purge.NONE);
+    merger.erase(owner.erasedCells(command.tableId()));
     FragmentRows memory =
         new FragmentRows().reset(collected.fragment(), 0, collected.fragment().length);
     PartitionSources sources = new PartitionSources(merger, partition, covered);

@@ -117,6 +117,7 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
     PageAssembler page =
         begun == null
             ? new PageAssembler(part, sources, MemtableRows.NONE, mostVisits, home.rowSizes())
+                .erasing(home.erasedCells(command.tableId()))
             : begun.page().continueWith(sources);
     if (!page.copy(turnsOf(here)::isOver)) {
       paused[here.index()] = new PausedCopy(page, mayExpire);
@@ -287,6 +288,7 @@ final class RangeReader extends MultishardReader<MemtableRows, RangePage> {
         List<EntryCursor> sources = tables.stream().map(open).toList();
         PageAssembler page =
             new PageAssembler(command, sources, copied, home.readEffort().rows(), home.rowSizes())
+                .erasing(home.erasedCells(command.tableId()))
                 .offering(offerCore)
                 .read();
         if (page.lacksCopiedRows() && (expectedShare < 1 || canCopyMore())) {

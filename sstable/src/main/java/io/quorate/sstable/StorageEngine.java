@@ -23,6 +23,7 @@ import io.quorate.sstable.maintenance.Compaction;
 import io.quorate.sstable.maintenance.Maintenance;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ApplyCallback;
+import io.quorate.sstable.row.ErasedCells;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.ReadResult;
@@ -55,6 +56,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The front of the storage engine of one node: writes, reads, and the life of tables.
@@ -590,6 +592,11 @@ public final class StorageEngine {
 
   public AutoSnapshots autoSnapshots() {
     return autoSnapshots;
+  }
+
+  /** Sets the source of the cells that reads and rewrites leave out. Called on any thread. */
+  public void eraseCells(Function<UUID, ErasedCells> ofTable) {
+    files.eraseCells(ofTable);
   }
 
   public AutoSnapshotReader autoSnapshotReader() {

@@ -423,7 +423,8 @@ class ArchitectureTest {
             "background work",
                 List.of("HintDelivery", "RepairService", "RangeFetch", "FileFetch", "SharedFetch"),
             "no rows of clients",
-                List.of("EpochBarrier", "TraceLookup", "ClusterRoutes", "Canaries"));
+                List.of(
+                    "EpochBarrier", "TraceLookup", "ClusterRoutes", "Canaries", "ColumnErasure"));
     assertThat(callers.distinct())
         .containsExactlyInAnyOrderElementsOf(
             allowed.values().stream().flatMap(List::stream).toList());

@@ -36,7 +36,8 @@ public enum Verb {
   RELEASE_FILES(34, Traffic.REQUESTS),
   FETCHED_RANGES(39, Traffic.REQUESTS),
   ADMIN_QUESTION(40, Traffic.REQUESTS),
-  READ_FEED(41, Traffic.REQUESTS, Trait.TAKES_TURNS);
+  READ_FEED(41, Traffic.REQUESTS, Trait.TAKES_TURNS),
+  UNDOABLE_COLUMNS(42, Traffic.REQUESTS);
 
   private static final @Nullable Verb[] BY_CODE = new Verb[64];
 

@@ -23,6 +23,7 @@ public enum IrreversibleStep {
   TRUNCATE("TRUNCATE"),
   DROP_TABLE("DROP TABLE, DROP KEYSPACE"),
   DROP_COLUMN("ALTER TABLE drops a column"),
+  ERASED_CELLS("flushes and compactions erase the cells of a dropped column"),
   RESTORE_WITH_REPLACE("a restore with --replace truncates tables"),
   FEWER_REPLICAS("ALTER KEYSPACE or a decommission gives up replicas"),
   CLEANUP("cleanup removes the rows of lost ranges"),

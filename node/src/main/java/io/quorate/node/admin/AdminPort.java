@@ -72,7 +72,8 @@ public final class AdminPort {
     new TablesApi(node).addTo(server);
     new PartitionsApi(node, parts.data().serial()).addTo(cluster);
     new HistogramsApi(node, clients).addTo(server);
-    new MaintenanceApi(node, ownership.rebuild(), parts.repair().tables()).addTo(server, cluster);
+    new MaintenanceApi(node, ownership.rebuild(), parts.repair().tables(), parts.data().erasure())
+        .addTo(server, cluster);
     EncryptionApi.addTo(server, node, parts.encryption());
     new OwnershipApi(node, ownership.rebuild(), ownership.transitions(), new FeedStatus(parts))
         .addTo(server);

@@ -14,6 +14,7 @@ import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.node.api.TaskAnswers.Work;
 import io.quorate.node.core.NodeCore;
+import io.quorate.node.data.ColumnErasure;
 import io.quorate.node.metadata.NodeLookup;
 import io.quorate.node.monitor.OwnMetrics;
 import io.quorate.node.ownership.Cleanup;
@@ -54,8 +55,10 @@ final class MaintenanceApi {
   private final NodeCore node;
   private final Rebuild rebuild;
   private final TableRepairs repairs;
+  private final ColumnErasure erasure;
 
-  MaintenanceApi(NodeCore node, Rebuild rebuild, TableRepairs repairs) {
+  MaintenanceApi(NodeCore node, Rebuild rebuild, TableRepairs repairs, ColumnErasure erasure) {
+    this.erasure = erasure;
     this.node = node;
     this.rebuild = rebuild;
     this.repairs = repairs;
@@ -76,7 +79,7 @@ final class MaintenanceApi {
 
     server.post(
         "/v1/compact",
-        each((table, ended) -> maintenance().compact(table.id(), Callback.ended(ended))));
+        rewriting((table, ended) -> maintenance().compact(table.id(), Callback.ended(ended))));
     server.post(
         "/v1/scrub",
         each((table, ended) -> maintenance().scrub(table.id(), Callback.ended(ended))));
@@ -89,7 +92,7 @@ final class MaintenanceApi {
     server.post("/v1/cleanup", this::cleanup);
     server.post(
         "/v1/upgradesstables/all",
-        each((table, ended) -> maintenance().upgradeAll(table.id(), Callback.ended(ended))));
+        rewriting((table, ended) -> maintenance().upgradeAll(table.id(), Callback.ended(ended))));
     server.post("/v1/repair", this::repair);
     server.post("/v1/repair/part", this::repair);
   }
@@ -315,6 +318,13 @@ final class MaintenanceApi {
       }
       oneEnded.run();
     };
+  }
+
+  /** Like {@link #each}. It erases a dropped column even if its snapshot was cleared just now. */
+  private AdminServer.Route rewriting(Action action) {
+    AdminServer.Route route = each(action);
+    return (request, reply) ->
+        erasure.afterCheck(() -> LaterSteps.attempt(reply, () -> route.handle(request, reply)));
   }
 
   private Reply outcome(List<StorageTask> ended, List<Long> ids) {

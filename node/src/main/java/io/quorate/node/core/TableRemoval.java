@@ -108,7 +108,9 @@ record TableRemoval(
       UUID hostId, String cluster, long nowMillis, boolean isReplayed) {
     SortedMap<String, TableMetadata> tables = new TreeMap<>(keyspace.tables());
     tables.values().removeIf(table -> !table.options().allowAutoSnapshot());
-    if (tables.isEmpty() || !before.features().contains(Feature.AUTO_SNAPSHOTS)) {
+    // A node that joins replays old drops of columns, whose values may have been erased since.
+    boolean isOfOthers = kind == Kind.COLUMNS && before.member(hostId) == null;
+    if (tables.isEmpty() || isOfOthers || !before.features().contains(Feature.AUTO_SNAPSHOTS)) {
       return null;
     }
     String name = kind.prefix + epoch + "-" + subject;

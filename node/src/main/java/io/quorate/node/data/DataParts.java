@@ -47,6 +47,7 @@ public record DataParts(
     CounterService counters,
     FeedService feeds,
     FeedUpkeep feedUpkeep,
+    ColumnErasure erasure,
     RingCoordinator coordinator,
     List<NodeService> metadataServices,
     List<NodeService> dataServices)
@@ -114,6 +115,7 @@ public record DataParts(
         new RingCoordinator(
             environment.shards(), clock, replicas, batches, serial, transactions, counters, feeds);
     FeedUpkeep upkeep = new FeedUpkeep(node, entries);
+    ColumnErasure erasure = new ColumnErasure(node, requests);
     NodeService replay = () -> batches.startReplay(node.shard());
     return new DataParts(
         memory,
@@ -128,9 +130,10 @@ public record DataParts(
         counters,
         feeds,
         upkeep,
+        erasure,
         coordinator,
         List.of(upkeep), // a joining node takes writes too
-        List.of(replay, new PeriodicFlushes(node)));
+        List.of(replay, erasure, new PeriodicFlushes(node)));
   }
 
   private static ClusterClock clock(NodeCore node) {

@@ -7,6 +7,7 @@ import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.ErasedCells;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.Slice;
@@ -31,6 +32,7 @@ import java.util.function.DoubleConsumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -396,6 +398,7 @@ final class RewriteJob extends CompactionJob {
               token -> true,
               leftOut != null);
       begun.leaveOutRows(leftOut == null ? null : leftOut.rows);
+      begun.erase(erasedIn(part.stage.inputs()));
       begun.limitTo(part.stage.tokens());
       if (whole.otherWindows != null) {
         begun.consult(whole.otherWindows.get());
@@ -417,6 +420,11 @@ final class RewriteJob extends CompactionJob {
       copy = null;
     }
     return isCopied && (isMerge || parts.isEmpty());
+  }
+
+  private ErasedCells erasedIn(List<SSTable> sources) {
+    LongStream least = sources.stream().mapToLong(each -> each.statistics().minTimestampMicros());
+    return files.erasedCells(table.id()).since(least.min().orElse(Long.MAX_VALUE));
   }
 
   /** An administrator's compaction gives the smallest result, with a new dictionary. */

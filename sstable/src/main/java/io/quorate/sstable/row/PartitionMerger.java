@@ -65,6 +65,7 @@ public final class PartitionMerger {
     this.nowSeconds = nowSeconds;
     this.purge = purge;
     rowPurge = purge;
+    row.erased = ErasedCells.NONE;
     outside = null;
     allRanges.clear();
     ranges.clear();
@@ -76,6 +77,11 @@ public final class PartitionMerger {
     visitedRows = 0;
     deletedRows = 0;
     visitLimit = Integer.MAX_VALUE;
+  }
+
+  /** Leaves out the cells of dropped columns in this partition. */
+  public void erase(ErasedCells cells) {
+    row.erased = cells;
   }
 
   /** Leaves out the data that other rows cover; null for none. Only for ascending merges. */
@@ -377,7 +383,7 @@ public final class PartitionMerger {
       rowPurge = outside.addVersions(key, row, purge);
     }
     boolean remains = row.merge(cover, nowSeconds, rowPurge);
-    deletedRows += row.live ? 0 : 1;
+    deletedRows += row.live || row.hasErased ? 0 : 1;
     return remains;
   }
 

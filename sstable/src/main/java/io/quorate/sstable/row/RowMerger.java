@@ -70,6 +70,12 @@ public final class RowMerger {
 
   private int keyLength;
 
+  /** The cells that are left out. */
+  ErasedCells erased = ErasedCells.NONE;
+
+  /** True if the merged row has lost an erased cell. */
+  boolean hasErased;
+
   /** Sets the limits for the rows that are merged from now on. */
   void limit(CellSelection selection, int firstBytes, long mostBytes) {
     this.selection = selection;
@@ -84,6 +90,7 @@ public final class RowMerger {
 
   void begin(int rowKeyLength) {
     keyLength = rowKeyLength;
+    hasErased = false;
     cells.begin();
     sourceBytes = 0;
     knownBelow = null;
@@ -144,7 +151,9 @@ public final class RowMerger {
     boolean isSmall = sourceBytes <= smallBytes;
     if (cells.sourceCount() == 1 && cover.isNone() && purge.isNone()) {
       RowReader only = cells.source(0);
-      if ((isSmall || isWantedWhole(only)) && !hasExpiredCell(only, nowSeconds)) {
+      if ((isSmall || isWantedWhole(only))
+          && !hasExpiredCell(only, nowSeconds)
+          && !erased.isAnyIn(only)) {
         live = only.isLive(nowSeconds);
         return true; // the only version is the result, and is not copied
       }
@@ -321,10 +330,16 @@ public final class RowMerger {
   }
 
   private void take(RowReader cell, long nowSeconds, Purge purge) throws IOException {
-    if (!cells.isCovered(cell)) {
+    if (erased.contains(cell)) {
+      hasErased = true;
+    } else if (!cells.isCovered(cell)) {
       write(cell, nowSeconds, purge);
     }
     cells.pass(cell);
+  }
+
+  private boolean takesSpace(RowReader cell) {
+    return !cells.isCovered(cell) && !erased.contains(cell);
   }
 
   /** Skips the cells of earlier parts, except a complex deletion that covers this part too. */
@@ -350,7 +365,7 @@ public final class RowMerger {
           return;
         }
         cells.skipTo(next);
-      } else if (merged.length >= mostBytes && !selection.isInParts() && !cells.isCovered(cell)) {
+      } else if (merged.length >= mostBytes && !selection.isInParts() && takesSpace(cell)) {
         beginBody();
         knownBelow = RowKeys.LOWEST;
         return;
@@ -368,7 +383,7 @@ public final class RowMerger {
     }
     long bytesWithCell = (long) merged.length + cell.pathLength() + cell.valueLength();
     // Each piece repeats the key of its row, so it should be much larger than that key.
-    boolean isFull = bytesWithCell > Math.max(firstBytes, 4L * keyLength) && !cells.isCovered(cell);
+    boolean isFull = bytesWithCell > Math.max(firstBytes, 4L * keyLength) && takesSpace(cell);
     boolean ends =
         selection.isInParts()
             ? visitedBytes > 0 && (isFull || visitedBytes >= mostBytes)

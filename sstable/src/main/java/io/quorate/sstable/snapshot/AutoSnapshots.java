@@ -58,6 +58,7 @@ import org.slf4j.LoggerFactory;
  * auto-snapshots/&lt;name&gt;.manifest            see {@link SnapshotManifest}; its checksums are 0
  * auto-snapshots/&lt;n&gt;-00000000@&lt;epoch&gt;.sst   links
  * auto-snapshots/restoring                  the name of the one that is being restored
+ * auto-snapshots/cleared-&lt;epoch&gt;            marks the last deleted snapshot of dropped columns
  * </pre>
  *
  * <p>Before its last flush, a table is <em>sealed</em>: it refuses the writes that were planned
@@ -73,6 +74,7 @@ public final class AutoSnapshots {
   private static final Logger LOG = LoggerFactory.getLogger(AutoSnapshots.class);
   private static final String SUFFIX = ".manifest";
   private static final String RESTORING = "restoring";
+  private static final String CLEARED = "cleared-";
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Snapshots give way below this share of free space, which is above that of the alert. */
@@ -93,10 +95,16 @@ public final class AutoSnapshots {
   private final Path directory;
   private final StorageEvents events;
 
-  /** By name, oldest first. Guarded by this object, like the next field. */
+  /** By name, oldest first. Guarded by this object, like the next two fields. */
   private final Map<String, Kept> kept = new LinkedHashMap<>();
 
   private boolean isCheckPlanned;
+
+  /**
+   * The epoch of the last deleted snapshot of dropped columns; -1 for none. Their values may be
+   * erased, so a start that replays the statement must not take the snapshot again.
+   */
+  private long clearedEpoch = -1;
 
   /** A copy of {@link #kept} for threads that must not wait for the disk. */
   private volatile List<Kept> published = List.of();
@@ -167,6 +175,10 @@ public final class AutoSnapshots {
       return manifest.removed();
     }
 
+    boolean isOfColumns() {
+      return removed().tables().isEmpty();
+    }
+
     long bytes() {
       return summary.bytes();
     }
@@ -201,6 +213,12 @@ public final class AutoSnapshots {
       if (unused.remove(RESTORING)) {
         loadExempt();
       }
+      for (String entry : unused) {
+        if (entry.matches(CLEARED + "\\d{1,18}")) {
+          clearedEpoch = Math.max(clearedEpoch, Long.parseLong(entry.substring(CLEARED.length())));
+        }
+      }
+      unused.remove(CLEARED + clearedEpoch);
       List<Kept> found = new ArrayList<>();
       for (String entry : List.copyOf(unused)) {
         Kept one = entry.endsWith(SUFFIX) ? load(directory.resolve(entry)) : null;
@@ -446,6 +464,9 @@ public final class AutoSnapshots {
         files.createDirectories(directory);
       }
       Contents contents = request.contents().get();
+      if (request.tables().isEmpty() && contents.origin().epoch() <= clearedEpoch) {
+        return;
+      }
       List<SavedTable> tables = new ArrayList<>();
       for (Map.Entry<UUID, Snapshots.Named> table : contents.tables().entrySet()) {
         List<DataFile> linked =
@@ -590,6 +611,17 @@ public final class AutoSnapshots {
   /** Lists the snapshots, oldest first. */
   public void list(Consumer<List<Summary>> answer) {
     whenTaken(() -> answer.accept(summaries()));
+  }
+
+  /** Gives the names of the tables that have a snapshot of dropped columns. */
+  public void listUndoableColumns(Consumer<Set<String>> answer) {
+    whenTaken(() -> {
+      Set<String> tables = new TreeSet<>();
+      published.stream()
+          .filter(Kept::isOfColumns)
+          .forEach(one -> tables.addAll(one.summary().tables()));
+      answer.accept(tables);
+    });
   }
 
   /** Gives the manifests, without their schema, for a list of all snapshots of the node. */
@@ -738,11 +770,29 @@ public final class AutoSnapshots {
   private void remove(Kept one, String why) throws IOException {
     String name = one.summary().name();
     IrreversibleStep.AUTO_SNAPSHOT.reached();
+    if (one.isOfColumns()) {
+      markCleared(one);
+    }
     delete(List.of(name + SUFFIX));
     delete(one.links());
     kept.remove(name);
     publish();
     LOG.info("auto snapshot {} is deleted: {}", name, why);
+  }
+
+  /** Deletes a snapshot of dropped columns durably. The mark needs no space: it is the manifest. */
+  private void markCleared(Kept one) throws IOException {
+    String manifest = one.summary().name() + SUFFIX;
+    long epoch = one.manifest().origin().epoch();
+    List<String> obsolete = List.of(manifest);
+    if (epoch > clearedEpoch && files.exists(directory.resolve(manifest))) {
+      files.rename(directory.resolve(manifest), directory.resolve(CLEARED + epoch));
+      obsolete = List.of(CLEARED + clearedEpoch);
+      clearedEpoch = epoch;
+      files.syncDirectory(directory);
+    }
+    delete(obsolete);
+    files.syncDirectory(directory);
   }
 
   private void delete(Collection<String> names) throws IOException {

@@ -1,9 +1,11 @@
 package io.quorate.sstable.table;
 
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.ColumnMapping;
 import io.quorate.sstable.row.Deletion;
 import io.quorate.sstable.row.EntryCursor;
+import io.quorate.sstable.row.ErasedCells;
 import io.quorate.sstable.row.OutsideRows;
 import io.quorate.sstable.row.PartitionHead;
 import io.quorate.sstable.row.PartitionMerger;
@@ -51,6 +53,7 @@ public final class PartitionCopy {
 
   private @Nullable ColumnMapping columns;
   private @Nullable LongFunction<List<Slice>> unwanted;
+  private ErasedCells erased = ErasedCells.NONE;
   private TokenRange tokens = TokenRange.ALL;
   private Outside outside = (_, _) -> null;
   private @Nullable OutsideRows outsideHere;
@@ -127,6 +130,12 @@ public final class PartitionCopy {
     unwanted = slices;
   }
 
+  /** Leaves out the cells of dropped columns. */
+  public void erase(ErasedCells cells) {
+    IrreversibleStep.ERASED_CELLS.reachedIf(() -> !cells.isNone());
+    erased = cells;
+  }
+
   /** Leaves out the data that other SSTables cover. */
   public void consult(Outside sstables) {
     outside = sstables;
@@ -174,6 +183,7 @@ public final class PartitionCopy {
     outsideHere = outside.find(walk.token(), walk.partition());
     if (walk.hasOnlySourceOfRows()
         && !leavesOutValues
+        && erased.isNone()
         && columns == null
         && unwanted == null
         && outsideHere == null) {
@@ -188,6 +198,7 @@ public final class PartitionCopy {
   private void beginMerging() throws IOException {
     merger.begin(nowSeconds, purgeHere());
     merger.consult(outsideHere);
+    merger.erase(erased);
     walk.load(merger);
     key.clear();
     key.put(walk.partition().bytes(), 0, walk.partition().length());

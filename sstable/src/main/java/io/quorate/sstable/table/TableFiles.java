@@ -15,6 +15,7 @@ import io.quorate.sstable.file.NewFile;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableSink;
 import io.quorate.sstable.file.SSTableSlice;
+import io.quorate.sstable.row.ErasedCells;
 import io.quorate.sstable.row.Partitioner;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,7 @@ public final class TableFiles {
   private volatile DiskSpace lastSpace;
   private volatile boolean isClosed;
   private volatile RoomMaker roomMaker = bytes -> {};
+  private volatile Function<UUID, ErasedCells> erasedCells = _ -> ErasedCells.NONE;
 
   /**
    * The memory and the disk space that the tables may use.
@@ -335,6 +338,16 @@ public final class TableFiles {
   /** Returns the last result of {@link #space}. */
   public DiskSpace lastSpace() {
     return lastSpace;
+  }
+
+  /** Sets the source of the {@link #erasedCells}. It is called on any thread, for each read. */
+  public void eraseCells(Function<UUID, ErasedCells> ofTable) {
+    erasedCells = ofTable;
+  }
+
+  /** Returns the cells that reads and rewrites of a table leave out. */
+  public ErasedCells erasedCells(UUID tableId) {
+    return erasedCells.apply(tableId);
   }
 
   public void makeRoomWith(RoomMaker maker) {

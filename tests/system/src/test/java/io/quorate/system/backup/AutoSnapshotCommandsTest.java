@@ -3,11 +3,15 @@ package io.quorate.system.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
+import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,6 +92,37 @@ class AutoSnapshotCommandsTest {
           .matches("cleared snapshot truncated-\\d+-bank.t\n");
       assertThat(cluster.tool(0, "clearsnapshot", "--all")).contains("truncated-", "dropped-");
       assertThat(cluster.directory(1).resolve("data/storage/auto-snapshots")).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void aCompactionRightAfterTheClearingErasesADroppedColumn(@TempDir Path directory)
+      throws Exception {
+    try (TestCluster cluster = new TestCluster(directory).startNodes(1);
+        Session session = Clients.builder().contactPoint(cluster.address(1)).build()) {
+      session.execute(
+          "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+      session.execute("CREATE TABLE shop.t (id int PRIMARY KEY, photo blob)");
+      for (int id = 0; id < 20; id++) {
+        byte[] photo = new byte[100_000];
+        new Random(id).nextBytes(photo);
+        session.execute("INSERT INTO shop.t (id, photo) VALUES (?, ?)", id, ByteBuffer.wrap(photo));
+      }
+      cluster.tool(0, "flush");
+      session.execute("ALTER TABLE shop.t DROP photo");
+      cluster.tool(0, "compact", "shop");
+      assertThat(sstableBytes(cluster.directory(1))).isGreaterThan(2_000_000);
+
+      cluster.tool(0, "autosnapshot", "clear", "--all");
+      cluster.tool(0, "compact", "shop");
+      TestTimeout.await().until(() -> sstableBytes(cluster.directory(1)) < 50_000);
+      assertThat(session.execute("SELECT * FROM shop.t").rows()).hasSize(20);
+    }
+  }
+
+  private static long sstableBytes(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory.resolve("data/storage/tables"))) {
+      return files.mapToLong(file -> file.toFile().length()).sum();
     }
   }
 
