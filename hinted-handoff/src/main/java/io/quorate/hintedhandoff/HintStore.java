@@ -137,7 +137,7 @@ public final class HintStore {
       if (hints.damagedBytes() > 0) {
         lost.accept(stats.target());
         log.warn(
-            "{} bytes of hints for node {} are damaged and lost; a repair restores these writes",
+            "{} bytes of hints for node {} are damaged and lost; a repair restores the writes that a replica has",
             hints.damagedBytes(),
             stats.target());
       }
@@ -466,7 +466,8 @@ public final class HintStore {
         HintFile gone = isClosed ? null : hints.find(file);
         if (gone != null) {
           lost.accept(target);
-          log.warn("{} was deleted or replaced; a repair restores its writes", file);
+          log.warn(
+              "{} was deleted or replaced; a repair restores the writes that a replica has", file);
           try {
             hints.remove(gone);
           } catch (IOException e) {

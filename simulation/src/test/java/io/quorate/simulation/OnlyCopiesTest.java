@@ -22,6 +22,7 @@ import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -293,6 +294,21 @@ class OnlyCopiesTest {
 
     RepairRounds rounds = metadata().repairRounds();
     assertThat(rounds.commonHorizonSeconds()).isEqualTo(rounds.horizonSeconds());
+  }
+
+  @Test
+  @Tag("soak")
+  void theHintsOfACancelledJoinDoNotHoldThePurge() {
+    begin(3, "", _ -> {});
+    DataParts data = story.cluster.node(holder).parts().data();
+    story
+        .cluster
+        .shard(holder, 0)
+        .execute(() -> data.hints().keep(new UUID(9, 9), new byte[64], null));
+    runRounds(3);
+
+    assertThat(data.hints().stats().pending()).isOne();
+    assertThat(metadata().repairRounds().hintGrace().isWaiting()).isFalse();
   }
 
   static List<PlantedMistake> mistakes() {

@@ -907,7 +907,6 @@ public final class BatchLog {
         }
         case KEEP -> keep();
         case DROP, GIVE_UP -> {
-          IrreversibleStep.PART_OF_AN_OLD_BATCH.reached();
           TableMetadata table = ring.metadata().table(mutation.tableId());
           if (table != null && !progress.isComplete) {
             onlyCopies.giveUp(table);

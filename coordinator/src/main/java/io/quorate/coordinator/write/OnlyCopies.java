@@ -3,6 +3,7 @@ package io.quorate.coordinator.write;
 import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.environment.Clock;
 import io.quorate.environment.LogLimit;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.RepairState;
 import io.quorate.sstable.row.Mutation;
@@ -38,6 +39,7 @@ public final class OnlyCopies {
   }
 
   void giveUp(TableMetadata table) {
+    IrreversibleStep.ONLY_COPY.reached();
     if (givenUp.merge(table.toString(), 1L, Long::sum) == 1 || logLimit.permits()) {
       log.error(
           "a write to {} is given up, and may be lost: it has waited in a hint or a logged batch for"

@@ -229,10 +229,12 @@ public final class HintedHandoff implements Hints {
         .collect(Collectors.toSet());
   }
 
-  /** Returns whether any hint is left that was in these files or in older ones. */
-  public boolean hasUndelivered(Map<UUID, Long> upTo) {
-    return !undelivered(upTo).isEmpty()
-        || store.stats().targets().stream().anyMatch(HintStats.Target::hasPostponed);
+  /** Returns the targets with hints that have failed often, and were moved to a later file. */
+  public Set<UUID> withPostponed() {
+    return store.stats().targets().stream()
+        .filter(HintStats.Target::hasPostponed)
+        .map(HintStats.Target::target)
+        .collect(Collectors.toSet());
   }
 
   public HintStats stats() {

@@ -26,6 +26,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -155,9 +156,22 @@ final class RoundClosing {
   private SortedSet<UUID> undelivered(ClusterMetadata metadata) {
     SortedSet<UUID> undelivered = new TreeSet<>(data.hints().undelivered(hintFiles));
     undelivered.removeAll(metadata.repairRounds().newest().absent());
-    // A joining node has only ranges that move. They are compared when it has joined.
-    undelivered.removeIf(target -> metadata.node(target) == null && !metadata.isRemoved(target));
+    undelivered.removeIf(target -> hasNeverJoined(metadata, target));
     return undelivered;
+  }
+
+  private boolean hasOldHints(ClusterMetadata metadata) {
+    return Stream.of(data.hints().undelivered(hintFiles), data.hints().withPostponed())
+        .flatMap(Set::stream)
+        .anyMatch(target -> !hasNeverJoined(metadata, target));
+  }
+
+  /**
+   * A joining node has only ranges that move. Their writes also need the old replicas, and they are
+   * compared when it has joined. The hints of a cancelled join are never delivered.
+   */
+  private static boolean hasNeverJoined(ClusterMetadata metadata, UUID target) {
+    return metadata.node(target) == null && !metadata.isRemoved(target);
   }
 
   /** A batch may never end by itself: its replica is down, and the window for hints is over. */
@@ -278,9 +292,7 @@ final class RoundClosing {
     }
     boolean hasUndelivered =
         metadata.features().contains(Feature.HINT_GRACE)
-            && (data.hints().hasUndelivered(hintFiles)
-                || hasBatches
-                || data.batches().hasIncomplete());
+            && (hasOldHints(metadata) || hasBatches || data.batches().hasIncomplete());
     closed.accept(
         new CloseRound(
             round,
