@@ -20,7 +20,10 @@ class LongLifeTest {
             "THE_COMMON_HORIZON_ENDS_ALL_COPIES",
             1,
             "a write at ANY is lost|half of a batch",
-            new Edit(copies, "rounds.hintGrace().epoch()", "Long.MAX_VALUE"),
+            new Edit(
+                copies,
+                "metadata.repairRounds().horizonEpoch()",
+                "metadata.repairRounds().fence()"),
             new Edit(
                 copies,
                 "PurgeHorizon.horizonSeconds(metadata, table.keyspace(), mutation.token())",
