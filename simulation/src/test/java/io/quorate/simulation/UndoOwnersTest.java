@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.environment.DirectoryStore;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.Transition;
 import io.quorate.node.config.BackupConfig;
+import io.quorate.node.data.HintedHandoff;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
@@ -20,11 +23,13 @@ import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.History;
+import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +41,7 @@ class UndoOwnersTest {
 
   private final LostMessages messages = new LostMessages();
   private long roundMillis = 3_600_000;
+  private long hintMillis;
   private StoryCluster story;
   private String snapshot;
 
@@ -45,6 +51,7 @@ class UndoOwnersTest {
                 3,
                 cluster -> {
                   cluster.setRepairInterval(roundMillis);
+                  cluster.setHintWindow(hintMillis);
                   cluster.setBackups(SimulatedBackups.config(0));
                   cluster.filterMessaging(messages::filter);
                 })
@@ -199,6 +206,22 @@ class UndoOwnersTest {
     assertThatThrownBy(() -> undo(false)).hasMessageContainingAll("has left", "--partial");
     assertThat(story.cluster.metadata().table("k", "t")).isNull();
     undo(true);
+    assertThat(story.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  void theHintsForACancelledJoinAreNotAwaited() {
+    hintMillis = 3_600_000;
+    start(3);
+    fill();
+    ClusterMetadata metadata = story.cluster.metadata();
+    Mutation write = Mutation.of(metadata.table("k", "t").id(), 0, new byte[4], new byte[1]);
+    byte[] hint = new HintedMutation(metadata.epoch(), write, false).encode();
+    HintedHandoff hints = story.cluster.node(story.first).parts().data().hints();
+    story.cluster.shard(story.first, 0).execute(() -> hints.keep(new UUID(9, 9), hint, null));
+    mistake("TRUNCATE k.t");
+    assertThat(hints.stats().targets()).hasSize(1);
+    undo(false);
     assertThat(story.values()).isEqualTo(ROWS);
   }
 

@@ -10,6 +10,7 @@ import io.quorate.hintedhandoff.HintOutcome;
 import io.quorate.hintedhandoff.HintSender;
 import io.quorate.hintedhandoff.HintStats;
 import io.quorate.hintedhandoff.HintStore;
+import io.quorate.metadata.ClusterMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -235,6 +236,15 @@ public final class HintedHandoff implements Hints {
         .filter(HintStats.Target::hasPostponed)
         .map(HintStats.Target::target)
         .collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns whether a target has never joined, so that nothing waits for its hints. A joining node
+   * has only ranges that move. Their writes also need the old replicas, and they are compared when
+   * it has joined. The hints of a cancelled join are never delivered.
+   */
+  public static boolean isOfJoin(ClusterMetadata metadata, UUID target) {
+    return metadata.node(target) == null && !metadata.isRemoved(target);
   }
 
   public HintStats stats() {

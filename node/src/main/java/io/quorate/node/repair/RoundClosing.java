@@ -16,6 +16,7 @@ import io.quorate.metadata.Restore;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.data.DataParts;
+import io.quorate.node.data.HintedHandoff;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -156,22 +157,14 @@ final class RoundClosing {
   private SortedSet<UUID> undelivered(ClusterMetadata metadata) {
     SortedSet<UUID> undelivered = new TreeSet<>(data.hints().undelivered(hintFiles));
     undelivered.removeAll(metadata.repairRounds().newest().absent());
-    undelivered.removeIf(target -> hasNeverJoined(metadata, target));
+    undelivered.removeIf(target -> HintedHandoff.isOfJoin(metadata, target));
     return undelivered;
   }
 
   private boolean hasOldHints(ClusterMetadata metadata) {
     return Stream.of(data.hints().undelivered(hintFiles), data.hints().withPostponed())
         .flatMap(Set::stream)
-        .anyMatch(target -> !hasNeverJoined(metadata, target));
-  }
-
-  /**
-   * A joining node has only ranges that move. Their writes also need the old replicas, and they are
-   * compared when it has joined. The hints of a cancelled join are never delivered.
-   */
-  private static boolean hasNeverJoined(ClusterMetadata metadata, UUID target) {
-    return metadata.node(target) == null && !metadata.isRemoved(target);
+        .anyMatch(target -> !HintedHandoff.isOfJoin(metadata, target));
   }
 
   /** A batch may never end by itself: its replica is down, and the window for hints is over. */

@@ -18,6 +18,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.data.DataParts;
+import io.quorate.node.data.HintedHandoff;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangePosition;
@@ -97,7 +98,8 @@ final class LateWrites {
     Procedure check =
         steps()
             .then(() ->
-                data.hints().undelivered(files).isEmpty()
+                data.hints().undelivered(files).stream()
+                        .allMatch(target -> HintedHandoff.isOfJoin(node.metadata(), target))
                     ? NOTHING
                     : fail(
                         "undelivered hints may have writes at ANY; see 'nodetool listpendinghints', or add --partial"));

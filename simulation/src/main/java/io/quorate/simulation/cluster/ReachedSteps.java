@@ -18,6 +18,8 @@ public final class ReachedSteps {
       Map.of(
           // Only a bug in a flush puts writes into the quarantine.
           IrreversibleStep.QUARANTINED_WRITES, "SetAsideTest",
+          // The scenarios undo each drop of a column, or end before its snapshot expires.
+          IrreversibleStep.ERASED_CELLS, "DroppedValuesTest",
           // Simulated nodes have no audit log.
           IrreversibleStep.OLDEST_AUDIT_FILE, "AuditLogTest",
           // These two are simulated with fixed stories, whose checks know the times of the logs.
