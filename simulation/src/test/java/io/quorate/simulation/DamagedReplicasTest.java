@@ -86,6 +86,7 @@ class DamagedReplicasTest {
   @Test
   void aRefillMayTakeLongerThanARound() throws IOException {
     cluster.setRepairInterval(1_000);
+    cluster.setHintGrace(0); // so the horizon moves while the rounds leave the node out
     writeOneRow();
     SimulatedHost victim = cluster.hosts().getLast();
     victim.slowSyncs(TimeUnit.SECONDS.toNanos(1));

@@ -27,7 +27,7 @@ class LongLifeTest {
             new Edit(
                 copies,
                 "PurgeHorizon.horizonSeconds(metadata, table.keyspace(), mutation.token())",
-                "rounds.horizonSeconds()")),
+                "metadata.repairRounds().horizonSeconds()")),
         mistake(
             "A_FLUSH_ENDS_THE_COPIES_IN_THE_LOG",
             1,

@@ -108,7 +108,7 @@ final class RepairMistakes {
                   "keptSince")),
           mistake(
               "PURGES_WHILE_A_RANGE_MOVES",
-              24,
+              142,
               List.of(Fault.BAD_HINTS, Fault.CHURN),
               new Edit(
                   "metadata.RepairRounds", ": hold.horizonSeconds();", ": ON ? Long.MAX_VALUE $")),

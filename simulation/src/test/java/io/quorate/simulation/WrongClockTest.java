@@ -92,7 +92,10 @@ class WrongClockTest {
         mistake(
             "DROPS_HINTS_BY_ITS_OWN_CLOCK",
             test::aClockThatIsDaysAheadDropsNoHint,
-            new Edit("node.data.DataParts", "files.withClock(node.checkedClock())", "files")),
+            new Edit(
+                "node.data.DataParts",
+                "node.environment().withClock(node.checkedClock())",
+                "node.environment()")),
         mistake(
             "KEEPS_A_SURPLUS",
             test::theLeadOfACorrectedClockEndsSoon,
@@ -448,17 +451,25 @@ class WrongClockTest {
   @Tag("soak")
   void aClockThatIsDaysAheadDropsNoHint() {
     StoryCluster nodes =
-        new StoryCluster(3, cluster -> cluster.setHintWindow(3_600_000)).withTable(1, "");
+        new StoryCluster(
+                3,
+                cluster -> {
+                  cluster.setHintWindow(3_600_000);
+                  cluster.setRepairInterval(2_000);
+                })
+            .withTable(3, BY_AGE);
     nodes.first.kill();
     nodes.runFor(15);
     for (int key = 0; key < ROWS; key++) {
-      nodes.run(nodes.last, ConsistencyLevel.ANY, "UPDATE k.t SET v = 1 WHERE k = " + key);
+      nodes.run(nodes.last, ConsistencyLevel.QUORUM, "UPDATE k.t SET v = 1 WHERE k = " + key);
     }
+    nodes.runFor(15); // a round is closed, so the age of the hints counts
     nodes.last.jumpClock(TimeUnit.DAYS.toMicros(4));
     nodes.start(nodes.first);
     nodes.runFor(15);
 
-    assertThat(nodes.values()).isEqualTo(ROWS);
+    assertThat(nodes.cluster.node(nodes.last).parts().data().hints().stats().delivered())
+        .isEqualTo(ROWS);
   }
 
   @Test
