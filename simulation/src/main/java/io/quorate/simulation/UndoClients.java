@@ -339,6 +339,9 @@ final class UndoClients implements Actor {
         if (mistake != Mistake.DROP_COLUMN) {
           SnapshotGaps gaps = SnapshotGaps.of(cluster, name);
           isPartial = gaps.isIncomplete();
+          if (gaps.hasLeft()) {
+            history.excuseLateWrites();
+          }
           history.excuse(
               key -> gaps.mayHaveLost(Murmur3.token(ByteBuffer.allocate(4).putInt(key).array())));
         }

@@ -34,6 +34,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, an undo says "restored" without the rows whose owners have changed. */
 class UndoOwnersTest {
@@ -187,18 +189,29 @@ class UndoOwnersTest {
     assertThat(story.values()).isEqualTo(ROWS / 2);
   }
 
-  @Test
+  /** A node that no longer answers reads may still keep a late write for the undo. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @Tag("ci")
-  void aNodeThatHasLeftWithItsSnapshotIsMissed() {
+  void aNodeThatHasLeftWithItsSnapshotIsMissed(boolean hasNearlyLeft) {
     start(2);
     fill();
-    mistake("DROP TABLE k.t");
-    NodeInfo leaving =
-        story.cluster.metadata().node(story.cluster.node(story.last).core().hostId());
+    UUID leaving = story.cluster.node(story.last).core().hostId();
+    if (!hasNearlyLeft) {
+      mistake("DROP TABLE k.t");
+    }
     story.cluster.mayFail(story.last);
+    NodeInfo node = story.cluster.metadata().node(leaving);
     new Registers(story.cluster, new History())
-        .change(MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
-    story.await(() -> story.cluster.metadata().member(leaving.hostId()) == null);
+        .attempt(
+            story.first,
+            MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, node, false),
+            _ -> {});
+    if (hasNearlyLeft) {
+      story.await(() -> !story.cluster.metadata().readingNodes().contains(leaving));
+      mistake("DROP TABLE k.t");
+    }
+    story.await(() -> story.cluster.metadata().member(leaving) == null);
     story.last.kill();
     story.cluster.retire(story.last);
     awaitOwners();

@@ -36,7 +36,12 @@ public record SnapshotContents(SnapshotManifest.Origin origin, Map<UUID, Snapsho
       @Nullable String keyspace,
       @Nullable String table) {
     checkExists(metadata, keyspace, table);
-    return of(metadata, hostId, cluster, SavedSchema.of(metadata, keyspace, table));
+    return of(
+        metadata,
+        hostId,
+        cluster,
+        SavedSchema.of(metadata, keyspace, table),
+        metadata.readingNodes());
   }
 
   /**
@@ -59,11 +64,14 @@ public record SnapshotContents(SnapshotManifest.Origin origin, Map<UUID, Snapsho
       tables.keySet().removeIf(table -> !wanted.contains(name + "." + table));
       return wanted.contains(name) ? keyspace : keyspace.with(tables, keyspace.types());
     });
-    return of(metadata, hostId, cluster, new SavedSchema(selected, null));
+    return of(metadata, hostId, cluster, new SavedSchema(selected, null), metadata.readingNodes());
   }
 
+  /**
+   * @param hosts the nodes whose snapshots a restore needs
+   */
   static SnapshotContents of(
-      ClusterMetadata metadata, UUID hostId, String cluster, SavedSchema schema) {
+      ClusterMetadata metadata, UUID hostId, String cluster, SavedSchema schema, Set<UUID> hosts) {
     Map<UUID, Snapshots.Named> tables = new LinkedHashMap<>();
     for (KeyspaceMetadata keyspace : schema.keyspaces().values()) {
       List<TokenRange> owned = metadata.readTokens(hostId, keyspace.name());
@@ -78,7 +86,7 @@ public record SnapshotContents(SnapshotManifest.Origin origin, Map<UUID, Snapsho
             cluster,
             metadata.epoch(),
             own == null ? List.of() : own.tokens(),
-            List.copyOf(metadata.readingNodes()),
+            List.copyOf(hosts),
             schema.encode()),
         tables);
   }

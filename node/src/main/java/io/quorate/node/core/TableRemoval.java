@@ -2,6 +2,7 @@ package io.quorate.node.core;
 
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
+import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.restore.RestoredTable;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -125,9 +127,19 @@ record TableRemoval(
           saved.put(keyspace.name(), keyspace.with(tables, keyspace.types()));
           SnapshotContents contents =
               SnapshotContents.of(
-                  before, hostId, cluster, new SavedSchema(saved, null, lostGrants()));
+                  before, hostId, cluster, new SavedSchema(saved, null, lostGrants()), hosts());
           return new AutoSnapshots.Contents(contents.origin(), contents.tables());
         });
+  }
+
+  /** A leaving node counts to its end, because it may keep a late write for the undo. */
+  private Set<UUID> hosts() {
+    Set<UUID> hosts = before.readingNodes();
+    before.nodes().stream()
+        .filter(node -> !node.isWitness())
+        .map(NodeInfo::hostId)
+        .forEach(hosts::add);
+    return hosts;
   }
 
   private RemovedWrites removedWrites(Collection<TableMetadata> tables) {

@@ -21,14 +21,16 @@ import java.util.UUID;
  * The copies of an auto snapshot of one keyspace that are lost, as the disks show them.
  *
  * @param isIncomplete whether a node of the time of the statement has no intact snapshot
- * @param isDestroyed whether that is because it has left, or because of a damaged file
+ * @param isDamaged whether one of the snapshots has a damaged file
+ * @param hasLeft whether one of these nodes has left, with its late writes
  * @param intact the ranges of each node with an intact snapshot
  * @param replicas the number of replicas at the time of the statement
  * @param leastCopies the number of replicas that a client's quorum has had at least
  */
 public record SnapshotGaps(
     boolean isIncomplete,
-    boolean isDestroyed,
+    boolean isDamaged,
+    boolean hasLeft,
     List<List<TokenRange>> intact,
     int replicas,
     int leastCopies) {
@@ -61,7 +63,8 @@ public record SnapshotGaps(
             : replicas;
     return new SnapshotGaps(
         isDamaged || !lacking.isEmpty(),
-        isDamaged || lacking.stream().anyMatch(host -> cluster.metadata().member(host) == null),
+        isDamaged,
+        lacking.stream().anyMatch(host -> cluster.metadata().member(host) == null),
         intact,
         replicas,
         leastFactor / 2 + 1);
@@ -82,6 +85,6 @@ public record SnapshotGaps(
   /** Returns whether all copies of an acknowledged write may be lost. */
   public boolean mayHaveLost(long token) {
     long copies = intact.stream().filter(owned -> TokenRange.anyContains(owned, token)).count();
-    return isDestroyed && replicas - copies >= leastCopies;
+    return (isDamaged || hasLeft) && replicas - copies >= leastCopies;
   }
 }

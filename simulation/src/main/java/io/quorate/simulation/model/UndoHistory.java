@@ -16,6 +16,7 @@ public final class UndoHistory {
   private final Map<Integer, Outcome> deletions = new TreeMap<>();
   private Phase phase = Phase.BEFORE;
   private IntPredicate isExcused = _ -> false;
+  private boolean areLateWritesExcused;
 
   /** The knowledge of a client about its write. */
   public enum Outcome {
@@ -72,6 +73,17 @@ public final class UndoHistory {
     isExcused = isExcused.or(keys);
   }
 
+  /** Accepts that an undo lacks writes that have met the mistake, because their node has left. */
+  public void excuseLateWrites() {
+    areLateWritesExcused = true;
+  }
+
+  private boolean isOwed(Write write) {
+    boolean mayBeLate = areLateWritesExcused && write.ended != Phase.BEFORE;
+    return write.began == Phase.AFTER
+        || (!mayBeLate && write.keys.stream().noneMatch(isExcused::test));
+  }
+
   public Phase phase() {
     return phase;
   }
@@ -104,7 +116,7 @@ public final class UndoHistory {
     Map<Integer, Integer> unexplained = new TreeMap<>(rows);
     Map<Integer, Integer> winners = new TreeMap<>();
     for (Write write : writes) {
-      boolean isOwed = write.began == Phase.AFTER || write.keys.stream().noneMatch(isExcused::test);
+      boolean isOwed = isOwed(write);
       if (isOwed && isMissing(write, rows)) {
         violations.add("the undo lacks a write: " + write);
       } else if (isOwed && write.keys.stream().map(rows::containsKey).distinct().count() > 1) {
