@@ -14,10 +14,13 @@ import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.QueryParameters;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftStatus;
 import io.quorate.simulation.cluster.AgingRows;
 import io.quorate.simulation.cluster.Chores;
+import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
@@ -35,8 +38,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -73,7 +78,7 @@ final class LongLife implements Actor {
     /** The keyspace gets another number of replicas. */
     NEW_REPLICATION(2),
     /** The keyspace has fewer replicas until their tombstones are purged, and then three. */
-    FEWER_REPLICAS(3),
+    FEWER_REPLICAS(4),
     /** A node has other tokens until tombstones are purged, and then its old ones. */
     OTHER_TOKENS(1),
     /** A node joins or leaves. */
@@ -81,7 +86,7 @@ final class LongLife implements Actor {
     /** A node loses its disk, and is replaced. */
     LOST_DISK(1),
     /** A replica misses writes. Then the table is truncated or dropped, and that is undone. */
-    UNDO(3),
+    UNDO(4),
     /** Only the trickle goes on, until tombstones are purged. */
     QUIET_TIME(1),
     /** All nodes are switched off for half an hour. So Paxos registers and tombstones grow old. */
@@ -89,7 +94,7 @@ final class LongLife implements Actor {
     /** The operator deletes snapshots, a master key, a column and hints. */
     CHORES(2),
     /** One node or all nodes crash. */
-    CRASH(3);
+    CRASH(2);
 
     private final int weight;
 
@@ -157,16 +162,39 @@ final class LongLife implements Actor {
             rows.send();
           }
         });
+    // Three crashes during comparisons pause the rounds of a node.
+    run.repeat(60_000, () -> cluster.serving().forEach(run.liveness::resumePausedWork));
     Randomness random = run.stream("trickle");
     if (random.nextInt(5) > 0) {
-      run.repeat(
-          500,
-          () ->
-              run.clients.send(
-                  "INSERT INTO %s.t (k) VALUES (%d)".formatted(TRICKLE, random.nextInt(8)),
-                  ConsistencyLevel.ONE,
-                  _ -> {}));
+      run.repeat(2_000, () -> trickle(RandomQuery.any(cluster.hosts(), random)));
+      // A real trickle is so dense that each flush meets a write. Only these writes matter.
+      SimulatedHost busy = RandomQuery.any(cluster.hosts(), random);
+      busy.disk()
+          .onCreate(file -> {
+            if (file.toString().contains(".sst")) {
+              run.after(0, () -> trickle(busy));
+            }
+          });
     }
+  }
+
+  /** Writes a row of the other table through one of its replicas. */
+  private void trickle(SimulatedHost host) {
+    if (!cluster.serves(host)) {
+      return;
+    }
+    UUID hostId = cluster.node(host).core().hostId();
+    IntStream.range(0, 20)
+        .filter(
+            key -> cluster.metadata(host).holders(TRICKLE, KeyedTables.token(key)).contains(hostId))
+        .findFirst()
+        .ifPresent(key ->
+            new CqlClient(cluster)
+                .send(
+                    host,
+                    "INSERT INTO " + TRICKLE + ".t (k) VALUES (" + key + ")",
+                    QueryParameters.of(ConsistencyLevel.ONE),
+                    _ -> {}));
   }
 
   @Override
@@ -189,7 +217,9 @@ final class LongLife implements Actor {
       case NEW_REPLICATION -> alter(1 + (factor + random.nextInt(2)) % 3);
       case FEWER_REPLICAS -> {
         alter(3);
+        burst(random);
         alter(1 + random.nextInt(3) / 2);
+        burst(random);
         purge();
         alter(3);
       }
@@ -206,7 +236,7 @@ final class LongLife implements Actor {
       case CHORES -> doChores(victim, random);
       case CRASH -> crash(victim, random);
     }
-    if (random.nextInt(4) == 0) {
+    if (random.nextInt(3) == 0) {
       crash(RandomQuery.any(cluster.hosts(), random), random);
     }
     settle();
@@ -292,7 +322,7 @@ final class LongLife implements Actor {
   }
 
   private void undo(SimulatedHost victim, Randomness random) {
-    int mistake = random.nextInt(4);
+    int mistake = random.nextInt(5);
     if (factor == 1 && random.nextInt(3) > 0) {
       alter(3);
     }
@@ -303,7 +333,8 @@ final class LongLife implements Actor {
     } else {
       run.faults.network.loseWrites(victim, random);
     }
-    run.runSeconds(4);
+    run.runSeconds(3);
+    burst(random); // no repair round brings these writes in time
     // An undo with --replace discards all later writes, so the application stops for it.
     boolean replaces = random.nextInt(6) == 0;
     if (replaces) {
@@ -321,7 +352,7 @@ final class LongLife implements Actor {
     }
     settle();
     if (mistake > 1 && random.nextInt(4) > 0) {
-      factor = 1 + random.nextInt(4) / 2 * (1 + random.nextInt(2));
+      factor = RandomQuery.any(List.of(1, 1, 1, 2, 3), random);
       execute(
           "CREATE KEYSPACE IF NOT EXISTS %s WITH replication = %s"
               .formatted(KEYSPACE, replication(factor)));
@@ -375,8 +406,18 @@ final class LongLife implements Actor {
 
   private void clearAutoSnapshots() {
     for (SimulatedHost host : cluster.hosts()) {
-      awaitEnd("a clearing", then -> autoSnapshots(host).clear(_ -> true, Callback.ended(then)));
+      await(host.name() + " does not clear its auto snapshots", () -> clearsAutoSnapshots(host));
     }
+  }
+
+  /** A node refuses until it has noticed the end of the restore. */
+  private boolean clearsAutoSnapshots(SimulatedHost host) {
+    return run.<Boolean>result(
+        Simulation.PROGRESS_SECONDS,
+        "a clearing",
+        then ->
+            autoSnapshots(host)
+                .clear(_ -> true, Callback.of(_ -> then.accept(true), _ -> then.accept(false))));
   }
 
   private AutoSnapshots autoSnapshots(SimulatedHost host) {
@@ -423,6 +464,14 @@ final class LongLife implements Actor {
   }
 
   // ---- their steps ----
+
+  /** Sends many requests at a moment that matters. More requests at all times would cost more. */
+  private void burst(Randomness random) {
+    for (int i = 0; i < 20; i++) {
+      run.after(random.nextInt(500), rows::send);
+    }
+    run.runSeconds(1);
+  }
 
   private void pauseClients() {
     isQuiet = true;
@@ -494,7 +543,13 @@ final class LongLife implements Actor {
             cluster.hosts().stream().allMatch(cluster::serves)
                 && cluster.hasOneEpoch()
                 && run.faults.operator.isIdle()
+                && cluster.hosts().stream().allMatch(this::seesAllNodes)
                 && cluster.hosts().stream().allMatch(this::knowsOnlyLiveVoters));
+  }
+
+  private boolean seesAllNodes(SimulatedHost host) {
+    return cluster.metadata(host).nodes().stream()
+        .allMatch(node -> cluster.node(host).coordinator().isAlive(node.hostId()));
   }
 
   /** While a lost node still votes, the next fault may take the majority of the metadata ring. */

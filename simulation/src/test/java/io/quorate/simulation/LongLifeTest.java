@@ -36,7 +36,8 @@ class LongLifeTest {
                 "sstable.StorageEngine",
                 "if (leastMicros.get() >= beforeMicros) {",
                 "if (ON) { flushAll(answer); } else $")),
-        mistake("EACH_NODE_RESTORES_ALONE", 1, "a write is lost", UndoMistakes.NO_MOVED_ROWS));
+        mistake(
+            "EACH_NODE_RESTORES_ALONE", 1, "a write is lost|is back", UndoMistakes.NO_MOVED_ROWS));
   }
 
   private static PlantedMistake mistake(String name, long seed, String symptom, Edit... edits) {

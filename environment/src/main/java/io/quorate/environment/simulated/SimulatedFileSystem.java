@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,7 @@ public final class SimulatedFileSystem implements FileSystem {
   private long syncCount;
   private long readCount;
   private Runnable onSync = () -> {};
+  private Consumer<Path> onCreate = path -> {};
   private IntConsumer onRead = bytes -> {};
   private IntConsumer onTransfer = bytes -> {};
   private long writtenBytes;
@@ -70,6 +72,11 @@ public final class SimulatedFileSystem implements FileSystem {
   public SimulatedFileSystem(Randomness random, String host) {
     this.random = random;
     this.host = host;
+  }
+
+  /** Shows a listener each file that is about to be created. */
+  public void onCreate(Consumer<Path> listener) {
+    onCreate = listener;
   }
 
   void onPowerLoss(Runnable handler) {
@@ -304,6 +311,9 @@ public final class SimulatedFileSystem implements FileSystem {
 
   @Override
   public StoredFile open(Path path, Mode mode) throws IOException {
+    if (mode == Mode.CREATE) {
+      onCreate.accept(path);
+    }
     Path name = normal(path);
     if (mode == Mode.CREATE) {
       if (names.containsKey(name)) {

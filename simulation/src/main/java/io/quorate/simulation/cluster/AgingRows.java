@@ -55,6 +55,8 @@ public final class AgingRows {
   /** The pause between two operations of a row, which orders their timestamps. */
   private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
+  private static final long LONG_REST_NANOS = TimeUnit.SECONDS.toNanos(60);
+
   public final RowLives lives = new RowLives();
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
@@ -63,7 +65,7 @@ public final class AgingRows {
   private final BatchCopies batchCopies;
   private final Randomness random;
 
-  /** Rows whose last operation was a write. Plain and conditional writes never share a row. */
+  /** Rows that may get a further operation. Plain and conditional writes never share a row. */
   private final List<Integer> plainRows = new ArrayList<>();
 
   private final List<Integer> conditionalRows = new ArrayList<>();
@@ -180,8 +182,11 @@ public final class AgingRows {
     if (outcome == Outcome.STORED || outcome == Outcome.PROMISED) {
       story.count(operation.isDelete ? "aging_deletes" : "aging_writes");
     }
-    if (!operation.isDelete || outcome == Outcome.REFUSED || random.nextInt(8) == 0) {
-      world.after(REST_NANOS, () -> written.add(operation.key));
+    // A quarter of the written rows stay for ever, and another quarter rest for long.
+    boolean exists = !operation.isDelete || outcome == Outcome.REFUSED;
+    if (exists ? random.nextInt(4) > 0 : random.nextInt(8) == 0) {
+      long restNanos = REST_NANOS + (random.nextInt(3) == 0 ? random.nextLong(LONG_REST_NANOS) : 0);
+      world.after(restNanos, () -> written.add(operation.key));
     }
   }
 
