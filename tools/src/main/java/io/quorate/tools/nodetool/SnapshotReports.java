@@ -13,7 +13,7 @@ import io.quorate.tools.cli.TextTable;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -35,9 +35,33 @@ final class SnapshotReports {
   }
 
   static String list(ListedSnapshot[] all) {
-    if (all.length == 0) {
-      return "no snapshots\n";
+    List<ListedSnapshot> ordinary = new ArrayList<>();
+    TextTable automatic = new TextTable("Auto snapshot", "Created", "Size", "Expires");
+    for (ListedSnapshot one : all) {
+      if (one.intact() != null && one.state().equals("AUTO")) {
+        Contents contents = one.intact().contents();
+        automatic.row(
+            one.snapshot(),
+            time(contents.createdMillis()),
+            Amounts.bytes(contents.bytes()),
+            expiry(contents));
+      } else {
+        ordinary.add(one);
+      }
     }
+    if (ordinary.size() == all.length) {
+      return ordinary.isEmpty() ? "no snapshots\n" : listOrdinary(ordinary);
+    }
+    return (ordinary.isEmpty() ? "" : listOrdinary(ordinary) + "\n")
+        + automatic
+        + "\nAn auto snapshot undoes a TRUNCATE or DROP; see 'nodetool autosnapshot'.\n";
+  }
+
+  private static String expiry(Contents contents) {
+    return contents.expiresMillis() == 0 ? "never" : time(contents.expiresMillis());
+  }
+
+  private static String listOrdinary(List<ListedSnapshot> all) {
     TextTable table =
         new TextTable("Name", "Created", "Tables", "Size", "New", "Own", "Expires", "State");
     for (ListedSnapshot one : all) {
@@ -56,15 +80,12 @@ final class SnapshotReports {
           Amounts.bytes(contents.bytes()),
           Amounts.bytes(intact.newBytes()),
           Amounts.bytes(intact.ownBytes()),
-          contents.expiresMillis() == 0 ? "never" : time(contents.expiresMillis()),
+          expiry(contents),
           state);
     }
     return table
         + "\n"
-        + "New: not in the previous snapshot. Own: no longer used by a table, freed by clearing.\n"
-        + (Arrays.stream(all).anyMatch(one -> one.state().equals("AUTO"))
-            ? "An auto snapshot undoes a TRUNCATE or DROP; see 'nodetool autosnapshot'.\n"
-            : "");
+        + "New: not in the previous snapshot. Own: no longer used by a table, freed by clearing.\n";
   }
 
   static String verified(Verified answer) {

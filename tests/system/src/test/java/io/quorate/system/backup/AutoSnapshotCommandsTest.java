@@ -82,8 +82,8 @@ class AutoSnapshotCommandsTest {
       }
       session.execute("DROP TABLE shop.t");
       assertThat(cluster.tool(0, "listsnapshots"))
-          .containsPattern("truncated-\\d+-bank.t .* auto")
-          .containsPattern("dropped-\\d+-shop.t .* auto");
+          .containsPattern("truncated-\\d+-bank.t ")
+          .containsPattern("dropped-\\d+-shop.t ");
       assertThat(session.execute("SELECT * FROM system_views.snapshots").rows()).hasSize(3);
       assertThat(cluster.tool(0, "listsnapshots", "--no-ttl")).isEqualTo("no snapshots\n");
       assertThat(cluster.tool(0, "clearsnapshot", "--all", "--older-than", "1h"))

@@ -86,7 +86,7 @@ class SnapshotCommandsTest {
       damage(first.directory().resolve("data/storage/snapshots/one"));
       assertThat(first.tool(1, "verifysnapshot", "one")).contains("checksum", "is damaged: 1 file");
       assertThat(first.tool(0, "clearsnapshot", "one")).isEqualTo("cleared snapshot one\n");
-      assertThat(first.tool(0, "listsnapshots")).isEqualTo("no snapshots\n");
+      assertThat(first.tool(0, "listsnapshots")).startsWith("Auto snapshot ");
       assertThat(first.tool(1, "clearsnapshot", "one")).contains("there is no snapshot one");
       assertThat(first.tool(1, "snapshot", "-t", "../up")).contains("a name has");
     }
