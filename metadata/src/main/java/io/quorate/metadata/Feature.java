@@ -144,6 +144,9 @@ public final class Feature {
   /** The repair rounds have a {@link HintGrace}, so that the purge waits for hints and batches. */
   public static final String HINT_GRACE = "hint-grace";
 
+  /** A repair round can leave out its last node, and then ends without a result. */
+  public static final String ABANDONED_ROUNDS = "abandoned-rounds";
+
   /** The identifiers of a new list do not depend on the other lists of its request. */
   public static final String INDEPENDENT_LISTS = "independent-lists";
 
@@ -199,6 +202,7 @@ public final class Feature {
                   PAST_RINGS,
                   PARTIAL_SCHEDULES,
                   BACKDATED_TABLES,
+                  ABANDONED_ROUNDS,
                   ABSENT_NEWCOMERS,
                   NAMED_STREAMS,
                   UNLIMITED_LIFETIMES,

@@ -150,13 +150,20 @@ final class RoundRules {
       case LeaveOutOfRound leave ->
           newest.number() == leave.round()
               && newest.step() != Step.DONE
-              && leavesSome(participants(), leave.hosts());
+              && (leavesSome(participants(), leave.hosts()) || abandons(leave));
       case EndComparison end ->
           newest.stepEpoch() == end.step()
               && newest.step() == Step.COMPARING
               && newest.awaits(end.hostId());
       case RewindRounds rewind -> newest.number() == rewind.round();
     };
+  }
+
+  /** The last nodes of a round may fail when the absent ones are back. These need a new round. */
+  private boolean abandons(LeaveOutOfRound leave) {
+    return metadata.features().contains(Feature.ABANDONED_ROUNDS)
+        && !newest.absent().isEmpty()
+        && participants().equals(leave.hosts());
   }
 
   private static boolean leavesSome(Set<UUID> nodes, Set<UUID> leftOut) {

@@ -469,7 +469,11 @@ public final class RoundMember implements NodeService {
         late.add(host);
       }
     }
-    if (!late.isEmpty() && late.size() < present.size()) {
+    // If no node is left, the round ends, and this node begins the next one.
+    boolean mayAbandon =
+        newest.absent().contains(node.hostId())
+            && metadata.features().contains(Feature.ABANDONED_ROUNDS);
+    if (!late.isEmpty() && (late.size() < present.size() || mayAbandon)) {
       log.warn("repair round {} continues without {}", newest.number(), late);
       proposals.start(node.offer(new LeaveOutOfRound(newest.number(), late)));
     }
