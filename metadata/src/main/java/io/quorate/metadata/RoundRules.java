@@ -210,9 +210,11 @@ final class RoundRules {
   }
 
   private void mayLackTombstones(UUID host) {
+    // The node may also lack a write that a hint has brought only to other replicas.
+    long horizon = Math.min(horizonSeconds, hintGrace.horizonSeconds());
     Absence known =
         absences.getOrDefault(
-            host, new Absence(horizonSeconds, Long.MAX_VALUE, false, before.closedRound(host)));
+            host, new Absence(horizon, Long.MAX_VALUE, false, before.closedRound(host)));
     // A crash may have lost what the node got in the last comparison.
     long since = Math.min(comparedSinceMicros, compareSince.getOrDefault(host, Long.MAX_VALUE));
     absences = absences.with(host, known.lackingSince(since).back(false));

@@ -165,6 +165,27 @@ class RepairRoundsTest {
     assertThat(purgeable(B, C)).isEqualTo(4 * HOUR - MARGIN);
   }
 
+  /** The round in which the hints are delivered does not compare B. */
+  @Test
+  void aNodeThatIsLeftOutDuringTheWaitForHintsKeepsThatHorizon() {
+    hintGraceSeconds = 72 * HOUR;
+    completeRound(HOUR);
+    completeRound(2 * HOUR);
+    for (int hour = 3; hour <= 5; hour++) {
+      begin(hour * HOUR, C);
+      close(A, 500);
+      close(B, 500);
+      end(A, B);
+    }
+    begin(6 * HOUR);
+    List.of(A, B, C).forEach(host -> close(host, 500));
+    change(new LeaveOutOfRound(rounds().newest().number(), new TreeSet<>(List.of(B))));
+    end(A, C);
+    completeRound(7 * HOUR);
+
+    assertThat(purgeable(A, B)).isEqualTo(HOUR - MARGIN);
+  }
+
   @Test
   void aReportCanSayThatAllNodesMayLackWrites() {
     for (int hour = 1; hour <= 3; hour++) {

@@ -44,6 +44,7 @@ class UndoOwnersTest {
   private final LostMessages messages = new LostMessages();
   private long roundMillis = 3_600_000;
   private long hintMillis;
+  private boolean hasOneToken;
   private StoryCluster story;
   private String snapshot;
 
@@ -54,6 +55,9 @@ class UndoOwnersTest {
                 cluster -> {
                   cluster.setRepairInterval(roundMillis);
                   cluster.setHintWindow(hintMillis);
+                  if (hasOneToken) {
+                    cluster.setTokensPerNode(1);
+                  }
                   cluster.setBackups(SimulatedBackups.config(0));
                   cluster.filterMessaging(messages::filter);
                 })
@@ -187,6 +191,36 @@ class UndoOwnersTest {
     story.cluster.hosts().forEach(story::compact);
     undo(false);
     assertThat(story.values()).isEqualTo(ROWS / 2);
+  }
+
+  /** The only node with rows for the new one cannot renew its hold on the purge. */
+  @Test
+  @Tag("soak")
+  void aNewNodeKeepsTheLaterDeletionsWhileTheFormerOwnerIsDown() {
+    roundMillis = 2_000;
+    hasOneToken = true;
+    start(1);
+    fill();
+    mistake("TRUNCATE k.t");
+    IntStream.range(0, ROWS).forEach(k -> story.run("DELETE FROM k.t WHERE k = " + k));
+    ClusterMetadata before = story.cluster.metadata();
+    join();
+    story.runFor(30);
+    UUID newcomer = story.cluster.node(story.cluster.hosts().getLast()).core().hostId();
+    long token = story.cluster.metadata().node(newcomer).tokens().getFirst();
+    String giver = story.cluster.hostOf(before.replicas("k", token).getFirst());
+    SimulatedHost former =
+        story.cluster.hosts().stream()
+            .filter(host -> host.name().equals(giver))
+            .findAny()
+            .orElseThrow();
+    former.kill();
+    story.runFor(60);
+    story.cluster.serving().forEach(story::compact);
+    story.start(former);
+    story.runFor(30);
+    undo(false);
+    assertThat(story.values()).isZero();
   }
 
   /** A node that no longer answers reads may still keep a late write for the undo. */
