@@ -479,9 +479,12 @@ public final class ClusterMetadata {
 
   /** Returns whether an ALTER KEYSPACE ends in a conflict, until the one before it has ended. */
   public boolean awaitsAlteration(MetadataChange change) {
-    return change instanceof MetadataChange.AlterKeyspace alter
+    if (!(change instanceof MetadataChange.AlterKeyspace alter)) {
+      return false;
+    }
+    Transition running = alterationOf(alter.name());
+    return running != null
         && features.contains(Feature.LASTING_REPLICATION)
-        && alterationOf(alter.name()) instanceof Transition running
         && running.step() == Transition.Step.READ_NEW
         && !alter
             .replication()

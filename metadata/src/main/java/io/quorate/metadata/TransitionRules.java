@@ -344,7 +344,7 @@ final class TransitionRules {
    * such writes over if they come back ({@link MissedRanges}).
    */
   Outcome giveUp(Transition now, Set<UUID> hostIds, Replication after) {
-    SortedSet<UUID> given = new TreeSet<>(hostIds);
+    Set<UUID> given = new TreeSet<>(hostIds);
     given.removeIf(hostId -> {
       NodeInfo node = nodes.get(hostId);
       return node == null || after.includes(node.datacenter()) || !now.takesPart(hostId);

@@ -29,6 +29,7 @@ import io.quorate.node.ownership.Transitions;
 import io.quorate.node.state.Tasks;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -444,7 +445,7 @@ final class OwnershipApi {
             MetadataChange.AlterKeyspace.keeping(Objects.requireNonNull(metadata.keyspace(name))),
             this::isDown);
     Change awaited = describe(metadata, earlier, transitions.progress().get(earlier.number()));
-    if (alter.givenUp().stream().anyMatch(begin.dead()::contains)) {
+    if (!Collections.disjoint(alter.givenUp(), begin.dead())) {
       List<String> warnings = List.of(metadata.describeGivenUp(alter));
       change(alter, () -> new Begun(transition(), null, warnings, awaited), reply);
     } else if (awaited.obstacle() != null) {
