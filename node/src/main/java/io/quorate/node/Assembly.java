@@ -4,6 +4,7 @@ import io.quorate.coordinator.feed.FeedState;
 import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.environment.Environment;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.access.AccessParts;
 import io.quorate.node.backup.BackupParts;
@@ -108,7 +109,7 @@ final class Assembly {
             opened.generation(),
             opened.engine(),
             opened.tasks());
-    core.ring().onMetadata(opened.purgeHorizon()::metadataChanged);
+    core.ring().onMetadata(newer -> follow(opened.purgeHorizon(), core, newer));
     Environment files = Encryption.forData(environment, opened.encryption());
 
     // The two rings
@@ -156,5 +157,13 @@ final class Assembly {
         opened.tlsKeys(),
         opened.encryption(),
         opened.watch());
+  }
+
+  private static void follow(PurgeHorizon horizon, NodeCore core, ClusterMetadata newer) {
+    horizon.metadataChanged(newer);
+    long fence = newer.repairRounds().fence();
+    if (horizon.awaitsStorageOf(fence)) {
+      core.ring().whenDurable(() -> horizon.fenceStored(fence));
+    }
   }
 }

@@ -52,6 +52,7 @@ public final class PurgeHorizon implements PurgeRule {
   private final FutureHorizon future;
 
   private volatile @Nullable AutoSnapshots undoable;
+  private volatile long storedFence;
   private volatile State state = new State(ClusterMetadata.EMPTY, new ConcurrentHashMap<>());
 
   /**
@@ -81,6 +82,20 @@ public final class PurgeHorizon implements PurgeRule {
    */
   public void metadataChanged(ClusterMetadata newer) {
     shards.afterAllTwice(() -> use(newer));
+  }
+
+  /** Returns whether {@link #fenceStored} has yet to be called for a fence. */
+  public boolean awaitsStorageOf(long fence) {
+    return fence > storedFence;
+  }
+
+  /**
+   * Notes that this node would restart with at least this fence. The horizons rise only with the
+   * fence, and purge nothing before it is stored. Otherwise the node could restart with an older
+   * horizon, and apply old hints and batches whose tombstones it has purged.
+   */
+  public synchronized void fenceStored(long fence) {
+    storedFence = Math.max(storedFence, fence);
   }
 
   /** Keeps the tombstones that an undo needs. Called before the first metadata. */
@@ -175,6 +190,9 @@ public final class PurgeHorizon implements PurgeRule {
     }
     // A node that is starting does not know the tables yet.
     if (table == null) {
+      return Horizon.of(Purge.NONE);
+    }
+    if (awaitsStorageOf(now.repairRounds().fence())) {
       return Horizon.of(Purge.NONE);
     }
     // The doubt ends with newer metadata, which may have come just now.
