@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.OnlyCopies;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Randomness;
@@ -28,7 +29,6 @@ import io.quorate.simulation.cluster.Story;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.RowLives;
-import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.snapshot.AutoSnapshots;
 import java.util.HashSet;
 import java.util.List;
@@ -619,7 +619,8 @@ final class LongLife implements Actor {
     // Only with short hints does an episode outlast hint_grace_period.
     boolean mayGiveUp = run.has(Setting.SHORT_HINTS);
     rows.lives.checkEnd(scan(), mayGiveUp ? givenUp : 0).forEach(story::violate);
-    if (givenUp > 0 && !mayGiveUp) {
+    // A late copy of a message stores a completed batch again. Its report excuses no loss.
+    if (givenUp > 0 && !mayGiveUp && !run.has(Fault.LATE_COPIES)) {
       story.violate("writes are given up within the grace period: " + givenUp);
     }
     story.count("lived_seconds", run.world.elapsedNanos() / 1_000_000_000);
@@ -632,24 +633,13 @@ final class LongLife implements Actor {
             cluster.hosts().stream().noneMatch(host -> cluster.hasHints(host) || hasBatches(host)));
   }
 
+  /** The late writes of an undo do not count: no replay sends them. */
   private boolean hasBatches(SimulatedHost host) {
+    BatchLog log = cluster.node(host).parts().data().batches();
     return run.<Boolean>result(
-        Simulation.PROGRESS_SECONDS,
-        "a read of the batch log",
-        then ->
-            cluster
-                .shard(host, 0)
-                .execute(() ->
-                    cluster
-                        .node(host)
-                        .parts()
-                        .data()
-                        .batches()
-                        .read(
-                            RangePosition.startOf(Long.MIN_VALUE),
-                            Callback.of(
-                                page ->
-                                    then.accept(!page.batches().isEmpty() || page.next() != null),
-                                _ -> then.accept(true)))));
+            Simulation.PROGRESS_SECONDS,
+            "a read of the batch log",
+            then -> cluster.shard(host, 0).execute(() -> log.hasBefore(Long.MAX_VALUE, then)))
+        || log.hasIncomplete();
   }
 }
