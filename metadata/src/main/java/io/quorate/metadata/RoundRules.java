@@ -162,7 +162,7 @@ final class RoundRules {
   /** The last nodes of a round may fail when the absent ones are back. These need a new round. */
   private boolean abandons(LeaveOutOfRound leave) {
     return metadata.features().contains(Feature.ABANDONED_ROUNDS)
-        && !newest.absent().isEmpty()
+        && leavesSome(owners(metadata), leave.hosts())
         && participants().equals(leave.hosts());
   }
 
