@@ -222,4 +222,23 @@ class DroppedValuesTest {
     story.runFor(5);
     story.cluster.hosts().forEach(host -> assertThat(snapshots(host)).isEmpty());
   }
+
+  /**
+   * The restarted node cannot ask all nodes, and must not return cells that the first leaves out.
+   */
+  @Test
+  void aNodeThatRestartsWhileAnotherIsDownCausesNoMismatches() {
+    start(3, 3, PLAIN);
+    drop();
+    clear(story.cluster.hosts());
+    story.last.kill();
+    SimulatedHost second = story.cluster.hosts().get(1);
+    second.kill();
+    story.start(second);
+    story.runFor(15);
+    for (int i = 0; i < 20; i++) {
+      story.run("SELECT v FROM k.t WHERE k = 3");
+    }
+    assertThat(story.cluster.node(story.first).parts().data().replicas().mismatches()).isZero();
+  }
 }

@@ -24,9 +24,11 @@ import io.quorate.sstable.row.ErasedCells;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -47,10 +49,13 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   UNDOABLE_COLUMNS := nothing
- *   response         := the names of the tables with such a snapshot, each on a line
+ *   response         := lines, each with the name of a table that has such a snapshot, or with a
+ *                       drop that is final: table id, column id and timestamp
  * </pre>
  *
- * <p>Nothing is stored: a node asks again after its start. Owned by the first shard.
+ * <p>Nothing is stored. After its start, a node first takes over the final drops of the others.
+ * Otherwise it would return cells that they leave out, and each read would find a difference for as
+ * long as any node is down. Owned by the first shard.
  */
 public final class ColumnErasure implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(ColumnErasure.class);
@@ -61,6 +66,9 @@ public final class ColumnErasure implements NodeService {
 
   /** By the id of the table. Read on any thread. */
   private final Map<UUID, Permit> permits = new ConcurrentHashMap<>();
+
+  /** The nodes whose final drops this process has taken over. */
+  private final Set<UUID> answered = new HashSet<>();
 
   /**
    * The drops of a table that are final.
@@ -114,10 +122,17 @@ public final class ColumnErasure implements NodeService {
         .autoSnapshots()
         .listUndoableColumns(tables ->
             here.execute(() -> {
-              byte[] lines = String.join("\n", tables).getBytes(StandardCharsets.UTF_8);
+              List<String> all = new ArrayList<>(tables);
+              new TreeMap<>(permits)
+                  .forEach((id, permit) -> permit.drops().forEach(drop -> all.add(line(id, drop))));
+              byte[] lines = String.join("\n", all).getBytes(StandardCharsets.UTF_8);
               ByteBuf response = reply.begin(lines.length);
               reply.send(response.writeBytes(lines));
             }));
+  }
+
+  private static String line(UUID table, DroppedColumn drop) {
+    return table + " " + drop.column().id() + " " + drop.droppedAtMicros();
   }
 
   private void reconcile() {
@@ -165,6 +180,10 @@ public final class ColumnErasure implements NodeService {
     List<TableMetadata> tables = waiting(asked);
     Consumer<Set<String>> keep = names -> tables.removeIf(each -> names.contains(each.toString()));
     return steps()
+        .forEach(
+            asked.members(),
+            member ->
+                answered.contains(member.hostId()) ? NOTHING : takeOver(member, asked.epoch()))
         .<Set<String>>receive(
             node.engine().autoSnapshots()::listUndoableColumns,
             own -> steps().run(() -> keep.accept(own)))
@@ -174,6 +193,30 @@ public final class ColumnErasure implements NodeService {
         .run(() -> tables.forEach(this::permit))
         .onlyWhile(() -> !tables.isEmpty())
         .ifFailed(why -> log.debug("the values of dropped columns are not erased yet: {}", why));
+  }
+
+  /** A node that does not answer is asked again in the next check. */
+  private Procedure takeOver(NodeInfo member, long epoch) {
+    Consumer<Set<String>> adopt =
+        lines -> {
+          answered.add(member.hostId());
+          waiting(node.metadata()).forEach(table -> takeOver(table, lines));
+        };
+    return ask(member, epoch, adopt)
+        .ifFailed(why -> log.debug("the final drops of a node are not known yet: {}", why));
+  }
+
+  private void takeOver(TableMetadata table, Set<String> lines) {
+    Permit known = permits.get(table.id());
+    List<DroppedColumn> drops =
+        table.dropped().stream()
+            .filter(drop ->
+                lines.contains(line(table.id(), drop))
+                    || (known != null && known.drops().contains(drop)))
+            .toList();
+    if (!drops.isEmpty()) {
+      permits.put(table.id(), Permit.of(table, drops));
+    }
   }
 
   private Procedure ask(NodeInfo member, long epoch, Consumer<Set<String>> names) {
