@@ -193,6 +193,27 @@ class UndoOwnersTest {
     assertThat(story.values()).isEqualTo(ROWS / 2);
   }
 
+  /**
+   * The new node gets tombstones that the horizon has passed, and compacts before the next round.
+   */
+  @Test
+  @Tag("soak")
+  void aNodeThatJoinsAfterManyRoundsKeepsTheLaterDeletions() {
+    roundMillis = 60_000;
+    start(1);
+    fill();
+    mistake("TRUNCATE k.t");
+    IntStream.range(0, ROWS / 2).forEach(k -> story.run("DELETE FROM k.t WHERE k = " + k));
+    for (int round = 0; round < 4; round++) {
+      long compared = story.cluster.metadata().repairRounds().compared();
+      story.await(() -> story.cluster.metadata().repairRounds().compared() > compared);
+    }
+    join();
+    story.cluster.hosts().forEach(story::compact);
+    undo(false);
+    assertThat(story.values()).isEqualTo(ROWS / 2);
+  }
+
   /** The only node with rows for the new one cannot renew its hold on the purge. */
   @Test
   @Tag("soak")

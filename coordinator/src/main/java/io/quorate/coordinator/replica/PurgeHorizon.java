@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>So are all ranges, while the rounds wait for hints and logged batches ({@code HintGrace}).
  *
- * <p>So are the tokens of a table with data that the rounds have not seen: in an auto snapshot,
- * which an undo may bring back, or from an import.
+ * <p>So is a table with data that the rounds have not seen: in an auto snapshot, which an undo may
+ * bring back, or from an import.
  *
  * <p>A table that names {@code gc_grace_seconds} also keeps its tombstones for that time.
  *
@@ -206,9 +206,10 @@ public final class PurgeHorizon implements PurgeRule {
     int grace = table.options().leastGraceSeconds();
     long keptSince = grace == 0 ? Long.MAX_VALUE : nowSeconds - grace;
     AutoSnapshots snapshots = undoable;
-    List<TokenRange> undone =
-        snapshots != null ? snapshots.heldTokens(tableId, table.toString()) : List.of();
-    boolean isHeld = !undone.isEmpty() || rounds.awaitsImport(tableId, least);
+    if (snapshots != null && snapshots.holdsPurgeOf(tableId, table.toString())) {
+      return Horizon.of(duringAbsence(rounds, 0, keptSince));
+    }
+    boolean isHeld = rounds.awaitsImport(tableId, least);
     Horizon byAge =
         settings.compaction().purgesByAge()
             ? AFTER_GRACE.horizon(tableId, settings, nowSeconds)
@@ -225,8 +226,7 @@ public final class PurgeHorizon implements PurgeRule {
       public Purge at(long token) {
         long seconds =
             least == rounds.commonHorizonSeconds() ? least : horizonSeconds(now, keyspace, token);
-        if (isHeld
-            && (TokenRange.anyContains(undone, token) || rounds.awaitsImport(tableId, seconds))) {
+        if (rounds.awaitsImport(tableId, seconds)) {
           return everywhere;
         }
         return byAge != null ? byAge.at(token) : duringAbsence(rounds, seconds, keptSince);
@@ -254,8 +254,7 @@ public final class PurgeHorizon implements PurgeRule {
     return least;
   }
 
-  /** Returns the wall time before which the tombstones of a row can be purged. */
-  static long horizonSeconds(ClusterMetadata metadata, String keyspace, long token) {
+  private static long horizonSeconds(ClusterMetadata metadata, String keyspace, long token) {
     return metadata
         .repairRounds()
         .purgeableBeforeSeconds(keyspace, token, metadata.holders(keyspace, token));

@@ -6,19 +6,15 @@ import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.environment.Backoff;
 import io.quorate.environment.FileFailure;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
-import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -50,29 +46,20 @@ public final class ImportAdmission {
   }
 
   /**
-   * Keeps the tombstones of the tables to whose replicas an undo would send writes from this node.
-   * These are the rows of its auto snapshots that it no longer owns, and the late writes in its
-   * batch log. The replicas do not know of them, and would purge their deletions. The hold lasts
-   * for two rounds, so each round renews it.
+   * Keeps the tombstones of the tables into which an undo would bring writes from this node: the
+   * rows of its auto snapshots, and the late writes in its batch log. Any node may own these rows
+   * by then, and it would purge their deletions. The hold lasts for two rounds, so each round
+   * renews it.
    *
    * @param withLateWrites the ids that the tables had before the statement
    */
   static Procedure holdPurgeForUndo(NodeCore node, Set<UUID> withLateWrites) {
-    ClusterMetadata metadata = node.metadata();
     SortedSet<UUID> tables = new TreeSet<>();
-    Map<String, List<TokenRange>> ownedByKeyspace = new HashMap<>();
     for (SavedTable saved : node.engine().autoSnapshots().savedTables()) {
       String[] names = saved.name().split("\\.", 2);
-      TableMetadata table = metadata.table(names[0], names[1]);
-      if (table != null && withLateWrites.contains(saved.id())) {
+      TableMetadata table = node.metadata().table(names[0], names[1]);
+      if (table != null && (withLateWrites.contains(saved.id()) || !saved.files().isEmpty())) {
         tables.add(table.id());
-      } else if (table != null && !saved.files().isEmpty()) {
-        List<TokenRange> owned =
-            ownedByKeyspace.computeIfAbsent(
-                table.keyspace(), keyspace -> metadata.ownedTokens(node.hostId(), keyspace));
-        if (!saved.ownedExcept(owned).isEmpty()) {
-          tables.add(table.id());
-        }
       }
     }
     return holdPurge(node, tables);

@@ -12,7 +12,6 @@ import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import io.quorate.sstable.table.StorageEvents;
@@ -560,25 +559,22 @@ public final class AutoSnapshots {
   }
 
   /**
-   * Returns the tokens whose rows an undo could bring from this node's files into a table. A row
-   * that a client deletes meanwhile must stay deleted, so the table must keep its tombstones there.
-   * Never blocks.
+   * Returns whether an undo could bring rows from this node's files into a table. A row that a
+   * client deletes meanwhile must stay deleted, so the table must keep its tombstones. Never
+   * blocks.
    *
    * @param name keyspace and table. The table may have been created again, with another id
    */
-  public List<TokenRange> heldTokens(UUID table, String name) {
-    List<TokenRange> tokens = new ArrayList<>();
+  public boolean holdsPurgeOf(UUID table, String name) {
+    boolean found = false;
     for (Kept one : published) {
-      for (SavedTable saved : one.manifest().tables()) {
-        if (saved.name().equals(name) && !saved.files().isEmpty()) {
-          one.holding().add(table);
-          saved
-              .files()
-              .forEach(file -> tokens.add(new TokenRange(file.minToken(), file.maxToken())));
-        }
+      if (one.manifest().tables().stream()
+          .anyMatch(saved -> saved.name().equals(name) && !saved.files().isEmpty())) {
+        one.holding().add(table);
+        found = true;
       }
     }
-    return TokenRange.union(tokens);
+    return found;
   }
 
   /** Returns the tables of all snapshots. Never blocks. */
