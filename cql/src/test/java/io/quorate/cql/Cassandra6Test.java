@@ -128,7 +128,7 @@ class Cassandra6Test {
         ALTER KEYSPACE ks WITH durable_writes = false;
         """);
 
-    assertThat(cql.warnings).singleElement().asString().contains("FOR has no effect");
+    assertThat(cql.warnings).hasSize(2).first().asString().contains("FOR has no effect");
     assertThat(annotations())
         .containsExactly(
             "COMMENT ON KEYSPACE ks IS 'it''s';",
