@@ -211,7 +211,7 @@ public final class HintDispatcher {
     }
     if (delivery.discarded > 0) {
       log.info(
-          "discarded {} hints for node {}: they are too old, or their table was truncated or dropped",
+          "discarded {} hints for node {}: they are too old, or their table or their target is gone",
           delivery.discarded,
           delivery.target);
     }

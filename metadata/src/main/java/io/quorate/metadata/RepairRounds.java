@@ -169,6 +169,22 @@ public record RepairRounds(
     return Math.min(fence, hintGrace.epoch());
   }
 
+  /**
+   * Like {@link #horizonEpoch()}, for a row. Its horizon has stood still since the last round that
+   * an absent holder has closed. That is unknown for a held range, which may have had other
+   * holders.
+   */
+  public long horizonEpoch(String keyspace, long token, Collection<UUID> holders) {
+    long epoch = horizonEpoch();
+    for (UUID holder : held(keyspace).at(token) == null ? holders : List.<UUID>of()) {
+      Absence absence = absences.get(holder);
+      if (absence != null && absence.closedRound > 0) {
+        epoch = Math.min(epoch, absence.closedRound);
+      }
+    }
+    return epoch;
+  }
+
   /** Returns the ranges of a keyspace that have a horizon of their own. */
   public HeldRanges held(String keyspace) {
     return held.getOrDefault(keyspace, HeldRanges.NONE);

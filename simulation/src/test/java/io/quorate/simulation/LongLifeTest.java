@@ -20,14 +20,15 @@ class LongLifeTest {
             "THE_COMMON_HORIZON_ENDS_ALL_COPIES",
             1,
             "a write at ANY is lost|half of a batch",
+            new Edit(copies, "rounds.horizonEpoch()", "rounds.fence()"),
             new Edit(
                 copies,
-                "metadata.repairRounds().horizonEpoch()",
-                "metadata.repairRounds().fence()"),
+                "rounds.horizonEpoch(table.keyspace(), mutation.token(), holders)",
+                "rounds.fence()"),
             new Edit(
                 copies,
-                "PurgeHorizon.horizonSeconds(metadata, table.keyspace(), mutation.token())",
-                "metadata.repairRounds().horizonSeconds()")),
+                "rounds.purgeableBeforeSeconds(table.keyspace(), mutation.token(), holders)",
+                "rounds.horizonSeconds()")),
         mistake(
             "A_FLUSH_ENDS_THE_COPIES_IN_THE_LOG",
             1,

@@ -5,6 +5,7 @@ import static io.quorate.protocol.ConsistencyLevel.ANY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
@@ -21,6 +22,8 @@ import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
+import io.quorate.sstable.row.FragmentWriter;
+import io.quorate.sstable.row.Mutation;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +35,9 @@ import org.junit.jupiter.api.Test;
 /** If this breaks, an acknowledged write that only a hint or a batch log has is thrown away. */
 class OnlyCopiesTest {
   private static final int ROWS = 10;
+  private static final String BY_AGE =
+      "WITH gc_grace_seconds = 0 AND compaction = {'class': 'SizeTieredCompactionStrategy',"
+          + " 'only_purge_repaired_tombstones': 'false'}";
 
   private StoryCluster story;
   private SimulatedHost holder;
@@ -112,10 +118,7 @@ class OnlyCopiesTest {
   @Test
   @Tag("soak")
   void aTableThatPurgesByAgeGetsItsWritesToo() {
-    String byAge =
-        "WITH gc_grace_seconds = 0 AND compaction = {'class': 'SizeTieredCompactionStrategy',"
-            + " 'only_purge_repaired_tombstones': 'false'}";
-    begin(3, byAge, _ -> {});
+    begin(3, BY_AGE, _ -> {});
     insertWhileTheReplicaIsDown("");
     runRounds(4);
     story.start(story.last);
@@ -126,9 +129,9 @@ class OnlyCopiesTest {
   @Test
   @Tag("soak")
   void aWriteWithAnOldTimestampIsDelivered() {
-    begin(3, "", _ -> {});
+    begin(3, "", cluster -> cluster.setHintGrace(12_000));
     insertWhileTheReplicaIsDown(" USING TIMESTAMP 1");
-    runRounds(4);
+    runRounds(8); // the replica is down for longer than the grace period
     story.start(story.last);
 
     assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
@@ -311,12 +314,56 @@ class OnlyCopiesTest {
     assertThat(metadata().repairRounds().hintGrace().isWaiting()).isFalse();
   }
 
+  @Test
+  @Tag("soak")
+  void aNodeLeavesWithAHintAtAnyForACancelledJoin() {
+    begin();
+    int key = keysOf(holder).getFirst();
+    Mutation deletion =
+        Mutation.of(
+            new FragmentWriter()
+                .begin(
+                    metadata().table("k", "t").id(), KeyedTables.token(key), KeyedTables.key(key))
+                .partitionDeletion(
+                    story.cluster.node(holder).coordinator().nextTimestampMicros(),
+                    story.cluster.wallSeconds(holder))
+                .finish());
+    byte[] hint = new HintedMutation(metadata().epoch(), deletion, true).encode();
+    DataParts data = story.cluster.node(holder).parts().data();
+    story.cluster.shard(holder, 0).execute(() -> data.hints().keep(new UUID(9, 9), hint, () -> {}));
+    NodeInfo leaving = nodeOf(holder);
+    new Registers(story.cluster, new History())
+        .change(BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
+
+    story.await(() -> metadata().isRemoved(leaving.hostId()));
+    assertThat(data.onlyCopies().givenUp()).isEmpty();
+  }
+
+  /** A register is no only copy. No round is closed between the insertions and the join. */
+  @Test
+  @Tag("soak")
+  void aFetchedRegisterIsJudgedByItsAgeInATableThatPurgesByAge() {
+    story = new StoryCluster(3, _ -> {}).withTable(1, BY_AGE);
+    story.runFor(60);
+    IntStream.range(0, 40).forEach(key -> story.run(insertion(key) + " IF NOT EXISTS"));
+    story.runFor(2);
+    IntStream.range(0, 40).forEach(key -> story.run("DELETE FROM k.t WHERE k = " + key));
+    for (int pass = 0; pass < 2; pass++) {
+      story.runFor(15);
+      story.cluster.hosts().forEach(story::compact);
+    }
+    story.start(story.cluster.addHost());
+    story.await(() -> !metadata().isChanging());
+
+    assertThat(story.values()).isZero();
+  }
+
   static List<PlantedMistake> mistakes() {
     return List.of(
         new PlantedMistake(
             "repair.PURGE_IGNORES_HINTS_OF_ABSENT_NODES",
             Trial.ofTest(() -> new OnlyCopiesTest().theHolderOfTheHintsIsDownForManyRounds()),
-            new Edit("metadata.RoundRules", "!newest.absent().isEmpty()", "false")),
+            new Edit("metadata.RoundRules", "if (!newest.absent().isEmpty()", "$ && !ON")),
         new PlantedMistake(
             "repair.PURGE_IGNORES_UNDELIVERED_HINTS",
             Trial.ofTest(() -> new OnlyCopiesTest().theDeliveryIsPausedForManyRounds()),

@@ -192,7 +192,8 @@ public final class Acceptor {
       TableMetadata table = metadata.table(update.tableId());
       if (table != null
           && committed.epoch() >= metadata.truncatedAt(table)
-          && WriteCopies.fate(metadata, table, update, committed.epoch(), false, clock)
+          && WriteCopies.fate(
+                  metadata, table, update, committed.epoch(), WriteCopies.Kind.REGISTER, clock)
               == WriteCopies.Fate.APPLY) {
         updates.addAll(split(update, committed.epoch()));
       }

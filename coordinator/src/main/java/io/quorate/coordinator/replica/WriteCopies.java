@@ -2,9 +2,12 @@ package io.quorate.coordinator.replica;
 
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,7 +27,8 @@ import java.util.concurrent.TimeUnit;
  * HintGrace}). A copy that comes after the end of that wait is {@linkplain Fate#GIVE_UP given up}.
  *
  * <p>The commit log needs no answer. While it has a write, its node keeps the tombstones that hide
- * the write, and removes no rows without a tombstone ({@code Maintenance.Checkpoint}).
+ * the write, and removes no rows of its ranges without a tombstone ({@code
+ * Maintenance.Checkpoint}).
  */
 public final class WriteCopies {
   private WriteCopies() {}
@@ -41,30 +45,45 @@ public final class WriteCopies {
     GIVE_UP
   }
 
+  /** The kind of a copy. */
+  public enum Kind {
+    /** A hint for a write that has not relied on it. */
+    HINT,
+    /** A hint that has counted at {@code ANY}, or a mutation of a logged batch. */
+    ONLY_COPY,
+    /** The committed update in a register that a new replica has fetched. */
+    REGISTER
+  }
+
   /**
    * Decides about a copy.
    *
-   * <p>A table that purges by age trades deletions for space, but not acknowledged writes. So its
-   * only copies are applied for as long as those of other tables.
+   * <p>In a table that purges by age, a copy is too old after {@code gc_grace_seconds}. That period
+   * may be 0. So a hint also gets the time until a round is closed, and an only copy as much time
+   * as in other tables: such a table trades deletions for space, but not acknowledged writes.
    *
    * @param plannedEpoch the epoch of the metadata with which the write was planned
-   * @param isOnlyCopy whether the write counts as stored although no replica may have it
    */
   public static Fate fate(
       ClusterMetadata metadata,
       TableMetadata table,
       Mutation mutation,
       long plannedEpoch,
-      boolean isOnlyCopy,
+      Kind kind,
       Clock clock) {
-    Fate ifTooOld = isOnlyCopy ? Fate.GIVE_UP : Fate.DROP;
+    Fate ifTooOld = kind == Kind.ONLY_COPY ? Fate.GIVE_UP : Fate.DROP;
     boolean isPassed = isBelowHorizon(metadata, table, mutation, plannedEpoch);
     if (!CompactionSettings.purgesByAge(table.options().compaction())) {
       return isPassed ? ifTooOld : Fate.APPLY;
     }
     long graceEndSeconds =
         TimeUnit.MICROSECONDS.toSeconds(mutation.oldestMicros()) + table.options().gcGraceSeconds();
-    boolean isJudgedByAge = isOnlyCopy ? isPassed : isLate(metadata, plannedEpoch);
+    boolean isJudgedByAge =
+        switch (kind) {
+          case HINT -> isLate(metadata, plannedEpoch);
+          case ONLY_COPY -> isPassed;
+          case REGISTER -> true;
+        };
     if (!isJudgedByAge || clock.wallSeconds() <= graceEndSeconds) {
       return Fate.APPLY;
     }
@@ -75,15 +94,19 @@ public final class WriteCopies {
    * Returns whether the purge horizon of a row has passed a write. If a replica has applied the
    * write, the repair rounds have then brought it to all holders of the row.
    *
-   * <p>The epoch counts too, because a client can choose any timestamp. A write with an old one
-   * stays above the horizon for as long as the other writes of its time.
+   * <p>The epoch counts too, because a client can choose any timestamp. A write with an old one is
+   * not passed before the round in which it was planned.
    */
   public static boolean isBelowHorizon(
       ClusterMetadata metadata, TableMetadata table, Mutation mutation, long plannedEpoch) {
-    return plannedEpoch < metadata.repairRounds().horizonEpoch()
-        && mutation.oldestMicros()
-            < TimeUnit.SECONDS.toMicros(
-                PurgeHorizon.horizonSeconds(metadata, table.keyspace(), mutation.token()));
+    RepairRounds rounds = metadata.repairRounds();
+    if (plannedEpoch >= rounds.horizonEpoch()) {
+      return false; // most copies are recent
+    }
+    Set<UUID> holders = metadata.holders(table.keyspace(), mutation.token());
+    long seconds = rounds.purgeableBeforeSeconds(table.keyspace(), mutation.token(), holders);
+    return plannedEpoch < rounds.horizonEpoch(table.keyspace(), mutation.token(), holders)
+        && mutation.oldestMicros() < TimeUnit.SECONDS.toMicros(seconds);
   }
 
   /** Returns whether a repair round was closed after a write had been planned. */

@@ -9,6 +9,7 @@ import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.coordinator.replica.WriteCopies.Fate;
+import io.quorate.coordinator.replica.WriteCopies.Kind;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestContext;
@@ -27,6 +28,7 @@ import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
@@ -132,6 +134,9 @@ public final class BatchLog {
 
     /** True once no mutation waits for a quorum. The entry may stay for an undo. */
     volatile boolean isComplete;
+
+    /** The digests of the mutations that were given up, so that each counts once. */
+    final Set<Digest> givenUp = ConcurrentHashMap.newKeySet();
 
     Progress(long nowNanos) {
       firstNanos = nowNanos;
@@ -472,7 +477,7 @@ public final class BatchLog {
             return;
           }
           // A new plan passes the new fence, so it must also respect the new horizon.
-          if (WriteCopies.fate(metadata, table, mutation, epoch, true, replicas.clock())
+          if (WriteCopies.fate(metadata, table, mutation, epoch, Kind.ONLY_COPY, replicas.clock())
               != Fate.APPLY) {
             planned.failed(
                 RequestFailure.metadataRefused("the purge horizon has passed the batch"));
@@ -502,7 +507,8 @@ public final class BatchLog {
     TableMetadata table = metadata.table(mutation.tableId());
     return table == null || entry.epoch() < metadata.truncatedAt(table)
         ? Fate.APPLY
-        : WriteCopies.fate(metadata, table, mutation, entry.epoch(), true, replicas.clock());
+        : WriteCopies.fate(
+            metadata, table, mutation, entry.epoch(), Kind.ONLY_COPY, replicas.clock());
   }
 
   /** Returns whether a replay has left a batch in hints, because it has reached no quorum. */
@@ -908,7 +914,7 @@ public final class BatchLog {
         case KEEP -> keep();
         case DROP, GIVE_UP -> {
           TableMetadata table = ring.metadata().table(mutation.tableId());
-          if (table != null && !progress.isComplete) {
+          if (table != null && !progress.isComplete && progress.givenUp.add(Digest.of(bytes))) {
             onlyCopies.giveUp(table);
           }
           answered();

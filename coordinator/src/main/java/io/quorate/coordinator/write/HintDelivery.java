@@ -13,6 +13,7 @@ import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.coordinator.replica.WriteCopies.Fate;
+import io.quorate.coordinator.replica.WriteCopies.Kind;
 import io.quorate.coordinator.replica.WriteRequest;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Callback;
@@ -220,13 +221,20 @@ public final class HintDelivery {
       discard(hint, answer);
       return;
     }
+    if (metadata.member(target) == null && !metadata.isRemoved(target)) {
+      // The join of the target was cancelled, and the write has also needed the old replicas. But
+      // with older metadata than the hint, this node may just not know the target yet.
+      answer.accept(metadata.epoch() >= hint.epoch() ? Outcome.DISCARDED : Outcome.FAILED);
+      return;
+    }
     boolean isOnlyCopy = hint.isAcknowledgement();
     if (isHurried && !isOnlyCopy) {
       compare.accept(target);
       answer.accept(Outcome.DISCARDED);
       return;
     }
-    Fate fate = WriteCopies.fate(metadata, table, mutation, hint.epoch(), isOnlyCopy, clock);
+    Kind kind = isOnlyCopy ? Kind.ONLY_COPY : Kind.HINT;
+    Fate fate = WriteCopies.fate(metadata, table, mutation, hint.epoch(), kind, clock);
     if (fate == Fate.GIVE_UP) {
       onlyCopies.giveUp(table);
     }
@@ -370,15 +378,10 @@ public final class HintDelivery {
     }
   }
 
-  /**
-   * Returns the nodes that a hint has to be sent to; none while the target is unknown to this node.
-   */
+  /** Returns the nodes that a hint has to be sent to. */
   private List<NodeInfo> recipients(
       ClusterMetadata metadata, UUID target, String keyspace, HintedMutation hint) {
     long token = hint.mutation().token();
-    if (metadata.member(target) == null && !metadata.isRemoved(target)) {
-      return List.of();
-    }
     Map<UUID, NodeInfo> reading = byId(metadata.replicas(keyspace, token));
     Map<UUID, NodeInfo> others = byId(metadata.otherReplicas(keyspace, token));
     Map<UUID, NodeInfo> all = new TreeMap<>(reading);

@@ -241,7 +241,7 @@ public final class HintedHandoff implements Hints {
   /**
    * Returns whether a target has never joined, so that nothing waits for its hints. A joining node
    * has only ranges that move. Their writes also need the old replicas, and they are compared when
-   * it has joined. The hints of a cancelled join are never delivered.
+   * it has joined. The hints of a cancelled join are not needed.
    */
   public static boolean isOfJoin(ClusterMetadata metadata, UUID target) {
     return metadata.node(target) == null && !metadata.isRemoved(target);
