@@ -358,6 +358,27 @@ class OnlyCopiesTest {
     assertThat(story.values()).isZero();
   }
 
+  /** The undo cannot have these writes, because their deletions may have been purged. */
+  @Test
+  @Tag("soak")
+  void writesThatAreTooOldAtADropAreReportedToo() {
+    begin(5, "", cluster -> cluster.setHintGrace(12_000));
+    story.run(insertion(keysOf(holder).getFirst())); // so it takes an auto snapshot at its start
+    insertWhileTheReplicaIsDown("");
+    holder.kill();
+    story.start(story.last);
+    runRounds(8);
+    story.run("DROP TABLE k.t");
+    story.last.kill(); // so the holder learns of the drop before it looks at its hints
+    story.start(holder);
+    story.runFor(10);
+    story.start(story.last);
+    story.await(() -> !story.cluster.hasHints(holder));
+
+    assertThat(story.cluster.node(holder).parts().data().onlyCopies().givenUp())
+        .containsExactly(entry("k.t", (long) ROWS));
+  }
+
   static List<PlantedMistake> mistakes() {
     return List.of(
         new PlantedMistake(

@@ -909,18 +909,23 @@ public final class BatchLog {
           if (!progress.isComplete) {
             onlyCopies.sends(mutation);
           }
+          giveUp(bytes, local.engine().autoSnapshots().leavingOut(mutation, entry.epoch()));
           return true;
         }
         case KEEP -> keep();
         case DROP, GIVE_UP -> {
           TableMetadata table = ring.metadata().table(mutation.tableId());
-          if (table != null && !progress.isComplete && progress.givenUp.add(Digest.of(bytes))) {
-            onlyCopies.giveUp(table);
-          }
+          giveUp(bytes, table == null ? null : table.toString());
           answered();
         }
       }
       return false;
+    }
+
+    private void giveUp(byte[] mutation, @Nullable String table) {
+      if (table != null && !progress.isComplete && progress.givenUp.add(Digest.of(mutation))) {
+        onlyCopies.giveUp(table);
+      }
     }
 
     private void sent() {

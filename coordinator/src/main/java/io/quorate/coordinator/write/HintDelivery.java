@@ -236,7 +236,7 @@ public final class HintDelivery {
     Kind kind = isOnlyCopy ? Kind.ONLY_COPY : Kind.HINT;
     Fate fate = WriteCopies.fate(metadata, table, mutation, hint.epoch(), kind, clock);
     if (fate == Fate.GIVE_UP) {
-      onlyCopies.giveUp(table);
+      onlyCopies.giveUp(table.toString());
     }
     if (fate == Fate.APPLY) {
       deliver(metadata, table, target, hint, bytes, answer);
@@ -373,9 +373,13 @@ public final class HintDelivery {
       local.apply(
           late.mutation(),
           Callback.of(_ -> answer.accept(Outcome.DISCARDED), _ -> answer.accept(Outcome.FAILED)));
-    } else {
-      answer.accept(Outcome.DISCARDED);
+      return;
     }
+    String table = local.engine().autoSnapshots().leavingOut(hint.mutation(), hint.epoch());
+    if (hint.isAcknowledgement() && table != null) {
+      onlyCopies.giveUp(table);
+    }
+    answer.accept(Outcome.DISCARDED);
   }
 
   /** Returns the nodes that a hint has to be sent to. */

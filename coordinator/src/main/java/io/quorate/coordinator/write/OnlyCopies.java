@@ -4,7 +4,6 @@ import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.environment.Clock;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.steps.IrreversibleStep;
-import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.RepairState;
 import io.quorate.sstable.row.Mutation;
 import java.util.Map;
@@ -38,9 +37,12 @@ public final class OnlyCopies {
     repairState.noteUnrepaired(mutation.tableId(), mutation.oldestMicros());
   }
 
-  void giveUp(TableMetadata table) {
+  /**
+   * @param table the names of the keyspace and the table
+   */
+  void giveUp(String table) {
     IrreversibleStep.ONLY_COPY.reached();
-    if (givenUp.merge(table.toString(), 1L, Long::sum) == 1 || logLimit.permits()) {
+    if (givenUp.merge(table, 1L, Long::sum) == 1 || logLimit.permits()) {
       log.error(
           "a write to {} is given up, and may be lost: it has waited in a hint or a logged batch for"
               + " longer than hint_grace_period, so it could bring deleted rows back",

@@ -542,6 +542,21 @@ public final class AutoSnapshots {
     return removedWrites().anyMatch(each -> each.includes(write, plannedEpoch));
   }
 
+  /**
+   * Returns the name of a removed table whose undo leaves a write out, because it is too old; null
+   * if there is none. Never blocks.
+   */
+  public @Nullable String leavingOut(Mutation write, long plannedEpoch) {
+    return published.stream()
+        .filter(one -> one.removed().hasRemoved(write, plannedEpoch))
+        .filter(one -> !one.removed().includes(write, plannedEpoch))
+        .flatMap(one -> one.manifest().tables().stream())
+        .filter(saved -> saved.id().equals(write.tableId()))
+        .map(SavedTable::name)
+        .findFirst()
+        .orElse(null);
+  }
+
   /** A snapshot is published before its request ends, so the requests are read first. */
   private Stream<RemovedWrites> removedWrites() {
     return Stream.concat(List.copyOf(requested).stream(), published.stream().map(Kept::removed));

@@ -29,11 +29,14 @@ public record RemovedWrites(
 
   /** Returns false also for a write so old that its deletion may have been purged. */
   public boolean includes(Mutation write, long plannedEpoch) {
-    Long since = sinceEpochs.get(write.tableId());
-    return since != null
-        && since <= plannedEpoch
-        && plannedEpoch < epoch
+    return hasRemoved(write, plannedEpoch)
         && (plannedEpoch >= fence || write.oldestMicros() >= horizonMicros);
+  }
+
+  /** Returns whether the statement has removed a write, of whatever age. */
+  boolean hasRemoved(Mutation write, long plannedEpoch) {
+    Long since = sinceEpochs.get(write.tableId());
+    return since != null && since <= plannedEpoch && plannedEpoch < epoch;
   }
 
   public Set<UUID> tables() {
