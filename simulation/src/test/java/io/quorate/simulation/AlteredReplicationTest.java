@@ -149,7 +149,8 @@ class AlteredReplicationTest {
     run.cluster.hosts().get(3).crash();
     run.world.runFor(TimeUnit.SECONDS.toNanos(20));
     assertThat(run.transition()).isNotNull();
-    assertThat(alter(run, 2)).as("one change at a time").isNotEqualTo(Outcome.OK);
+    assertThat(alter(run, 2)).as("it replaces the first change").isEqualTo(Outcome.OK);
+    assertThat(run.transition().alteration().before().totalFactor()).isOne();
     alterToTheEnd(run, 1);
     run.cluster.start(run.cluster.hosts().get(3));
     run.await("it is back", () -> run.cluster.serves(run.cluster.hosts().get(3)));

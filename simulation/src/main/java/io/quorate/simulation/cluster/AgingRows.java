@@ -240,9 +240,12 @@ public final class AgingRows {
   /** Returns whether a request that no replica has may have had its last copy on a lost node. */
   private boolean isKeptOnlyBy(UUID victim, Request request) {
     Set<UUID> keepers = new HashSet<>(Set.of(request.via));
-    request.operations.forEach(
-        each -> keepers.addAll(batchCopies.loggersOf(request.table, each.key).keySet()));
-    return (request.level == ConsistencyLevel.ANY || request.operations.size() > 1)
+    boolean isBatch = request.operations.size() > 1;
+    if (isBatch) { // the log entries of other requests for the same row are no copies of this one
+      request.operations.forEach(
+          each -> keepers.addAll(batchCopies.loggersOf(request.table, each.key).keySet()));
+    }
+    return (request.level == ConsistencyLevel.ANY || isBatch)
         && keepers.contains(victim)
         && lostNodes.containsAll(keepers);
   }

@@ -61,8 +61,13 @@ public final class Chores {
       complete(answer -> snapshots.create(request, answer.from(_ -> true)));
     }
     complete(answer -> snapshots.clear("second", answer.from(_ -> true)));
-    cluster.world().runFor(TimeUnit.SECONDS.toNanos(3));
-    List<Snapshots.Listed> left = this.<List<Snapshots.Listed>>complete(snapshots::list);
+    // A node that is paused deletes the expired snapshot only afterwards.
+    long deadlineNanos = cluster.world().nowNanos() + LIMIT_NANOS;
+    List<Snapshots.Listed> left;
+    do {
+      cluster.world().runFor(TimeUnit.SECONDS.toNanos(3));
+      left = this.<List<Snapshots.Listed>>complete(snapshots::list);
+    } while (!left.isEmpty() && cluster.world().nowNanos() < deadlineNanos);
     if (!left.isEmpty()) {
       cluster.story().violate("a snapshot is not deleted: " + left.getFirst().name());
     }
