@@ -454,6 +454,9 @@ public final class ClusterMetadata {
       return alter;
     }
     Replication before = Objects.requireNonNull(running.alteration()).before();
+    if (before.totalFactor() == 0) {
+      return alter; // any node may have the rows of a keyspace without replicas
+    }
     SortedSet<UUID> dead = new TreeSet<>();
     for (NodeInfo node : nodes()) {
       boolean leaves =
