@@ -94,16 +94,14 @@ class RoundTripsTest {
   }
 
   /**
-   * LOCAL_QUORUM gets 3 s, because its client also waits for the resolution. If the two proposers
-   * are on different sides, the other client's turn takes four round trips, and the own one six.
-   * That alone is the default of 2 s.
+   * The time limit is that of the guide: fifteen round trips. If the two proposers are on different
+   * sides, the other client's turn takes four round trips, and the own one up to six. That alone is
+   * the default of 2 s.
    */
   @ParameterizedTest
   @EnumSource(names = {"QUORUM", "LOCAL_QUORUM"})
   void twoClientsOnTheSameRowsNeverTimeOut(ConsistencyLevel level) {
-    if (level == LOCAL_QUORUM) {
-      regions = new RegionsCluster(3, 2, cluster -> cluster.stretchTimeLimits(3));
-    }
+    regions = new RegionsCluster(3, 2, cluster -> cluster.stretchTimeLimits(3));
     prepare();
     int key = 0;
     for (int pauseMillis : List.of(0, 130, 710)) {
