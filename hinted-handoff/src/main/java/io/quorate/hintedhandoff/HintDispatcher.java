@@ -194,7 +194,8 @@ public final class HintDispatcher {
 
   private void begin(UUID target) {
     boolean hasRoom = deliveries.size() < config.maxTargets();
-    boolean isDue = includesUnreachable || (!isPaused && alive.contains(target));
+    boolean isDue =
+        includesUnreachable || (!isPaused && (alive.contains(target) || sender.isGone(target)));
     if (isRunning && hasRoom && isDue && !deliveries.containsKey(target)) {
       Delivery delivery = new Delivery(target);
       deliveries.put(target, delivery);

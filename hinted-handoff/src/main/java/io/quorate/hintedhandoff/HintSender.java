@@ -22,6 +22,11 @@ public interface HintSender {
    */
   void send(UUID target, byte[] mutation, Consumer<Result> answer);
 
+  /** Returns whether a target is not expected back, so that its hints must not wait for it. */
+  default boolean isGone(UUID target) {
+    return false;
+  }
+
   /** Returns the time in which a target should acknowledge a write; 0 while it is unknown. */
   default long writeNanos(UUID target) {
     return 0;

@@ -302,22 +302,42 @@ class OnlyCopiesTest {
   @Test
   @Tag("soak")
   void theHintsOfACancelledJoinDoNotHoldThePurge() {
-    begin(3, "", _ -> {});
+    begin();
     DataParts data = story.cluster.node(holder).parts().data();
-    story
-        .cluster
-        .shard(holder, 0)
-        .execute(() -> data.hints().keep(new UUID(9, 9), new byte[64], null));
+    data.hints().setPaused(true, () -> {});
+    keepAHintForACancelledJoin();
     runRounds(3);
 
     assertThat(data.hints().stats().pending()).isOne();
     assertThat(metadata().repairRounds().hintGrace().isWaiting()).isFalse();
   }
 
+  /** They waited for their target for ever, and took the room of other hints. */
+  @Test
+  @Tag("soak")
+  void theHintsOfACancelledJoinLeaveTheDisk() {
+    begin();
+    DataParts data = keepAHintForACancelledJoin();
+
+    story.await(() -> data.hints().stats().expired() == 1 && data.hints().stats().pending() == 0);
+    assertThat(data.onlyCopies().givenUp()).isEmpty();
+  }
+
   @Test
   @Tag("soak")
   void aNodeLeavesWithAHintAtAnyForACancelledJoin() {
     begin();
+    story.cluster.node(holder).parts().data().hints().setPaused(true, () -> {});
+    DataParts data = keepAHintForACancelledJoin();
+    NodeInfo leaving = nodeOf(holder);
+    new Registers(story.cluster, new History())
+        .change(BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
+
+    story.await(() -> metadata().isRemoved(leaving.hostId()));
+    assertThat(data.onlyCopies().givenUp()).isEmpty();
+  }
+
+  private DataParts keepAHintForACancelledJoin() {
     int key = keysOf(holder).getFirst();
     Mutation deletion =
         Mutation.of(
@@ -331,12 +351,7 @@ class OnlyCopiesTest {
     byte[] hint = new HintedMutation(metadata().epoch(), deletion, true).encode();
     DataParts data = story.cluster.node(holder).parts().data();
     story.cluster.shard(holder, 0).execute(() -> data.hints().keep(new UUID(9, 9), hint, () -> {}));
-    NodeInfo leaving = nodeOf(holder);
-    new Registers(story.cluster, new History())
-        .change(BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
-
-    story.await(() -> metadata().isRemoved(leaving.hostId()));
-    assertThat(data.onlyCopies().givenUp()).isEmpty();
+    return data;
   }
 
   /** A register is no only copy. No round is closed between the insertions and the join. */

@@ -198,6 +198,16 @@ public final class HintDelivery {
     return node == null ? 0 : internode.peers().writeNanos(node);
   }
 
+  /** Returns whether a target seems to have stopped joining, so that nobody needs its hints. */
+  public boolean isOfCancelledJoin(UUID target) {
+    ClusterMetadata metadata = ring.metadata();
+    return metadata.member(hostId) != null && isUnknown(metadata, target);
+  }
+
+  private static boolean isUnknown(ClusterMetadata metadata, UUID target) {
+    return metadata.member(target) == null && !metadata.isRemoved(target);
+  }
+
   /** Tries once to deliver a hint. */
   public void send(UUID target, byte[] bytes, Consumer<Outcome> answer) {
     try {
@@ -221,7 +231,7 @@ public final class HintDelivery {
       discard(hint, answer);
       return;
     }
-    if (metadata.member(target) == null && !metadata.isRemoved(target)) {
+    if (isUnknown(metadata, target)) {
       // The join of the target was cancelled, and the write has also needed the old replicas. But
       // with older metadata than the hint, this node may just not know the target yet.
       answer.accept(metadata.epoch() >= hint.epoch() ? Outcome.DISCARDED : Outcome.FAILED);

@@ -70,6 +70,11 @@ public final class HintedHandoff implements Hints {
     }
 
     @Override
+    public boolean isGone(UUID target) {
+      return delivery.isOfCancelledJoin(target);
+    }
+
+    @Override
     public long writeNanos(UUID target) {
       return delivery.writeNanos(target);
     }
