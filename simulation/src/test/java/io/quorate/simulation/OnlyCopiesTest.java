@@ -223,12 +223,9 @@ class OnlyCopiesTest {
             .filter(this::canLeaveAlone)
             .findFirst()
             .orElseThrow();
-    NodeInfo leaving = nodeOf(holder);
     insertWhileTheReplicaIsDown("");
     story.runFor(40);
-    new Registers(story.cluster, new History())
-        .change(BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
-    story.await(() -> metadata().isRemoved(leaving.hostId()));
+    leave(holder);
     story.runFor(30);
     holder.kill();
     story.start(story.last);
@@ -329,16 +326,44 @@ class OnlyCopiesTest {
     begin();
     story.cluster.node(holder).parts().data().hints().setPaused(true, () -> {});
     DataParts data = keepAHintForACancelledJoin();
-    NodeInfo leaving = nodeOf(holder);
-    new Registers(story.cluster, new History())
-        .change(BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
+    leave(holder);
 
-    story.await(() -> metadata().isRemoved(leaving.hostId()));
     assertThat(data.onlyCopies().givenUp()).isEmpty();
   }
 
+  /** The hint could be neither delivered nor handed over, so the node never left. */
+  @Test
+  @Tag("soak")
+  void aNodeLeavesWithAHintAtAnyForARemovedNodeWhoseSuccessorIsDown() {
+    begin(6, "", cluster -> cluster.setTokensPerNode(1));
+    UUID removed = leave(story.cluster.hosts().get(4));
+    holder =
+        story.cluster.hosts().subList(1, 4).stream()
+            .filter(this::canLeaveAlone)
+            .findFirst()
+            .orElseThrow();
+    int key = keysOf(story.last).getFirst();
+    story.last.kill();
+    DataParts data = keepAHint(removed, key);
+    leave(holder);
+
+    assertThat(data.hints().stats().pending()).isZero();
+    assertThat(data.hints().stats().delivered()).isOne();
+  }
+
+  private UUID leave(SimulatedHost host) {
+    NodeInfo leaving = nodeOf(host);
+    new Registers(story.cluster, new History())
+        .change(BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
+    story.await(() -> metadata().isRemoved(leaving.hostId()));
+    return leaving.hostId();
+  }
+
   private DataParts keepAHintForACancelledJoin() {
-    int key = keysOf(holder).getFirst();
+    return keepAHint(new UUID(9, 9), keysOf(holder).getFirst());
+  }
+
+  private DataParts keepAHint(UUID target, int key) {
     Mutation deletion =
         Mutation.of(
             new FragmentWriter()
@@ -350,7 +375,7 @@ class OnlyCopiesTest {
                 .finish());
     byte[] hint = new HintedMutation(metadata().epoch(), deletion, true).encode();
     DataParts data = story.cluster.node(holder).parts().data();
-    story.cluster.shard(holder, 0).execute(() -> data.hints().keep(new UUID(9, 9), hint, () -> {}));
+    story.cluster.shard(holder, 0).execute(() -> data.hints().keep(target, hint, () -> {}));
     return data;
   }
 

@@ -264,8 +264,8 @@ public final class HintDelivery {
       Consumer<Outcome> answer) {
     Mutation mutation = hint.mutation();
     long epoch = WriteCopies.epochOfReplay(metadata, hint.epoch());
-    boolean isMember = metadata.member(target) != null;
-    if (isLeaving && isMember && (silent.contains(target) || !alive.test(target))) {
+    boolean isDown = metadata.member(target) != null && !alive.test(target);
+    if (isLeaving && (isDown || silent.contains(target))) {
       handOver(metadata, table, target, hint, answer);
       return;
     }
@@ -281,7 +281,7 @@ public final class HintDelivery {
         new AllOf(
             recipients.size(),
             outcome -> {
-              if (outcome == Outcome.FAILED && isLeaving && isMember) {
+              if (outcome == Outcome.FAILED && isLeaving) {
                 silent.add(target);
                 handOver(metadata, table, target, hint, answer);
               } else {
