@@ -199,7 +199,7 @@ class PastFailuresTest {
   @Tag("soak")
   void aFailedBatchDoesNotOutliveBothOfItsLogs() {
     Recipe found = Scenario.SWARM.recipe(1798834674000151L);
-    // Whether a second node dies depends on the trace, so the recipe runs until one does.
+    // The second death depends on the trace, so the recipe runs until two nodes die.
     long deaths = 0;
     for (long seed = found.seed(); deaths < 2 && seed < found.seed() + 30; seed++) {
       Verdict verdict =
