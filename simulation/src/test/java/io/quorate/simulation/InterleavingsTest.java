@@ -45,8 +45,15 @@ class InterleavingsTest {
 
   @Test
   @Tag("ci")
-  void denseSeedsPass() throws Exception {
-    pass(Seeds.of(2 * DenseRecipe.values().length), "DENSE");
+  void aSeedOfEachDenseRecipePasses() throws Exception {
+    pass(Seeds.of(DenseRecipe.values().length), "DENSE");
+  }
+
+  @Test
+  @Tag("soak")
+  void furtherDenseSeedsPass() throws Exception {
+    List<Long> seeds = Seeds.of(2 * DenseRecipe.values().length);
+    pass(seeds.subList(seeds.size() / 2, seeds.size()), "DENSE");
   }
 
   @Test
