@@ -22,6 +22,7 @@ import io.quorate.simulation.cluster.AgingRows;
 import io.quorate.simulation.cluster.Chores;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.KeyedTables;
+import io.quorate.simulation.cluster.Outages;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
@@ -30,12 +31,10 @@ import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.RowLives;
 import io.quorate.sstable.snapshot.AutoSnapshots;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -64,9 +63,6 @@ final class LongLife implements Actor {
   private final Story story;
   private final AgingRows rows;
   private final String creation;
-
-  /** The records of all processes so far, which count the writes that they have given up. */
-  private final Set<OnlyCopies> onlyCopies = new HashSet<>();
 
   private boolean isQuiet;
   private int factor;
@@ -149,10 +145,13 @@ final class LongLife implements Actor {
 
   @Override
   public void begin(Simulation run) {
+    Outages outages = new Outages(cluster, KEYSPACE, run.faults.network::losesWrites);
+    outages.watch();
     run.afterEachStep(host -> {
       RunningNode node = cluster.process(host);
       if (node != null) {
-        onlyCopies.add(node.parts().data().onlyCopies());
+        OnlyCopies copies = node.parts().data().onlyCopies();
+        copies.watch(mutation -> rows.givenUp(node.core().hostId(), mutation, outages));
       }
     });
     run.repeat(
@@ -611,14 +610,10 @@ final class LongLife implements Actor {
   @Override
   public void check(Simulation run) {
     awaitHintsAndBatches();
-    long givenUp =
-        onlyCopies.stream()
-            .mapToLong(each -> each.givenUp().getOrDefault(AgingRows.TABLE, 0L))
-            .sum();
-    story.count("given_up_writes", givenUp);
+    rows.lives.checkEnd(scan()).forEach(story::violate);
+    long givenUp = story.counted("given_up_writes");
     // Only with short hints does an episode outlast hint_grace_period.
     boolean mayGiveUp = run.has(Setting.SHORT_HINTS);
-    rows.lives.checkEnd(scan(), mayGiveUp ? givenUp : 0).forEach(story::violate);
     // A late copy of a message stores a completed batch again. Its report excuses no loss.
     if (givenUp > 0 && !mayGiveUp && !run.has(Fault.LATE_COPIES)) {
       story.violate("writes are given up within the grace period: " + givenUp);

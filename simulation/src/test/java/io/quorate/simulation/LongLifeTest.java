@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** If this breaks, an old copy of a write is dropped too early, or brings a deleted row back. */
 @Tag("soak")
 class LongLifeTest {
-  /** Each mistake is a fault of version 0.4.0. */
+  /** The first three mistakes are faults of version 0.4.0. */
   static List<PlantedMistake> mistakes() {
     String copies = "coordinator.replica.WriteCopies";
     return List.of(
@@ -38,7 +38,20 @@ class LongLifeTest {
                 "if (leastMicros.get() >= beforeMicros) {",
                 "if (ON) { flushAll(answer); } else $")),
         mistake(
-            "EACH_NODE_RESTORES_ALONE", 1, "a write is lost|is back", UndoMistakes.NO_MOVED_ROWS));
+            "EACH_NODE_RESTORES_ALONE", 1, "a write is lost|is back", UndoMistakes.NO_MOVED_ROWS),
+        // With a short grace period, some reports are right. This one must still excuse nothing.
+        new PlantedMistake(
+            "life.A_HINT_IS_GIVEN_UP_AND_REPORTED_AT_ONCE",
+            Trial.of(
+                23,
+                1,
+                100,
+                seed -> Scenario.LONG_LIFE.recipe(seed).with(Setting.SHORT_HINTS),
+                "a write at ANY is lost[^;]* given up after an outage"),
+            new Edit(
+                "coordinator.write.HintDelivery",
+                "if (fate == Fate.GIVE_UP) {",
+                "if (ON && isOnlyCopy) { fate = Fate.GIVE_UP; } $")));
   }
 
   private static PlantedMistake mistake(String name, long seed, String symptom, Edit... edits) {

@@ -924,7 +924,7 @@ public final class BatchLog {
 
     private void giveUp(byte[] mutation, @Nullable String table) {
       if (table != null && !progress.isComplete && progress.givenUp.add(Digest.of(mutation))) {
-        onlyCopies.giveUp(table);
+        onlyCopies.giveUp(table, Mutation.of(mutation));
       }
     }
 

@@ -246,7 +246,7 @@ public final class HintDelivery {
     Kind kind = isOnlyCopy ? Kind.ONLY_COPY : Kind.HINT;
     Fate fate = WriteCopies.fate(metadata, table, mutation, hint.epoch(), kind, clock);
     if (fate == Fate.GIVE_UP) {
-      onlyCopies.giveUp(table.toString());
+      onlyCopies.giveUp(table.toString(), mutation);
     }
     if (fate == Fate.APPLY) {
       deliver(metadata, table, target, hint, bytes, answer);
@@ -387,7 +387,7 @@ public final class HintDelivery {
     }
     String table = local.engine().autoSnapshots().leavingOut(hint.mutation(), hint.epoch());
     if (hint.isAcknowledgement() && table != null) {
-      onlyCopies.giveUp(table);
+      onlyCopies.giveUp(table, hint.mutation());
     }
     answer.accept(Outcome.DISCARDED);
   }

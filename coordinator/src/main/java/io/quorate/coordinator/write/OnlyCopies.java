@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +24,7 @@ public final class OnlyCopies {
   private final RepairState repairState;
   private final LogLimit logLimit;
   private final Map<String, Long> givenUp = new ConcurrentHashMap<>();
+  private volatile Consumer<Mutation> watcher = _ -> {};
 
   public OnlyCopies(Clock clock, RepairState repairState) {
     this.repairState = repairState;
@@ -40,14 +42,20 @@ public final class OnlyCopies {
   /**
    * @param table the names of the keyspace and the table
    */
-  void giveUp(String table) {
+  void giveUp(String table, Mutation mutation) {
     IrreversibleStep.ONLY_COPY.reached();
+    watcher.accept(mutation);
     if (givenUp.merge(table, 1L, Long::sum) == 1 || logLimit.permits()) {
       log.error(
           "a write to {} is given up, and may be lost: it has waited in a hint or a logged batch for"
               + " longer than hint_grace_period, so it could bring deleted rows back",
           table);
     }
+  }
+
+  /** Shows each write that is given up from now on to a checker of the simulation. */
+  public void watch(Consumer<Mutation> checker) {
+    watcher = checker;
   }
 
   /** Returns the number of writes that were given up since the start, by keyspace and table. */

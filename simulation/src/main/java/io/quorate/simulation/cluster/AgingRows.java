@@ -12,6 +12,8 @@ import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.RowLives;
 import io.quorate.simulation.model.RowLives.Operation;
 import io.quorate.simulation.model.RowLives.Outcome;
+import io.quorate.sstable.row.Mutation;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -80,7 +82,12 @@ public final class AgingRows {
    * @param micros no timestamp of this request is lower, and those of earlier ones on its rows are
    */
   private record Request(
-      List<Operation> operations, ConsistencyLevel level, UUID via, UUID table, long micros) {}
+      List<Operation> operations,
+      ConsistencyLevel level,
+      UUID via,
+      UUID table,
+      long sentNanos,
+      long micros) {}
 
   public AgingRows(SimulatedCluster cluster, BatchCopies batchCopies, Randomness random) {
     this.cluster = cluster;
@@ -136,6 +143,7 @@ public final class AgingRows {
             level,
             cluster.node(via).core().hostId(),
             Objects.requireNonNull(cluster.metadata(via).table(KEYSPACE, "t")).id(),
+            world.elapsedNanos(),
             SimulatedWorld.EPOCH_MICROS + world.elapsedNanos() / 1_000));
     unanswered++;
     client.send(
@@ -188,6 +196,28 @@ public final class AgingRows {
       long restNanos = REST_NANOS + (random.nextInt(3) == 0 ? random.nextLong(LONG_REST_NANOS) : 0);
       world.after(restNanos, () -> written.add(operation.key));
     }
+  }
+
+  /** Notes that a node has given up a write, and how long the faults had really held it up. */
+  public void givenUp(UUID holder, Mutation mutation, Outages outages) {
+    if (requests.stream().noneMatch(request -> request.table.equals(mutation.tableId()))) {
+      return; // another table
+    }
+    int key = ByteBuffer.wrap(mutation.key()).getInt();
+    for (Request request : requests.reversed()) {
+      for (Operation operation : request.operations) {
+        if (operation.key == key && request.micros <= mutation.oldestMicros()) {
+          // A node that leaves hands its hints over to another one.
+          List<UUID> holders = List.of(holder, request.via);
+          operation.giveUp(
+              outages.millisSince(request.sentNanos, holders, mutation.token()),
+              cluster.hintGraceMillis());
+          story.count("given_up_writes");
+          return;
+        }
+      }
+    }
+    story.violate("a write is given up that no client has sent: row " + key);
   }
 
   /**

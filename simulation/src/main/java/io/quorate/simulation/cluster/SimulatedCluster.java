@@ -312,6 +312,10 @@ public final class SimulatedCluster {
     hintGraceMillis = millis;
   }
 
+  long hintGraceMillis() {
+    return hintGraceMillis;
+  }
+
   /**
    * Sets the time for which nodes keep the entries of change feeds. Call this before a node starts.
    */

@@ -19,7 +19,9 @@ import java.util.stream.Collectors;
  *                                               the value 1 is "a deleted row is back"
  * </pre>
  *
- * <p>Only the loss of all its copies excuses an operation.
+ * <p>An operation is excused if a fault has destroyed all its copies. If no replica has
+ * acknowledged it, it is also excused if a node has given it up after an outage that was longer
+ * than the grace period.
  */
 public final class RowLives {
   private final List<List<Operation>> rows = new ArrayList<>();
@@ -43,6 +45,8 @@ public final class RowLives {
     private List<Operation> batch = List.of();
     private Outcome outcome = Outcome.UNKNOWN;
     private boolean isDestroyed;
+    private boolean isRightlyGivenUp;
+    private String fate = "";
 
     private Operation(int key, int number, boolean isDelete, String description) {
       this.key = key;
@@ -60,19 +64,34 @@ public final class RowLives {
       isDestroyed = true;
     }
 
+    /**
+     * Notes that a node has given up its copy of this operation, and has reported that.
+     *
+     * @param outageMillis for how long the faults had kept that copy from a replica
+     */
+    public void giveUp(long outageMillis, long graceMillis) {
+      isRightlyGivenUp |= outageMillis > graceMillis;
+      fate += " and given up after an outage of " + outageMillis + " ms";
+    }
+
+    private boolean mayBeUndelivered() {
+      return isDestroyed || isRightlyGivenUp;
+    }
+
     private boolean explains(int value) {
       return outcome != Outcome.REFUSED && (isDelete ? value == 0 : value == number);
     }
 
     @Override
     public String toString() {
-      return "%d %s %s %s%s"
+      return "%d %s %s %s%s%s"
           .formatted(
               number,
               isDelete ? "delete" : "write",
               description,
               outcome,
-              isDestroyed ? " and destroyed" : "");
+              isDestroyed ? " and destroyed" : "",
+              fate);
     }
   }
 
@@ -130,22 +149,18 @@ public final class RowLives {
     return violations;
   }
 
-  /**
-   * Like {@link #check}, when no hint and no batch waits any more.
-   *
-   * @param givenUp the number of writes whose only copies the nodes have rightly given up, and
-   *     reported. As many rows may lack a write that no replica has acknowledged
-   */
-  public List<String> checkEnd(Map<Integer, Integer> values, long givenUp) {
+  /** Like {@link #check}, when no hint and no batch waits any more. */
+  public List<String> checkEnd(Map<Integer, Integer> values) {
     SortedMap<Integer, String> undelivered = new TreeMap<>();
-    for (Operation promised : lastOfEachRow(each -> each.outcome == Outcome.PROMISED)) {
+    for (Operation promised :
+        lastOfEachRow(each -> each.outcome == Outcome.PROMISED && !each.mayBeUndelivered())) {
       if (!isApplied(promised, values)) {
         undelivered.put(promised.key, "a write at ANY is lost: " + describe(promised.key, values));
       }
     }
     for (List<Operation> row : rows) {
       for (Operation other : appliedBatch(row, values)) {
-        if (!other.isDestroyed && !isApplied(other, values)) {
+        if (!other.mayBeUndelivered() && !isApplied(other, values)) {
           undelivered.putIfAbsent(
               other.key,
               "half of a batch: %s; but %s"
@@ -154,9 +169,7 @@ public final class RowLives {
       }
     }
     List<String> violations = check(stored(), values);
-    if (undelivered.size() > givenUp) {
-      violations.addAll(undelivered.values());
-    }
+    violations.addAll(undelivered.values());
     return violations;
   }
 

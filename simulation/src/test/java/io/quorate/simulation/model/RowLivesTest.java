@@ -20,61 +20,79 @@ class RowLivesTest {
     return operation;
   }
 
-  private List<String> symptoms(Map<Integer, Integer> values, long givenUp) {
-    return lives.checkEnd(values, givenUp).stream().map(each -> each.split(":", 2)[0]).toList();
+  private List<String> symptoms(Map<Integer, Integer> values) {
+    return lives.checkEnd(values).stream().map(each -> each.split(":", 2)[0]).toList();
   }
 
   @Test
   void aRowShowsItsLastAcknowledgedOperationOrALaterOne() {
     add(first, false, Outcome.STORED);
-    assertThat(symptoms(Map.of(), 0)).containsExactly("a write is lost");
+    assertThat(symptoms(Map.of())).containsExactly("a write is lost");
     add(first, false, Outcome.STORED);
-    assertThat(symptoms(Map.of(first, 1), 0)).containsExactly("an old value is back");
+    assertThat(symptoms(Map.of(first, 1))).containsExactly("an old value is back");
     add(first, true, Outcome.STORED);
     add(first, false, Outcome.UNKNOWN);
-    assertThat(symptoms(Map.of(first, 2), 0)).containsExactly("a deleted row is back");
-    assertThat(symptoms(Map.of(first, 4), 0)).isEmpty();
-    assertThat(symptoms(Map.of(), 0)).isEmpty();
+    assertThat(symptoms(Map.of(first, 2))).containsExactly("a deleted row is back");
+    assertThat(symptoms(Map.of(first, 4))).isEmpty();
+    assertThat(symptoms(Map.of())).isEmpty();
   }
 
   @Test
   void aRefusedWriteMustNotBeApplied() {
     add(first, false, Outcome.REFUSED);
-    assertThat(symptoms(Map.of(first, 1), 0)).containsExactly("a refused write is applied");
+    assertThat(symptoms(Map.of(first, 1))).containsExactly("a refused write is applied");
   }
 
   @Test
   void aWriteAtAnyIsDueAtTheEnd() {
     add(first, false, Outcome.PROMISED);
     assertThat(lives.check(lives.stored(), Map.of())).isEmpty();
-    assertThat(symptoms(Map.of(), 0)).containsExactly("a write at ANY is lost");
+    assertThat(symptoms(Map.of())).containsExactly("a write at ANY is lost");
   }
 
   @Test
   void aBatchThatTimedOutIsAppliedAsAWholeOrNotAtAll() {
     add(first, false, Outcome.STORED);
     lives.join(List.of(add(first, true, Outcome.UNKNOWN), add(second, false, Outcome.UNKNOWN)));
-    assertThat(symptoms(Map.of(first, 1), 0)).isEmpty();
-    assertThat(symptoms(Map.of(second, 1), 0)).isEmpty();
-    assertThat(symptoms(Map.of(), 0)).containsExactly("half of a batch");
-    assertThat(symptoms(Map.of(first, 1, second, 1), 0)).containsExactly("half of a batch");
+    assertThat(symptoms(Map.of(first, 1))).isEmpty();
+    assertThat(symptoms(Map.of(second, 1))).isEmpty();
+    assertThat(symptoms(Map.of())).containsExactly("half of a batch");
+    assertThat(symptoms(Map.of(first, 1, second, 1))).containsExactly("half of a batch");
   }
 
   @Test
   void onlyTheDestroyedOperationIsExcused() {
     add(first, false, Outcome.STORED);
     add(first, false, Outcome.STORED).destroy();
-    assertThat(symptoms(Map.of(first, 1), 0)).isEmpty();
-    assertThat(symptoms(Map.of(), 0)).containsExactly("a write is lost");
+    assertThat(symptoms(Map.of(first, 1))).isEmpty();
+    assertThat(symptoms(Map.of())).containsExactly("a write is lost");
   }
 
   @Test
-  void aReportExcusesOneWriteThatNoReplicaHasAcknowledged() {
-    add(first, false, Outcome.PROMISED);
-    add(second, false, Outcome.PROMISED);
-    assertThat(symptoms(Map.of(), 1)).hasSize(2);
-    assertThat(symptoms(Map.of(), 2)).isEmpty();
-    add(first, false, Outcome.STORED);
-    assertThat(symptoms(Map.of(), 2)).containsExactly("a write is lost");
+  void aReportExcusesOnlyItsOwnWrite() {
+    Operation older = add(first, false, Outcome.PROMISED);
+    Operation newer = add(first, false, Outcome.PROMISED);
+    add(second, false, Outcome.PROMISED).giveUp(5_000, 4_000);
+    assertThat(symptoms(Map.of(first, 2))).isEmpty();
+    assertThat(symptoms(Map.of(second, 1))).containsExactly("a write at ANY is lost");
+    newer.giveUp(5_000, 4_000);
+    assertThat(symptoms(Map.of(first, older.number))).isEmpty();
+    assertThat(symptoms(Map.of())).containsExactly("a write at ANY is lost");
+  }
+
+  @Test
+  void aReportExcusesNothingAfterAnOutageWithinTheGracePeriod() {
+    Operation part = add(first, false, Outcome.UNKNOWN);
+    lives.join(List.of(part, add(second, false, Outcome.UNKNOWN)));
+    part.giveUp(4_000, 4_000);
+    assertThat(symptoms(Map.of(second, 1))).containsExactly("half of a batch");
+    part.giveUp(4_001, 4_000);
+    assertThat(symptoms(Map.of(second, 1))).isEmpty();
+  }
+
+  @Test
+  void aReportExcusesNoWriteThatAReplicaHasAcknowledged() {
+    add(first, false, Outcome.STORED).giveUp(5_000, 4_000);
+    assertThat(symptoms(Map.of())).containsExactly("a write is lost");
   }
 }
