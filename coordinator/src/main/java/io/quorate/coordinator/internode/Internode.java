@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -123,6 +124,8 @@ public final class Internode {
 
   /** Upper limit of the deadline in a request, whatever its sender states. */
   private static final long MAX_MILLIS_LEFT = 600_000;
+
+  private static final long SLOW_BYTES_PER_SECOND = 32 << 10;
 
   private static final Endpoint NOWHERE = new Endpoint("0.0.0.0", 0);
 
@@ -390,6 +393,14 @@ public final class Internode {
   /** As {@link #timeoutNanos(NodeInfo, Verb, long)}, for {@link #askInBackground}. */
   public long backgroundTimeoutNanos(NodeInfo node, Verb verb, long leastNanos) {
     return timeoutNanos(node, verb, true, leastNanos);
+  }
+
+  /**
+   * Returns the time that some bytes need on the slowest link that background work allows for. It
+   * is added to the time limit of large messages, so that they are rarely sent twice.
+   */
+  public static long slowLinkNanos(long bytes) {
+    return TimeUnit.SECONDS.toNanos(bytes) / SLOW_BYTES_PER_SECOND;
   }
 
   private long timeoutNanos(NodeInfo node, Verb verb, boolean isBackground, long leastNanos) {

@@ -1,6 +1,7 @@
 package io.quorate.coordinator.stream;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.stream.FileCodec.Arrived;
@@ -42,9 +43,6 @@ public final class FileFetch {
 
   /** A chunk is requested this many times before the part is given up. */
   private static final int READ_ATTEMPTS = 3;
-
-  /** The time limit of a chunk from another data centre allows for this rate. */
-  private static final long SLOW_BYTES_PER_SECOND = 32 << 10;
 
   /** Receives the progress. Called on the shard. */
   public interface Listener {
@@ -189,8 +187,7 @@ public final class FileFetch {
             Verb.READ_FILES,
             new Read(Objects.requireNonNull(offer).id(), number, nextChunk)::write,
             node.internode().epoch(),
-            (timeouts + 1) * TIMEOUT_NANOS / 4
-                + TimeUnit.SECONDS.toNanos(chunkBytes) / SLOW_BYTES_PER_SECOND,
+            (timeouts + 1) * TIMEOUT_NANOS / 4 + Internode.slowLinkNanos(chunkBytes),
             FileCodec::readChunk,
             Callback.of(
                 arrived -> arrived(number, sentNanos, arrived),

@@ -65,9 +65,6 @@ import java.util.stream.Stream;
 public final class HintDelivery {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** The time limit of a large hint allows for this rate, so that it is rarely sent twice. */
-  private static final long SLOW_BYTES_PER_SECOND = 32 << 10;
-
   /** The end of one attempt to deliver a hint. */
   public enum Outcome {
     /** The recipients have the write. */
@@ -352,7 +349,7 @@ public final class HintDelivery {
   }
 
   private static long leastTimeoutNanos(int bytes) {
-    return TIMEOUT_NANOS + TimeUnit.SECONDS.toNanos(bytes) / SLOW_BYTES_PER_SECOND;
+    return TIMEOUT_NANOS + Internode.slowLinkNanos(bytes);
   }
 
   /**

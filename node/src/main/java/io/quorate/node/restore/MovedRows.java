@@ -4,6 +4,8 @@ import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.PartitionRead;
@@ -50,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 final class MovedRows {
   private static final int MAX_ATTEMPTS = 10;
   private static final int PARTITIONS_AT_ONCE = 256;
-  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long LEAST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final NodeCore node;
   private final Replicas replicas;
@@ -182,6 +184,11 @@ final class MovedRows {
 
     void start(ClusterMetadata metadata, TableMetadata table, List<Mutation> partitions) {
       ReadLimits all = ReadLimits.all(RowMerger.NEVER_SECONDS);
+      long leastNanos = LEAST_TIMEOUT_NANOS;
+      for (Mutation rows : partitions) { // all of them may share one link
+        long copies = metadata.replicas(table.keyspace(), rows.token()).size();
+        leastNanos += Internode.slowLinkNanos(copies * rows.bytes().length);
+      }
       for (Mutation rows : partitions) {
         for (NodeInfo replica : metadata.replicas(table.keyspace(), rows.token())) {
           if (request.isPartial() && !node.storesRows(replica.hostId())) {
@@ -194,7 +201,8 @@ final class MovedRows {
               new PartitionRead(table, rows.token(), rows.key(), all),
               rows.fragment(),
               metadata.epoch(),
-              node.clock().nanos() + TIMEOUT_NANOS,
+              node.clock().nanos()
+                  + replicas.internode().backgroundTimeoutNanos(replica, Verb.MUTATION, leastNanos),
               WriteClass.BACKGROUND,
               Callback.of(
                   _ -> answered(),
