@@ -211,9 +211,10 @@ class AutoSnapshotTest {
             .withTable(1, "");
     insert(0, ROWS);
     story.run("DROP KEYSPACE k");
-    story.withTable(3, "");
+    story.run("CREATE KEYSPACE k" + StoryCluster.replication(3));
     assertThatThrownBy(() -> restore(PresentRows.KEEP, false))
         .hasMessageContaining("upgrade finalize");
+    assertThat(story.cluster.metadata().table("k", "t")).isNull();
     restore(PresentRows.KEEP, true);
     assertThat(story.values()).isEqualTo(ROWS);
   }

@@ -8,8 +8,10 @@ import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileFailure;
+import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Feature;
+import io.quorate.metadata.MetadataChange.CreateKeyspace;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.RestoreRequest;
@@ -261,8 +263,11 @@ final class RestoreTurn {
       }
       return new Restore.Found(hostsOf(own), hostsOf(own), "", new TreeMap<>(), false);
     }
-    for (SavedTable table :
-        RestoreSource.of(place, request.backup(), null, request.scope()).savedTables()) {
+    RestoreSource source = RestoreSource.of(place, request.backup(), null, request.scope());
+    if (!request.isOfColumns() && !sendsMovedRows()) {
+      checkRanges(source);
+    }
+    for (SavedTable table : source.savedTables()) {
       for (DataFile file : table.files()) {
         boolean isChecked =
             isWanted()
@@ -307,15 +312,27 @@ final class RestoreTurn {
       }
     }
     if (!sendsMovedRows() && restore.step() == Restore.Step.VERIFYING) {
-      for (KeyspaceMetadata target : source.keyspaces()) {
-        List<TokenRange> owned = metadata.ownedTokens(node.hostId(), target.name());
-        if (source.savedTables().stream().anyMatch(table -> !table.owned().equals(owned))) {
-          acceptGap(
-              "%s has other token ranges than in its auto snapshot%s"
-                  .formatted(
-                      node.self().internode(),
-                      request.isLocal() ? "" : ", which needs 'nodetool upgrade finalize'"));
-        }
+      checkRanges(source); // a client may have created the keyspace since the search
+    }
+  }
+
+  /** Checks that this node will own exactly the rows of its auto snapshot. Blocks. */
+  private void checkRanges(RestoreSource source) throws IOException {
+    for (KeyspaceMetadata target : source.keyspaces()) {
+      ClusterMetadata metadata = node.metadata();
+      KeyspaceMetadata empty =
+          new KeyspaceMetadata(
+              target.name(), target.replication(), target.durableWrites(), target.commitLogSync());
+      if (metadata.apply(new CreateKeyspace(empty, true)) instanceof ChangeOutcome.Applied made) {
+        metadata = made.metadata();
+      }
+      List<TokenRange> owned = metadata.ownedTokens(node.hostId(), target.name());
+      if (source.savedTables().stream().anyMatch(table -> !table.owned().equals(owned))) {
+        acceptGap(
+            "%s has other token ranges than in its auto snapshot%s"
+                .formatted(
+                    node.self().internode(),
+                    request.isLocal() ? "" : ", which needs 'nodetool upgrade finalize'"));
       }
     }
   }
