@@ -49,6 +49,9 @@ class PurgeHoldsTest {
     SimulatedHost down = nodes.cluster.hosts().getLast();
     int key = nodes.key(each -> !nodes.holds(down, each));
     down.kill();
+    for (SimulatedHost host : nodes.cluster.serving()) { // so the absent node can have no undo
+      nodes.cluster.node(host).engine().autoSnapshots().expireAfter(0);
+    }
     nodes.runRounds(2);
     nodes.change(new MetadataChange.ExpectImport(new TreeSet<>(Set.of(nodes.table.table().id()))));
     deleteAndPurge(key);

@@ -8,6 +8,7 @@ import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.environment.DirectoryStore;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedLinks;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
@@ -21,6 +22,7 @@ import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedBackups;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.row.Mutation;
@@ -28,7 +30,9 @@ import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,24 +48,25 @@ class UndoOwnersTest {
   private final LostMessages messages = new LostMessages();
   private long roundMillis = 3_600_000;
   private long hintMillis;
+  private long graceMillis = 3_600_000;
+  private int nodes = 3;
   private boolean hasOneToken;
   private StoryCluster story;
   private String snapshot;
 
   private void start(int replicas) {
-    story =
-        new StoryCluster(
-                3,
-                cluster -> {
-                  cluster.setRepairInterval(roundMillis);
-                  cluster.setHintWindow(hintMillis);
-                  if (hasOneToken) {
-                    cluster.setTokensPerNode(1);
-                  }
-                  cluster.setBackups(SimulatedBackups.config(0));
-                  cluster.filterMessaging(messages::filter);
-                })
-            .withTable(replicas, "");
+    story = new StoryCluster(nodes, this::configure).withTable(replicas, "");
+  }
+
+  private void configure(SimulatedCluster cluster) {
+    cluster.setRepairInterval(roundMillis);
+    cluster.setHintWindow(hintMillis);
+    cluster.setHintGrace(graceMillis);
+    if (hasOneToken) {
+      cluster.setTokensPerNode(1);
+    }
+    cluster.setBackups(SimulatedBackups.config(0));
+    cluster.filterMessaging(messages::filter);
   }
 
   private void fill() {
@@ -242,6 +247,101 @@ class UndoOwnersTest {
     story.runFor(30);
     undo(false);
     assertThat(story.values()).isZero();
+  }
+
+  /** The snapshots of the other nodes are empty, and the wait for hints ends long before theirs. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("soak")
+  void theLaterDeletionsOutlastTheAbsenceOfTheOnlyNodeWithRows(boolean isDownAtTheStatement) {
+    roundMillis = 2_000;
+    graceMillis = 4_000;
+    story =
+        new StoryCluster(
+            3,
+            cluster -> {
+              configure(cluster);
+              cluster.hosts().forEach(host -> cluster.setDatacenter(host, "near"));
+              cluster.setDatacenter(cluster.hosts().getLast(), "far");
+            });
+    createIn("far");
+    fill();
+    if (isDownAtTheStatement) {
+      story.last.kill();
+      story.runFor(30);
+    }
+    mistake("DROP KEYSPACE k");
+    story.last.kill();
+    createIn("near");
+    IntStream.range(0, ROWS).forEach(k -> story.run("DELETE FROM k.t WHERE k = " + k));
+    purgeAndUndoWith(story.last);
+  }
+
+  private void createIn(String datacenter) {
+    story.run(
+        "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', '%s': 1}"
+            .formatted(datacenter));
+    story.run("CREATE TABLE k.t (k int PRIMARY KEY, v int)");
+  }
+
+  /** No node that is up has the auto snapshot. */
+  @Test
+  @Tag("soak")
+  void theLaterDeletionsOutlastTheAbsenceOfAllFormerNodes() {
+    roundMillis = 2_000;
+    graceMillis = 4_000;
+    nodes = 1;
+    start(1);
+    fill();
+    mistake("TRUNCATE k.t");
+    IntStream.range(0, ROWS).forEach(k -> story.run("DELETE FROM k.t WHERE k = " + k));
+    join();
+    join();
+    story.runFor(60);
+    story.first.kill();
+    purgeAndUndoWith(story.first);
+  }
+
+  private void purgeAndUndoWith(SimulatedHost absent) {
+    story.runFor(90);
+    story.cluster.serving().forEach(story::compact);
+    story.start(absent);
+    story.runFor(30);
+    undo(false);
+    assertThat(story.values()).isZero();
+  }
+
+  @Test
+  @Tag("soak")
+  void largeRowsCrossANarrowLink() {
+    start(3);
+    story.run("CREATE TABLE k.l (k int PRIMARY KEY, v blob)");
+    for (int k = 0; k < 48; k++) {
+      byte[] value = new byte[100_000];
+      new Random(k).nextBytes(value);
+      story.run(
+          "INSERT INTO k.l (k, v) VALUES (%d, 0x%s)".formatted(k, HexFormat.of().formatHex(value)));
+    }
+    mistake("DROP KEYSPACE k");
+    story.withTable(1, "");
+    SimulatedLinks links = story.world.links();
+    story.cluster.hosts().forEach(host -> links.place(host.name(), host.name()));
+    links.pipes().forEach(pipe -> pipe.setRate(35_000));
+    undo(false);
+    links.pipes().forEach(pipe -> pipe.setRate(0));
+    assertThat(((Response.Rows) story.run("SELECT k FROM k.l")).rowCount()).isEqualTo(48);
+  }
+
+  @Test
+  void aTableThatCannotTakeItsRowsIsFoundBeforeAnythingChanges() {
+    start(3);
+    story.run("CREATE TABLE k.a (k int PRIMARY KEY)");
+    fill();
+    mistake("DROP KEYSPACE k");
+    story.run("CREATE KEYSPACE k" + StoryCluster.replication(3));
+    story.run("CREATE TABLE k.t (k int PRIMARY KEY, v text)");
+    assertThatThrownBy(() -> undo(false)).hasMessageContaining("k.t");
+    assertThat(story.cluster.metadata().table("k", "a")).isNull();
   }
 
   /** A node that no longer answers reads may still keep a late write for the undo. */

@@ -209,7 +209,11 @@ public final class PurgeHorizon implements PurgeRule {
     if (snapshots != null && snapshots.holdsPurgeOf(tableId, table.toString())) {
       return Horizon.of(duringAbsence(rounds, 0, keptSince));
     }
-    boolean isHeld = rounds.awaitsImport(tableId, least);
+    // An absent node cannot renew the hold for its auto snapshots, so that lasts as long as they
+    // do.
+    long undoSeconds =
+        snapshots == null || rounds.absences().isEmpty() ? 0 : snapshots.lifetimeSeconds();
+    boolean isHeld = rounds.awaitsImport(tableId, least - undoSeconds);
     Horizon byAge =
         settings.compaction().purgesByAge()
             ? AFTER_GRACE.horizon(tableId, settings, nowSeconds)
@@ -226,7 +230,7 @@ public final class PurgeHorizon implements PurgeRule {
       public Purge at(long token) {
         long seconds =
             least == rounds.commonHorizonSeconds() ? least : horizonSeconds(now, keyspace, token);
-        if (rounds.awaitsImport(tableId, seconds)) {
+        if (rounds.awaitsImport(tableId, seconds - undoSeconds)) {
           return everywhere;
         }
         return byAge != null ? byAge.at(token) : duringAbsence(rounds, seconds, keptSince);

@@ -49,16 +49,19 @@ public final class ImportAdmission {
    * Keeps the tombstones of the tables into which an undo would bring writes from this node: the
    * rows of its auto snapshots, and the late writes in its batch log. Any node may own these rows
    * by then, and it would purge their deletions. The hold lasts for two rounds, so each round
-   * renews it.
+   * renews it. While a node is absent, an empty snapshot counts too: the one of that node may have
+   * rows.
    *
    * @param withLateWrites the ids that the tables had before the statement
    */
   static Procedure holdPurgeForUndo(NodeCore node, Set<UUID> withLateWrites) {
     SortedSet<UUID> tables = new TreeSet<>();
+    boolean isAnyAbsent = !node.metadata().repairRounds().newest().absent().isEmpty();
     for (SavedTable saved : node.engine().autoSnapshots().savedTables()) {
       String[] names = saved.name().split("\\.", 2);
       TableMetadata table = node.metadata().table(names[0], names[1]);
-      if (table != null && (withLateWrites.contains(saved.id()) || !saved.files().isEmpty())) {
+      if (table != null
+          && (withLateWrites.contains(saved.id()) || !saved.files().isEmpty() || isAnyAbsent)) {
         tables.add(table.id());
       }
     }
