@@ -1,66 +1,98 @@
 package io.quorate.metadata;
 
+import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
 /**
  * The wait of the purge for hints and logged batches (rule A19). A repair round compares replicas,
  * so it proves nothing about a write that only a hint or a batch log has. Any node can hold such a
  * write for any row. So the horizon of all ranges stands still while a node is absent, or reports
- * that it has undelivered writes. It stays behind the common horizon by at most the grace period.
+ * that it has undelivered writes. After the grace period, it follows the common horizon at that
+ * distance, in steps of a sixteenth of the period.
  *
- * @param periodSeconds the longest wait; 0 if the purge does not wait
+ * <p>A client can give its write any timestamp, so only the epoch of a write shows its age. The
+ * wait therefore remembers the fence at each of its steps.
+ *
+ * @param periodSeconds the least time for which a write can wait
  * @param roundsLeft the number of further rounds that must be closed without a reason to wait
- * @param epoch the writes that were planned since this epoch can still be applied; {@link
- *     Long#MAX_VALUE} if the purge does not wait
  * @param horizonSeconds tombstones from before this wall time can be purged; {@link Long#MAX_VALUE}
  *     if the purge does not wait
+ * @param fences the fence at the time when the common horizon had each of these values. Has the
+ *     present step, the coming ones, and the earlier ones at which some range still stands
  */
-public record HintGrace(long periodSeconds, int roundsLeft, long epoch, long horizonSeconds) {
+public record HintGrace(
+    long periodSeconds, int roundsLeft, long horizonSeconds, NavigableMap<Long, Long> fences) {
   public static final HintGrace NONE = idle(0);
 
   /** One round delivers the writes and compares their replicas. The next one is their fence. */
   private static final int ROUNDS = 2;
 
-  private static HintGrace idle(long periodSeconds) {
-    return new HintGrace(periodSeconds, 0, Long.MAX_VALUE, Long.MAX_VALUE);
+  private static final int STEPS_IN_PERIOD = 16;
+
+  public HintGrace {
+    fences = Collections.unmodifiableNavigableMap(new TreeMap<>(fences));
   }
 
-  public boolean isWaiting() {
-    return horizonSeconds != Long.MAX_VALUE;
+  private static HintGrace idle(long periodSeconds) {
+    return new HintGrace(periodSeconds, 0, Long.MAX_VALUE, new TreeMap<>());
+  }
+
+  /**
+   * Returns an epoch such that a horizon has passed no write that was planned since then; {@link
+   * Long#MAX_VALUE} if the wait knows none.
+   */
+  long fenceAt(long seconds) {
+    Map.Entry<Long, Long> step = fences.ceilingEntry(seconds);
+    return step == null ? Long.MAX_VALUE : step.getValue();
   }
 
   HintGrace withPeriod(long seconds) {
-    return new HintGrace(seconds, roundsLeft, epoch, horizonSeconds);
+    return new HintGrace(seconds, roundsLeft, horizonSeconds, fences);
   }
 
   /** Begins the wait at the present fence and horizon, or prolongs it. */
-  HintGrace waiting(long fence, long presentHorizonSeconds) {
-    return periodSeconds == 0
-        ? this
-        : new HintGrace(
-            periodSeconds,
-            ROUNDS,
-            Math.min(epoch, fence),
-            Math.min(horizonSeconds, presentHorizonSeconds));
+  HintGrace waiting(long fence, long commonSeconds) {
+    return fences.isEmpty()
+        ? new HintGrace(
+            periodSeconds, ROUNDS, commonSeconds, new TreeMap<>(Map.of(commonSeconds, fence)))
+        : new HintGrace(periodSeconds, ROUNDS, horizonSeconds, fences);
   }
 
   /**
    * Returns the wait after all nodes have closed a round.
    *
    * @param commonSeconds the horizon without this wait
+   * @param standing the horizons of the absent nodes and of the held ranges
    */
-  HintGrace afterRound(long round, long commonSeconds) {
+  HintGrace afterRound(long fence, long commonSeconds, SortedSet<Long> standing) {
     if (roundsLeft == 0) {
       return idle(periodSeconds);
     }
-    long leastSeconds = commonSeconds - periodSeconds;
-    return horizonSeconds < leastSeconds
-        ? new HintGrace(periodSeconds, roundsLeft - 1, round, leastSeconds)
-        : new HintGrace(periodSeconds, roundsLeft - 1, epoch, horizonSeconds);
+    NavigableMap<Long, Long> steps = new TreeMap<>(fences);
+    if (commonSeconds - steps.lastKey() > periodSeconds / STEPS_IN_PERIOD) {
+      steps.put(commonSeconds, fence);
+    }
+    long due = Objects.requireNonNullElse(steps.floorKey(commonSeconds - periodSeconds), 0L);
+    long horizon = Math.max(horizonSeconds, due);
+    NavigableMap<Long, Long> needed = new TreeMap<>(steps.tailMap(horizon));
+    for (long seconds : standing.headSet(horizon)) {
+      needed.put(steps.ceilingKey(seconds), steps.ceilingEntry(seconds).getValue());
+    }
+    return new HintGrace(periodSeconds, roundsLeft - 1, horizon, needed);
   }
 
-  /** Lowers the horizon, because the clocks have gone back. */
+  /** Lowers the horizon, because the clocks have gone back. What it has passed stays passed. */
   HintGrace withHorizonUpTo(long seconds) {
-    return isWaiting()
-        ? new HintGrace(periodSeconds, roundsLeft, epoch, Math.min(horizonSeconds, seconds))
-        : this;
+    if (fences.isEmpty()) {
+      return this;
+    }
+    long horizon = Math.min(horizonSeconds, seconds);
+    NavigableMap<Long, Long> steps = new TreeMap<>(fences.headMap(seconds));
+    steps.put(horizon, fenceAt(horizonSeconds));
+    return new HintGrace(periodSeconds, roundsLeft, horizon, steps);
   }
 }

@@ -164,25 +164,18 @@ public record RepairRounds(
     return Math.min(horizonSeconds, hintGrace.horizonSeconds());
   }
 
-  /** Returns the epoch from which on no horizon has passed a write, whatever its timestamp. */
-  public long horizonEpoch() {
-    return Math.min(fence, hintGrace.epoch());
+  /** Returns whether all ranges wait for hints and logged batches. */
+  public boolean waitsForHints() {
+    return hintGrace.periodSeconds() > 0 && !hintGrace.fences().isEmpty();
   }
 
   /**
-   * Like {@link #horizonEpoch()}, for a row. Its horizon has stood still since the last round that
-   * an absent holder has closed. That is unknown for a held range, which may have had other
-   * holders.
+   * Returns the epoch from which on a horizon has passed no write, whatever its timestamp.
+   *
+   * @param seconds the common horizon, or that of a row
    */
-  public long horizonEpoch(String keyspace, long token, Collection<UUID> holders) {
-    long epoch = horizonEpoch();
-    for (UUID holder : held(keyspace).at(token) == null ? holders : List.<UUID>of()) {
-      Absence absence = absences.get(holder);
-      if (absence != null && absence.closedRound > 0) {
-        epoch = Math.min(epoch, absence.closedRound);
-      }
-    }
-    return epoch;
+  public long horizonEpoch(long seconds) {
+    return Math.min(fence, hintGrace.fenceAt(seconds));
   }
 
   /** Returns the ranges of a keyspace that have a horizon of their own. */

@@ -228,11 +228,17 @@ final class RoundRules {
       unreported = Math.max(unreported, 1);
     }
     if (by.hasUndelivered()) {
-      hintGrace = hintGrace.waiting(fence, horizonSeconds);
+      waitForHints();
     }
     // After a crash, the node may have lost data that it had when it was compared.
     if (by.lacking().contains(by.hostId())) {
       mayLackTombstones(by.hostId());
+    }
+  }
+
+  private void waitForHints() {
+    if (metadata.features().contains(Feature.HINT_GRACE)) {
+      hintGrace = hintGrace.waiting(fence, horizonSeconds);
     }
   }
 
@@ -272,13 +278,14 @@ final class RoundRules {
     }
     // An absent node cannot report its hints and batches.
     if (!newest.absent().isEmpty()) {
-      hintGrace = hintGrace.waiting(fence, horizonSeconds);
+      waitForHints();
     }
     fence = newest.number();
     // The margin grows with the interval of the rounds, which can change.
     horizonSeconds = Math.max(horizonSeconds, equalSeconds - newest.marginSeconds());
-    hintGrace = hintGrace.afterRound(fence, horizonSeconds);
-    endImports();
+    SortedSet<Long> standing = standingHorizons();
+    hintGrace = hintGrace.afterRound(fence, horizonSeconds, standing);
+    endImports(standing.isEmpty() ? horizonSeconds : Math.min(horizonSeconds, standing.first()));
     leastBeforeMicros = newest.leastMicros();
     unreported = Math.max(0, unreported - 1);
     newest = newest.at(Step.COMPARING, epoch, participants);
@@ -302,15 +309,18 @@ final class RoundRules {
     }
   }
 
+  /** Returns the horizons of the absent nodes and of the held ranges. */
+  private SortedSet<Long> standingHorizons() {
+    SortedSet<Long> all = new TreeSet<>();
+    absences.values().forEach(absence -> all.add(absence.horizonSeconds()));
+    for (HeldRanges ranges : held.values()) {
+      ranges.ranges().forEach(range -> all.add(range.hold().horizonSeconds()));
+    }
+    return all;
+  }
+
   /** Forgets the imports that all ranges have passed. A time from wrong clocks falls with them. */
-  private void endImports() {
-    long least =
-        Stream.concat(
-                absences.values().stream().map(Absence::horizonSeconds),
-                held.values().stream()
-                    .flatMap(ranges -> ranges.ranges().stream())
-                    .map(range -> range.hold().horizonSeconds()))
-            .reduce(horizonSeconds, Math::min);
+  private void endImports(long least) {
     imports =
         imports.updated((table, seconds) ->
             seconds < least || metadata.table(table) == null

@@ -10,12 +10,15 @@ import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
 import io.quorate.metadata.MetadataChange.RegisterNode;
 import io.quorate.metadata.RepairRound.Step;
 import io.quorate.metadata.codec.MetadataCodec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, deleted rows come back, or tombstones stay on disk for ever. */
 class RepairRoundsTest {
@@ -43,7 +46,9 @@ class RepairRoundsTest {
         "dc",
         "r",
         "5",
-        List.of(number * 1_000));
+        List.of(number * 1_000),
+        new TreeSet<>(List.of(Feature.HINT_GRACE)),
+        "");
   }
 
   private void change(MetadataChange change) {
@@ -144,6 +149,28 @@ class RepairRoundsTest {
     assertThat(purgeable(A, B)).isEqualTo(5 * HOUR - MARGIN);
     completeRound(10 * HOUR);
     assertThat(purgeable(A, B, C)).isEqualTo(9 * HOUR - MARGIN);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 72})
+  void aWriteOfAnyTimestampCanWaitForThePeriodOrForItsReplica(int periodHours) {
+    hintGraceSeconds = periodHours * HOUR;
+    completeRound(HOUR);
+    completeRound(2 * HOUR);
+    List<Long> epochsByHour = new ArrayList<>(List.of(0L, 0L, metadata.epoch()));
+    for (int hour = 3; hour <= 300; hour++) {
+      begin(hour * HOUR, C);
+      epochsByHour.add(metadata.epoch());
+      close(A, 500);
+      close(B, 500);
+      end(A, B);
+
+      long passed = rounds().horizonEpoch(purgeable(A, B));
+      assertThat(passed).isLessThanOrEqualTo(epochsByHour.get(Math.max(2, hour - periodHours)));
+      assertThat(passed).isGreaterThan(epochsByHour.get(Math.max(0, hour - periodHours - 7)));
+      assertThat(rounds().horizonEpoch(purgeable(A, C))).isLessThan(epochsByHour.get(2));
+      assertThat(rounds().hintGrace().fences()).hasSizeLessThan(20);
+    }
   }
 
   @Test

@@ -20,11 +20,7 @@ class LongLifeTest {
             "THE_COMMON_HORIZON_ENDS_ALL_COPIES",
             1,
             "a write at ANY is lost|half of a batch",
-            new Edit(copies, "rounds.horizonEpoch()", "rounds.fence()"),
-            new Edit(
-                copies,
-                "rounds.horizonEpoch(table.keyspace(), mutation.token(), holders)",
-                "rounds.fence()"),
+            new Edit("metadata.RepairRounds", "hintGrace.fenceAt(seconds)", "fence"),
             new Edit(
                 copies,
                 "rounds.purgeableBeforeSeconds(table.keyspace(), mutation.token(), holders)",

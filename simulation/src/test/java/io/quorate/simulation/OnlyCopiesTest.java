@@ -137,6 +137,41 @@ class OnlyCopiesTest {
     assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
   }
 
+  /** The wait for a third node has lasted for the whole period when the writes are made. */
+  @Test
+  @Tag("soak")
+  void aWriteWithAnOldTimestampGetsTheWholePeriod() {
+    begin(5, "", cluster -> cluster.setHintGrace(120_000));
+    story.cluster.hosts().get(2).kill();
+    story.runFor(200);
+    insertWhileTheReplicaIsDown(" USING TIMESTAMP 1");
+    holder.kill();
+    story.start(story.last);
+    runRounds(5);
+    story.start(holder);
+    story.runFor(20);
+    story.start(story.cluster.hosts().get(2));
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
+  }
+
+  /** The hints are older than the last round that their replica has closed. */
+  @Test
+  @Tag("soak")
+  void aWriteWithAnOldTimestampOutlastsASecondAbsenceOfItsReplica() {
+    begin(3, "", cluster -> cluster.setHintGrace(120_000));
+    pauseHints(true);
+    insertWhileTheReplicaIsDown(" USING TIMESTAMP 1");
+    story.start(story.last);
+    runRounds(4);
+    story.last.kill();
+    pauseHints(false);
+    story.runFor(240);
+    story.start(story.last);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
+  }
+
   @Test
   @Tag("soak")
   void aLoggedBatchComesBackWhole() {
@@ -306,7 +341,7 @@ class OnlyCopiesTest {
     runRounds(3);
 
     assertThat(data.hints().stats().pending()).isOne();
-    assertThat(metadata().repairRounds().hintGrace().isWaiting()).isFalse();
+    assertThat(metadata().repairRounds().waitsForHints()).isFalse();
   }
 
   /** They waited for their target for ever, and took the room of other hints. */
@@ -425,6 +460,10 @@ class OnlyCopiesTest {
             "repair.PURGE_IGNORES_HINTS_OF_ABSENT_NODES",
             Trial.ofTest(() -> new OnlyCopiesTest().theHolderOfTheHintsIsDownForManyRounds()),
             new Edit("metadata.RoundRules", "if (!newest.absent().isEmpty()", "$ && !ON")),
+        new PlantedMistake(
+            "repair.OLD_TIMESTAMPS_GET_NO_GRACE",
+            Trial.ofTest(() -> new OnlyCopiesTest().aWriteWithAnOldTimestampGetsTheWholePeriod()),
+            new Edit("metadata.RepairRounds", "hintGrace.fenceAt(seconds)", "fence")),
         new PlantedMistake(
             "repair.PURGE_IGNORES_UNDELIVERED_HINTS",
             Trial.ofTest(() -> new OnlyCopiesTest().theDeliveryIsPausedForManyRounds()),

@@ -95,17 +95,17 @@ public final class WriteCopies {
    * write, the repair rounds have then brought it to all holders of the row.
    *
    * <p>The epoch counts too, because a client can choose any timestamp. A write with an old one is
-   * not passed before the round in which it was planned.
+   * passed as late as a write with the timestamp of its clock would be.
    */
   public static boolean isBelowHorizon(
       ClusterMetadata metadata, TableMetadata table, Mutation mutation, long plannedEpoch) {
     RepairRounds rounds = metadata.repairRounds();
-    if (plannedEpoch >= rounds.horizonEpoch()) {
+    if (plannedEpoch >= rounds.horizonEpoch(rounds.commonHorizonSeconds())) {
       return false; // most copies are recent
     }
     Set<UUID> holders = metadata.holders(table.keyspace(), mutation.token());
     long seconds = rounds.purgeableBeforeSeconds(table.keyspace(), mutation.token(), holders);
-    return plannedEpoch < rounds.horizonEpoch(table.keyspace(), mutation.token(), holders)
+    return plannedEpoch < rounds.horizonEpoch(seconds)
         && mutation.oldestMicros() < TimeUnit.SECONDS.toMicros(seconds);
   }
 

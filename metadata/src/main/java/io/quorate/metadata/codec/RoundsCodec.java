@@ -66,8 +66,8 @@ final class RoundsCodec {
       out.beginSection(HINT_GRACE);
       out.writeLong(grace.periodSeconds());
       out.writeInt(grace.roundsLeft());
-      out.writeLong(grace.epoch());
       out.writeLong(grace.horizonSeconds());
+      out.writeMap(grace.fences(), MetadataOutput::writeLong, MetadataOutput::writeLong);
     }
     out.endRecord();
   }
@@ -181,9 +181,15 @@ final class RoundsCodec {
                 ? new BackdatedTables(
                     in.readMap(MetadataInput::readUuid, RoundsCodec::readBackdatings))
                 : BackdatedTables.NONE,
-            in.beginSection(HINT_GRACE)
-                ? new HintGrace(in.readLong(), in.readInt(), in.readLong(), in.readLong())
-                : HintGrace.NONE));
+            in.beginSection(HINT_GRACE) ? readHintGrace(in) : HintGrace.NONE));
+  }
+
+  private static HintGrace readHintGrace(MetadataInput in) throws IOException {
+    return new HintGrace(
+        in.readLong(),
+        in.readInt(),
+        in.readLong(),
+        new TreeMap<>(in.readMap(MetadataInput::readLong, MetadataInput::readLong)));
   }
 
   private static RepairRound readRound(MetadataInput in) throws IOException {

@@ -146,11 +146,9 @@ record TableRemoval(
     SortedMap<UUID, Long> since = new TreeMap<>();
     tables.forEach(table -> since.put(table.id(), before.truncatedAt(table)));
     RepairRounds rounds = before.repairRounds();
+    long seconds = rounds.commonHorizonSeconds();
     return new RemovedWrites(
-        epoch,
-        rounds.horizonEpoch(),
-        TimeUnit.SECONDS.toMicros(rounds.commonHorizonSeconds()),
-        since);
+        epoch, rounds.horizonEpoch(seconds), TimeUnit.SECONDS.toMicros(seconds), since);
   }
 
   /** Returns the permissions that the statement has revoked, in roles without credentials. */

@@ -54,7 +54,7 @@ public final class RepairStatus {
         counters.differences(),
         counters.unexpectedDifferences(),
         counters.comparedBytes(),
-        rounds.hintGrace().isWaiting());
+        rounds.waitsForHints());
   }
 
   private static @Nullable Held held(RepairRounds rounds) {

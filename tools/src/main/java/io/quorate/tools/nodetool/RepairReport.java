@@ -52,7 +52,7 @@ final class RepairReport {
       lines.add(
           "  waits for",
           "hints and logged batches that a node has not delivered, or that an absent node may have."
-              + " The wait is at most hint_grace_period");
+              + " The wait ends after hint_grace_period");
     }
     if (repair.held() != null && repair.purgedUntilMillis() != null) {
       lines.add("  except", held(repair.held()));
