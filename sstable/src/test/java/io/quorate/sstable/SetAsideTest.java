@@ -181,6 +181,27 @@ class SetAsideTest {
     assertThat(problems()).isEqualTo("[]");
   }
 
+  /** No tombstone would hide such a write when it leaves the quarantine. */
+  @Test
+  void oldRowsAreRemovedOnlyWithTheirWritesThatAreSetAside() {
+    putMany();
+    node.put(BAD, "old");
+    failOn(BAD::equals);
+    flush();
+    List<TokenRange> all = List.of(TokenRange.ALL);
+
+    assertThat(
+            node.fail(
+                done -> node.engine.maintenance().removeOld(TABLE, all, Long.MAX_VALUE, done)))
+        .hasMessageContaining("set aside");
+    assertManyAreRead();
+
+    failOn(key -> false);
+    scrub();
+    node.succeed(done -> node.engine.maintenance().removeOld(TABLE, all, Long.MAX_VALUE, done));
+    assertThat(node.value(BAD)).isNull();
+  }
+
   @Test
   void aStartSetsAsideWhatItCannotFlush() throws IOException {
     putMany();
