@@ -67,8 +67,8 @@ class QuorateTest {
     assertThat(run("-h", "10.0.0.1", "nodetool", "status")).isEqualTo(2);
     assertThat(run("bench", "-h", "10.0.0.1", "suite")).isEqualTo(2);
     assertThat(err.toString()).contains("put --host after 'suite'");
-    assertThat(run("bench", "--consistency", "ONE", "feed")).isEqualTo(2);
-    assertThat(err.toString()).contains("'feed' has no option --consistency");
+    assertThat(run("bench", "--keys", "5", "suite")).isEqualTo(2);
+    assertThat(err.toString()).contains("'suite' has no option --keys");
     assertThat(out.toString()).isEmpty();
     assertShortHost(Quorate.commandLine());
   }
@@ -148,7 +148,7 @@ class QuorateTest {
   void anUnreachableNodeGivesOneLineAndExitCodeOne() {
     assertThat(run("nodetool", "-h", "127.0.0.1", "-p", "1", "status")).isEqualTo(1);
     assertThat(err.toString().strip()).startsWith("no node answers at 127.0.0.1:1").hasLineCount(1);
-    assertThat(run("bench", "schema", "--host", "127.0.0.1:1")).isEqualTo(1);
+    assertThat(run("bench", "read", "--host", "127.0.0.1:1")).isEqualTo(1);
     assertThat(err.toString().strip()).hasLineCount(2);
   }
 
@@ -163,8 +163,6 @@ class QuorateTest {
     assertThat(err.toString()).contains("use --dir", "use --address", "use --internode-port");
     assertThat(run("drill", "leader-kiled")).isEqualTo(2);
     assertThat(run("drill", "--rate", "0")).isEqualTo(2);
-    assertThat(run("bench", "schema", "--changes", "0")).isEqualTo(2);
-    assertThat(run("bench", "schema", "--keyspace", "a;b")).isEqualTo(2);
     assertThat(run()).isEqualTo(2);
     assertThat(err.toString()).doesNotContain("Exception", "\tat ");
   }

@@ -40,20 +40,14 @@ import java.util.stream.IntStream;
  * Counts the work of each shard in a cluster of a given size. A cluster is as fast as its busiest
  * shard allows, so its <em>capacity</em> is the number of requests for each task of that shard. A
  * task is a request, a message, a timer, or a handover from another thread. Nothing is timed, so
- * the result is the same on any machine. Only the limit of the commit log was measured.
+ * the result is the same on any machine.
  *
  * <p>The cluster has three racks and three replicas, and its nodes choose their own tokens.
  * Requests are at QUORUM, and go to the right shard of a replica, as those of a shard-aware driver
  * do. Each shard has one request in flight on average.
  */
-public final class ScalingSimulation {
-  public static final int REPLICAS = 3;
-
-  /**
-   * The cores of a node that small writes can use, because one thread writes the commit log. That
-   * thread has no tasks to count, so this figure is from a real node: see docs/costs.md.
-   */
-  public static final int CORES_PER_COMMIT_LOG = 21;
+final class ScalingSimulation {
+  private static final int REPLICAS = 3;
 
   private static final int TOKENS = 16;
   private static final int KEYS_PER_SHARD = 48;
@@ -71,7 +65,7 @@ public final class ScalingSimulation {
   private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /** The requests, in the order in which they run. Each read finds one row. */
-  public enum Kind {
+  enum Kind {
     WRITE("INSERT INTO s.rows (k, v) VALUES (?, ?)"),
     READ("SELECT v FROM s.rows WHERE k = ?"),
     COUNTER("UPDATE s.counters SET n = n + 1 WHERE k = ?"),
@@ -86,12 +80,8 @@ public final class ScalingSimulation {
     }
 
     /** Returns whether the request names a partition of a table. */
-    public boolean isByKey() {
+    boolean isByKey() {
       return this != INDEX && this != VIEW;
-    }
-
-    public boolean isWrite() {
-      return isByKey() && this != READ;
     }
   }
 
@@ -102,26 +92,15 @@ public final class ScalingSimulation {
    * @param tasks the tasks of all shards for one request
    * @param messages the messages between nodes for one request
    */
-  public record Load(double capacity, double tasks, double messages) {
-    /** Returns the tasks of all shards, divided by those of the busiest one. */
-    public double usedShards() {
-      return capacity * tasks;
-    }
-  }
+  record Load(double capacity, double tasks, double messages) {}
 
   /**
    * @param shards of each node
    * @param flushedFiles the SSTables that one node writes when it flushes the rows
    */
-  public record Counts(int nodes, int shards, Map<Kind, Load> loads, int flushedFiles) {
-    public Load load(Kind kind) {
+  record Counts(int nodes, int shards, Map<Kind, Load> loads, int flushedFiles) {
+    Load load(Kind kind) {
       return Objects.requireNonNull(loads.get(kind));
-    }
-
-    /** Returns the capacity that both the shards and the commit logs allow. */
-    public double capacity(Kind kind) {
-      int usable = kind.isWrite() ? Math.min(shards, CORES_PER_COMMIT_LOG) : shards;
-      return load(kind).capacity() * usable / shards;
     }
   }
 
@@ -144,7 +123,7 @@ public final class ScalingSimulation {
    * @param nodes at least {@link #REPLICAS}
    * @throws IllegalStateException if a request fails
    */
-  public static Counts run(int nodes, int shards) {
+  static Counts run(int nodes, int shards) {
     ScalingSimulation simulation = new ScalingSimulation(nodes, shards);
     simulation.startNodes();
     simulation.createTables();

@@ -5,12 +5,8 @@
  *   <li>{@link Lab}: compares the consistency levels and the metadata ring in a network partition.
  *       {@link Additions}: clients that add to the same numbers.
  *   <li>{@link DatacenterLab}: the same for two data centres.
- *   <li>{@link AbsenceLab}: shows a long absence on two tables, one of which purges tombstones by
- *       age.
- *   <li>{@link BankLab}: compares transfers by logged batches and by transactions.
  *   <li>{@link SizeSimulation}: measures the costs of a node in a cluster of up to a thousand
  *       nodes.
- *   <li>{@link ScalingSimulation}: counts how the capacity grows with nodes and shards.
  * </ul>
  *
  * <p>Each lab returns a report. A {@code Timeline} cuts the network while each {@code ClientGroup}

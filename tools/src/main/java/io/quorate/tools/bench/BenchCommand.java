@@ -39,10 +39,7 @@ import picocli.CommandLine.Spec;
       SuiteCommand.class,
       LastingCommand.class,
       VectorsCommand.class,
-      FootprintCommand.class,
-      FeedBenchCommand.class,
-      SchemaBenchCommand.class,
-      ScalingCommand.class
+      FootprintCommand.class
     },
     sortOptions = false,
     description = {

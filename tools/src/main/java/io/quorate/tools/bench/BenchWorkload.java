@@ -9,7 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
@@ -159,12 +161,20 @@ final class BenchWorkload {
     }
   }
 
+  private static UUID schemaVersion(Session node) {
+    return Objects.requireNonNull(
+        node.execute("SELECT schema_version FROM system.local WHERE key = 'local'")
+            .rows()
+            .getFirst()
+            .getUuid("schema_version"));
+  }
+
   /** Changes the schema, and waits until the nodes agree on it. Cassandra answers before that. */
   static void changeSchema(Session session, String cql) {
     session.execute(cql);
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     // The driver sends statements without a key to the nodes in turn.
-    while (Stream.generate(() -> SchemaBenchCommand.version(session))
+    while (Stream.generate(() -> schemaVersion(session))
             .limit(2L * session.nodes().size())
             .distinct()
             .count()

@@ -3,8 +3,6 @@
  *
  * <ul>
  *   <li>{@link io.quorate.tools.bench.BenchCommand}: options, schema, the run, the report.
- *   <li>{@link io.quorate.tools.bench.SchemaBenchCommand}: measures schema changes.
- *   <li>{@link io.quorate.tools.bench.FeedBenchCommand}: measures the change feed.
  *   <li>{@link io.quorate.tools.bench.BenchWorkload}: builds the statement of each operation.
  *   <li>{@link io.quorate.tools.bench.KeyChooser}: chooses keys, uniform or Zipfian; pure.
  *   <li>{@link io.quorate.tools.bench.LoadGenerator}: sends requests and measures their latency.
@@ -34,10 +32,7 @@
  *
  * <p>{@code bench lasting} is {@code LastingCommand}. A {@code LastingTimeline} samples the {@code
  * LastingLoad}. A {@code LastingChart} draws one {@code LastingResult}, or several. A {@code
- * LoadChart} draws those of several rates.
- *
- * <p>{@code bench scaling} is {@code ScalingCommand}. It draws simulated clusters in a {@code
- * ScalingChart}, and reads the {@code ThreadTimes} of real nodes. All charts use {@code Svg}.
+ * LoadChart} draws those of several rates. All charts use {@code Svg}.
  *
  * <p>{@code bench vectors} measures vector searches on the same servers:
  *

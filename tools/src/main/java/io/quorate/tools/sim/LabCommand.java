@@ -2,16 +2,11 @@ package io.quorate.tools.sim;
 
 import io.quorate.environment.FileFailure;
 import io.quorate.node.api.Json;
-import io.quorate.simulation.lab.AbsenceLab;
-import io.quorate.simulation.lab.AbsenceReport;
-import io.quorate.simulation.lab.BankLab;
-import io.quorate.simulation.lab.BankReport;
 import io.quorate.simulation.lab.DatacenterLab;
 import io.quorate.simulation.lab.DatacenterReport;
 import io.quorate.simulation.lab.Lab;
 import io.quorate.simulation.lab.LabReport;
 import io.quorate.tools.cli.CommandFailed;
-import io.quorate.tools.cli.Usage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -34,8 +29,6 @@ import picocli.CommandLine.Spec;
       "schema on a simulated cluster of three, which is partitioned and healed.",
       "Prints the results by level.",
       "With --scenario DATACENTERS, the link between two data centres is cut.",
-      "With --scenario ABSENCE, a node misses deletions during a long outage.",
-      "With --scenario BANK, clients move money by batches and by transactions.",
       "Exits with 1 when a guarantee was violated."
     })
 public final class LabCommand implements Callable<Integer> {
@@ -46,15 +39,13 @@ public final class LabCommand implements Callable<Integer> {
 
   private enum Scenario {
     NODES,
-    DATACENTERS,
-    ABSENCE,
-    BANK
+    DATACENTERS
   }
 
   @Option(
       names = "--scenario",
       description =
-          "a three-node partition, a data centre split, a long outage, or bank transfers:"
+          "a three-node partition, or a data centre split:"
               + " ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
   private Scenario scenario = Scenario.NODES;
 
@@ -110,29 +101,7 @@ public final class LabCommand implements Callable<Integer> {
                 report.text()));
         yield print(report.text(), report, report.broken());
       }
-      case ABSENCE -> {
-        refuseOptionsOfCuts();
-        progress("a node is down for a simulated minute");
-        AbsenceReport report = AbsenceLab.run(seed);
-        yield print(report.text(), report, report.broken());
-      }
-      case BANK -> {
-        refuseOptionsOfCuts();
-        BankReport report = BankLab.run(seed, this::progress);
-        yield print(report.text(), report, report.broken());
-      }
     };
-  }
-
-  private void refuseOptionsOfCuts() {
-    Usage.require(
-        spec,
-        !breakQuorum,
-        "--break-quorum cannot be used with " + scenario + ", which has its own negative control");
-    Usage.require(
-        spec,
-        html == null,
-        "--html cannot be used with " + scenario + ", which has no requests to draw");
   }
 
   private void progress(String phase) {
