@@ -27,7 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +44,6 @@ public final class LocalCluster {
   private final Path launcher;
   private final String heap;
   private final PrintWriter out;
-  private final Function<NodeDirectory, List<String>> commandPrefix;
 
   /** True once a node has refused the password in the directory, which may have been changed. */
   private volatile boolean isDenied;
@@ -59,19 +57,6 @@ public final class LocalCluster {
    * @param out for progress messages
    */
   public LocalCluster(Path directory, String heap, PrintWriter out) {
-    this(directory, heap, out, node -> List.of());
-  }
-
-  /**
-   * @param commandPrefix returns the prefix of the command that starts a node, such as {@code ip
-   *     netns exec}
-   */
-  public LocalCluster(
-      Path directory,
-      String heap,
-      PrintWriter out,
-      Function<NodeDirectory, List<String>> commandPrefix) {
-    this.commandPrefix = commandPrefix;
     this.directory = directory.toAbsolutePath().normalize();
     this.heap = heap;
     this.out = out;
@@ -189,10 +174,7 @@ public final class LocalCluster {
   }
 
   /** Fails if a port of a node is in use, perhaps by another cluster. */
-  private void requireFreePorts(NodeDirectory node, NodeConfig config) {
-    if (!commandPrefix.apply(node).isEmpty()) {
-      return; // the node has its own network namespace
-    }
+  private static void requireFreePorts(NodeDirectory node, NodeConfig config) {
     String conflict = Ports.conflict(config);
     if (conflict != null) {
       throw new CommandFailed(node.name() + " was not started: " + conflict);
@@ -360,7 +342,7 @@ public final class LocalCluster {
     if (hasEnded) {
       throw new CommandFailed("the command was stopped");
     }
-    return node.start(launcher, heap, commandPrefix.apply(node));
+    return node.start(launcher, heap);
   }
 
   /** Kills all nodes, and keeps other threads from starting them again. For a shutdown hook. */

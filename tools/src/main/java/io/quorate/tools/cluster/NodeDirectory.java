@@ -20,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -287,15 +286,11 @@ public final class NodeDirectory {
    * Starts the process in a session of its own, so that it outlives this command and the terminal.
    *
    * @param launcher the launcher script
-   * @param commandPrefix prefix of the command, such as {@code ip netns exec}; usually empty
    */
-  ProcessHandle start(Path launcher, String heap, List<String> commandPrefix) {
+  ProcessHandle start(Path launcher, String heap) {
     String config = yaml().toAbsolutePath().normalize().toString();
-    List<String> command = new ArrayList<>();
-    command.add(detacher());
-    command.addAll(commandPrefix);
-    command.addAll(List.of(launcher.toString(), "node", "--config", config));
-    ProcessBuilder builder = new ProcessBuilder(command);
+    ProcessBuilder builder =
+        new ProcessBuilder(detacher(), launcher.toString(), "node", "--config", config);
     builder.environment().put("QUORATE_HEAP", heapOr(heap));
     if (Files.exists(path.resolve(IMPAIRMENT_FILE))) {
       builder.environment().merge("QUORATE_JAVA_OPTS", IMPAIRMENT_OPTION, (a, b) -> a + " " + b);

@@ -8,10 +8,14 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.Pause;
+import io.quorate.tools.cluster.FaultProxy;
+import io.quorate.tools.cluster.FaultProxy.Link;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.cluster.SteadyLoad;
 import io.quorate.tools.drill.EventLog.EventType;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Cuts the leader of the metadata ring off from the other two nodes (C4b, F2). The majority must
@@ -24,13 +28,33 @@ final class Cut extends Drill {
   private static final long REFUSAL_LIMIT_MILLIS = 250;
   private static final double BACK_LIMIT_SECONDS = 5;
 
+  /** The messages from one node to another. Both are named as a {@link FaultProxy} names them. */
+  private record Route(String sender, String receiver) {}
+
+  private final Set<Route> cutRoutes = ConcurrentHashMap.newKeySet();
+
   Cut() {
     super("cut", "the metadata leader is cut off from the other two nodes; then a one-way cut");
   }
 
   @Override
-  boolean needsNetwork() {
-    return true;
+  void prepare(List<NodeDirectory> nodes) {
+    for (NodeDirectory node : nodes) {
+      FaultProxy.configure(node);
+      String receiver = nameOf(node);
+      proxies.add(
+          new FaultProxy(
+              node.config(),
+              sender -> cutRoutes.contains(new Route(sender, receiver)) ? Link.CUT : Link.HEALTHY));
+    }
+  }
+
+  private static String nameOf(NodeDirectory node) {
+    return node.config().internode().brief();
+  }
+
+  private void cut(NodeDirectory from, NodeDirectory to) {
+    cutRoutes.add(new Route(nameOf(from), nameOf(to)));
   }
 
   @Override
@@ -46,7 +70,10 @@ final class Cut extends Drill {
     report.progress(
         "%s, the metadata leader, is cut off from %s", cut.name(), Stage.text(majority));
     long begin = System.nanoTime();
-    stage.network().cutBothWays(cut, majority);
+    for (NodeDirectory other : majority) {
+      cut(cut, other);
+      cut(other, cut);
+    }
     stage.stepElect(cut, begin);
     stage.stepDetect(cut, begin);
     refusals(stage, minority, cut, awaitIsolation(stage, cut, majority, begin));
@@ -54,7 +81,7 @@ final class Cut extends Drill {
     stage.stepRoute(driver, begin);
     report.progress("the cut is healed");
     long healed = System.nanoTime();
-    stage.network().heal();
+    cutRoutes.clear();
     stage.stepBack(cut, healed, "the heal");
     Double back = report.seconds("back");
     stage.stepHints(healed, "the heal");
@@ -62,11 +89,11 @@ final class Cut extends Drill {
     NodeDirectory receiver = majority.getFirst();
     report.progress("one-way cut: traffic from %s to %s is lost", cut.name(), receiver.name());
     long oneWay = System.nanoTime();
-    stage.network().cut(cut, receiver);
+    cut(cut, receiver);
     stage.hold();
     stage.hold();
     long downs = stage.eventLog().downs(oneWay, System.nanoTime());
-    stage.network().heal();
+    cutRoutes.clear();
     long healedAgain = System.nanoTime();
     report.progress("healed");
     Pause.millis(2_000);

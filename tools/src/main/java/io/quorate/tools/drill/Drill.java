@@ -23,14 +23,9 @@ abstract class Drill {
     this.title = title;
   }
 
-  /** Returns whether the drill cuts nodes off, which needs a {@link NodeNetwork}. */
-  boolean needsNetwork() {
-    return false;
-  }
-
   /** Returns why the drill cannot run on this machine; null if it can. */
   @Nullable String unsupported() {
-    return needsNetwork() ? NodeNetwork.unsupported() : null;
+    return null;
   }
 
   /** Returns the settings of each node of the cluster. */

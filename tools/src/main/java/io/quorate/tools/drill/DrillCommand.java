@@ -37,8 +37,7 @@ import picocli.CommandLine.Spec;
       "Drills: leader-killed, cut, slow-node, rolling-restart, all-killed, rack-replaced,"
           + " disk-lost, bank, congested-link, slow-disk, aging; by default all."
           + " Prints a timeline, request metrics and the checked guarantees; fails when one was"
-          + " violated, but not for a missed speed goal."
-          + " The drill 'cut' needs root and the command 'ip'.",
+          + " violated, but not for a missed speed goal.",
       "'drill restore' tests a backup instead."
     })
 public final class DrillCommand implements Callable<Integer> {
@@ -174,35 +173,18 @@ public final class DrillCommand implements Callable<Integer> {
       throw new CommandFailed(
           "--dir already has nodes in " + directory + "; a drill needs an empty directory");
     }
-    NodeNetwork network = drill.needsNetwork() ? new NodeNetwork() : null;
-    LocalCluster cluster =
-        new LocalCluster(
-            directory,
-            heap,
-            new PrintWriter(Writer.nullWriter()),
-            node -> network == null ? List.of() : network.commandPrefix(node));
-    Runnable clear =
-        () -> {
-          cluster.end();
-          if (network != null) {
-            network.close();
-          }
-        };
-    Thread atExit = new Thread(clear, "end the drill");
+    LocalCluster cluster = new LocalCluster(directory, heap, new PrintWriter(Writer.nullWriter()));
+    Thread atExit = new Thread(cluster::end, "end the drill");
     Runtime.getRuntime().addShutdownHook(atExit);
     try {
-      if (network != null) {
-        network.open();
-      }
-      String first = network == null ? address : network.address(1);
       Duration hold = Duration.ofSeconds(durationSeconds);
-      try (Stage stage = new Stage(cluster, drill, first, network, rate, hold, report)) {
+      try (Stage stage = new Stage(cluster, drill, address, rate, hold, report)) {
         drill.run(stage);
       }
     } catch (CommandFailed | ServerException | ConnectionException e) {
       report.promise(false, "the drill was aborted: %s", ErrorText.describe(e));
     } finally {
-      clear.run();
+      cluster.end();
       drill.close();
       Runtime.getRuntime().removeShutdownHook(atExit);
       if (dir == null && report.broken().isEmpty()) {

@@ -53,7 +53,6 @@ final class Stage implements AutoCloseable {
 
   private final LocalCluster cluster;
   private final Report report;
-  private final @Nullable NodeNetwork network;
   private final int perSecond;
   private final long holdMillis;
   private final EventLog eventLog = new EventLog();
@@ -66,7 +65,6 @@ final class Stage implements AutoCloseable {
    * Starts the nodes.
    *
    * @param drill has the settings of the nodes, and prepares them
-   * @param network of the nodes; null for the host's own
    * @param perSecond request rate of each load
    * @param hold minimum duration of a fault
    */
@@ -74,18 +72,15 @@ final class Stage implements AutoCloseable {
       LocalCluster cluster,
       Drill drill,
       @Nullable String address,
-      @Nullable NodeNetwork network,
       int perSecond,
       Duration hold,
       Report report) {
     this.cluster = cluster;
-    this.network = network;
     this.perSecond = perSecond;
     this.holdMillis = hold.toMillis();
     this.report = report;
     List<Map<String, String>> settings = drill.nodes();
     long begin = System.nanoTime();
-    // In network namespaces, the addresses are not on loopback.
     cluster.createNew(settings.size(), address, SETTINGS);
     nodes().forEach(node -> node.reconfigure(settings.get(node.number() - 1)));
     drill.prepare(nodes());
@@ -163,13 +158,6 @@ final class Stage implements AutoCloseable {
 
   LocalCluster cluster() {
     return cluster;
-  }
-
-  NodeNetwork network() {
-    if (network == null) {
-      throw new IllegalStateException("this drill has no network of its own");
-    }
-    return network;
   }
 
   List<NodeDirectory> nodes() {

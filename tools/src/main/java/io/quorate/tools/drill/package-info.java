@@ -16,7 +16,6 @@
  *       {@code VitalsChart} draws them.
  *   <li>{@code NodeObserver}: polls a node for its view of the others; {@code EventLog}: the log of
  *       all events.
- *   <li>{@code NodeNetwork}: network namespaces in which nodes can be cut off from each other.
  *   <li>{@code Report}: progress, timeline and checked guarantees, as text and JSON.
  *   <li>{@code RestoreDrillCommand}: {@code drill restore}, which restores a backup into a new
  *       node. {@code RowComparison} compares its rows with those of the cluster.

@@ -1,7 +1,6 @@
 package io.quorate.tools.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
@@ -18,6 +17,8 @@ import io.quorate.node.TestTimeout;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestLauncher;
+import io.quorate.tools.cluster.FaultProxy;
+import io.quorate.tools.cluster.FaultProxy.Link;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.io.PrintWriter;
@@ -78,7 +79,8 @@ class ContendingClientsTest {
 
   private final long seed = IS_LONG ? System.nanoTime() : 1;
   private final Random random = new Random(seed);
-  private @Nullable NodeNetwork network;
+  private final List<FaultProxy> proxies = new ArrayList<>();
+  private volatile String cutNode = "";
   private LocalCluster cluster;
   private CqlSession session;
   private volatile boolean isWorking = true;
@@ -91,21 +93,15 @@ class ContendingClientsTest {
   @BeforeEach
   void start() throws Exception {
     TestLauncher.install(directory);
-    if (NodeNetwork.unsupported() == null) {
-      network = new NodeNetwork();
-      network.open();
-    }
     cluster =
-        new LocalCluster(
-            directory.resolve("nodes"),
-            "256m",
-            new PrintWriter(Writer.nullWriter()),
-            node -> network == null ? List.of() : network.commandPrefix(node));
-    cluster.startNew(
-        3,
-        network == null ? Subnet.reserve().address(1) : network.address(1),
-        Map.of("allow_anonymous", "true"),
-        TestTimeout.LIMIT);
+        new LocalCluster(directory.resolve("nodes"), "256m", new PrintWriter(Writer.nullWriter()));
+    cluster.createNew(3, Subnet.reserve().address(1), Map.of("allow_anonymous", "true"));
+    for (NodeDirectory node : cluster.nodes()) {
+      FaultProxy.configure(node);
+      proxies.add(
+          new FaultProxy(node.config(), name -> name.equals(cutNode) ? Link.CUT : Link.HEALTHY));
+    }
+    cluster.start(cluster.nodes(), TestTimeout.LIMIT);
     session =
         CqlSession.builder()
             .addContactPoints(cluster.nodes().stream().map(node -> cql(node)).toList())
@@ -130,9 +126,7 @@ class ContendingClientsTest {
       session.close();
     }
     cluster.kill(cluster.nodes());
-    if (network != null) {
-      network.close();
-    }
+    proxies.forEach(FaultProxy::close);
     TestLauncher.uninstall();
   }
 
@@ -298,13 +292,11 @@ class ContendingClientsTest {
         locksTaken.get(), names.size(), sold.get(), counted.get(), perhapsCounted.get());
     cluster.start(List.of(), TestTimeout.LIMIT); // until all nodes have noticed the end of the cut
     checkRows();
-    assumeTrue(network != null, "needs root and network namespaces, to cut nodes off");
   }
 
   /** Makes a fault at one node, ends it, and waits for the outcomes of all earlier statements. */
   private void make(Fault fault) {
     NodeDirectory node = cluster.nodes().get(random.nextInt(3));
-    NodeNetwork cuts = network;
     int before = sold.get();
     switch (fault) {
       case KILLED -> {
@@ -318,13 +310,9 @@ class ContendingClientsTest {
         node.pause(false);
       }
       case CUT_OFF -> {
-        if (cuts == null) {
-          return;
-        }
-        cuts.cutBothWays(
-            node, cluster.nodes().stream().filter(other -> !other.equals(node)).toList());
+        cutNode = node.config().internode().brief();
         pause(3_000);
-        cuts.heal();
+        cutNode = "";
       }
       case ALL_KILLED -> {
         cluster.kill(cluster.nodes());

@@ -2,7 +2,6 @@ package io.quorate.tools.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.quorate.client.Statement;
 import io.quorate.node.TestTimeout;
@@ -162,7 +161,6 @@ class DrillTest {
             cluster,
             new AllKilled(),
             Subnet.reserve().address(1),
-            null,
             100,
             Duration.ofSeconds(1),
             report)) {
@@ -201,7 +199,6 @@ class DrillTest {
             cluster,
             new AllKilled(),
             Subnet.reserve().address(1),
-            null,
             100,
             Duration.ofSeconds(1),
             report)) {
@@ -228,7 +225,6 @@ class DrillTest {
   /** If this breaks, the minority accepts requests or hangs, or the majority stops. */
   @Test
   void aPartitionAffectsOnlyTheMinority() throws Exception {
-    assumeThat(NodeNetwork.unsupported()).as("needs root and network namespaces").isNull();
     JsonValue drill = drill("cut");
     assertThat(seconds(drill, "elect")).isPositive();
   }
