@@ -3,10 +3,10 @@
  *
  * <ul>
  *   <li>{@link SimulatedCluster}: the nodes. Its {@link Story} tells what has happened to them.
- *   <li>{@link CqlClient}: sends statements. {@link Registers}, {@link SmallRows} and {@link
- *       Accounts} read and write the tables of workloads. {@link FollowedRows} follows a feed.
- *       {@link LoggedBatches} meet the cuts of backups, and {@link BatchCopies} knows their logs.
- *       {@link RivalWriters} meet in one row. A {@link RequestWatch} sees all their requests.
+ *   <li>{@link CqlClient}: sends statements. {@link Registers} and {@link SmallRows} read and write
+ *       the tables of workloads. {@link FollowedRows} follows a feed. {@link LoggedBatches} meet
+ *       the cuts of backups, and {@link BatchCopies} knows their logs. {@link RivalWriters} meet in
+ *       one row. A {@link RequestWatch} sees all their requests.
  *   <li>{@link Operator}: adds, removes and replaces nodes. {@link SimulatedBackups} and {@link
  *       SimulatedRestore} take and restore backups. {@link SnapshotImports} imports at single
  *       nodes.
