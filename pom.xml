@@ -28,7 +28,7 @@
     <module>migrate/cassandra-reader</module>
     <module>kafka-connector</module>
     <module>node</module>
-    <module>simulation</module>
+    <module>lab/simulation</module>
     <module>testing</module>
     <module>example</module>
     <module>tools</module>

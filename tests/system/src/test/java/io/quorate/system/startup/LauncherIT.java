@@ -50,7 +50,8 @@ class LauncherIT {
           .allSatisfy(jar -> assertThat(weavingClassesIn(jar)).isEmpty());
     }
     // Negative control: the jar with the helpers of the tests.
-    try (var jars = Files.newDirectoryStream(Path.of("../../simulation/target"), "*-tests.jar")) {
+    try (var jars =
+        Files.newDirectoryStream(Path.of("../../lab/simulation/target"), "*-tests.jar")) {
       assertThat(weavingClassesIn(jars.iterator().next()))
           .contains("Weaver.class", "Coroutine.class", "RaceDetector.class");
     }

@@ -39,7 +39,8 @@ final class Mutant implements AutoCloseable {
       String module = type.substring(0, type.indexOf('.'));
       return applyTo(
           Files.readString(
-              Path.of("..", module, "src/main/java/io/quorate", type.replace('.', '/') + ".java")));
+              Path.of(
+                  "../..", module, "src/main/java/io/quorate", type.replace('.', '/') + ".java")));
     }
 
     private String applyTo(String source) {

@@ -18,7 +18,7 @@ final class LabGuide {
   static void assertShows(String command, String report) {
     String page;
     try {
-      page = Files.readString(Path.of("../docs/guide/drills.md"));
+      page = Files.readString(Path.of("../../docs/guide/drills.md"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

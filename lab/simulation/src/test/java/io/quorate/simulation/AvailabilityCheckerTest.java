@@ -30,7 +30,7 @@ class AvailabilityCheckerTest {
             .map(each -> "| `%s` | %s | %s |\n".formatted(each, each.rule(), each.reason()))
             .collect(Collectors.joining("", "|---|---|---|\n", "\n"));
 
-    assertThat(Files.readString(Path.of("../docs/promises.md"))).contains(table);
+    assertThat(Files.readString(Path.of("../../docs/promises.md"))).contains(table);
   }
 
   /** The negative control: the checker does not know that these messages are lost. */

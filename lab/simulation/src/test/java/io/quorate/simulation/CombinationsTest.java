@@ -17,7 +17,7 @@ class CombinationsTest {
     for (Combinations.Limit limit : Combinations.LIMITS_OF_THE_PROMISES) {
       String[] parts = limit.page().split("#", 2);
       List<String> anchors =
-          Files.readAllLines(Path.of("../docs", parts[0])).stream()
+          Files.readAllLines(Path.of("../../docs", parts[0])).stream()
               .filter(line -> line.startsWith("##"))
               .map(line -> line.replaceFirst("#+ ", "").replace(' ', '-').toLowerCase(Locale.ROOT))
               .toList();
