@@ -24,13 +24,13 @@
     <module>coordinator</module>
     <module>cql</module>
     <module>client</module>
-    <module>migrate</module>
-    <module>migrate/cassandra-reader</module>
-    <module>kafka-connector</module>
+    <module>integrations/migrate</module>
+    <module>integrations/migrate/cassandra-reader</module>
+    <module>integrations/kafka-connector</module>
     <module>node</module>
     <module>lab/simulation</module>
-    <module>testing</module>
-    <module>example</module>
+    <module>integrations/testing</module>
+    <module>integrations/example</module>
     <module>tools</module>
     <module>tests/system</module>
     <module>tests/fuzz</module>

@@ -22,8 +22,8 @@ void main(String[] arguments) throws IOException {
   licences(entries, home, Path.of(arguments[3]));
   addRuntime(sbom);
   write(Path.of(arguments[2]), sbom);
-  ownArchive("migrate/cassandra-reader", "reader of Cassandra's files", Path.of(arguments[4]));
-  ownArchive("kafka-connector", "Kafka connector", Path.of(arguments[5]));
+  ownArchive("integrations/migrate/cassandra-reader", "reader of Cassandra's files", Path.of(arguments[4]));
+  ownArchive("integrations/kafka-connector", "Kafka connector", Path.of(arguments[5]));
   Set<String> unused = new TreeSet<>(copyrights().keySet());
   unused.removeAll(groupsWithCopyright);
   if (!unused.isEmpty()) {
@@ -192,7 +192,7 @@ void licences(Map<String, String> entries, Path home, Path ofTesting) throws IOE
         the Classpath Exception); its licences are in runtime/legal.
         """);
   }
-  try (ZipFile server = new ZipFile("testing/target/classes/io/quorate/testing/server.zip")) {
+  try (ZipFile server = new ZipFile("integrations/testing/target/classes/io/quorate/testing/server.zip")) {
     licences(
         entries,
         server.stream().map(jar -> lib.resolve(jar.getName())).toList(),

@@ -68,7 +68,7 @@ final class FileOptions {
 
   Path reader(Path home) {
     Path directory = Objects.requireNonNullElse(reader, home.resolve(READER));
-    Path module = reader == null ? home.resolve("migrate").resolve(READER) : reader;
+    Path module = reader == null ? home.resolve("integrations/migrate").resolve(READER) : reader;
     return Stream.of(directory, module.resolve("target"))
         .filter(each -> Files.isDirectory(each.resolve("lib")))
         .findFirst()

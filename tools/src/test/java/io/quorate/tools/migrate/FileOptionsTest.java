@@ -15,7 +15,8 @@ class FileOptionsTest {
   void theReaderIsFoundInASourceTreeAndInARelease(@TempDir Path home) throws IOException {
     FileOptions options = new FileOptions();
     assertThatThrownBy(() -> options.reader(home)).hasMessageContaining("Unpack");
-    for (String place : new String[] {"migrate/cassandra-reader/target", "cassandra-reader"}) {
+    for (String place :
+        new String[] {"integrations/migrate/cassandra-reader/target", "cassandra-reader"}) {
       Files.createDirectories(home.resolve(place).resolve("lib"));
       assertThat(options.reader(home)).isEqualTo(home.resolve(place));
     }

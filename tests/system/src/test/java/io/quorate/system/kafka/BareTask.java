@@ -32,7 +32,8 @@ final class BareTask implements AutoCloseable {
 
   private static Class<?> load(String name) throws Exception {
     if (loader == null) {
-      String kafka = Files.readString(Path.of("../../kafka-connector/target/kafka.txt"));
+      String kafka =
+          Files.readString(Path.of("../../integrations/kafka-connector/target/kafka.txt"));
       String path = System.getProperty("java.class.path") + File.pathSeparator + kafka;
       List<URL> urls = new ArrayList<>();
       for (String entry : path.split(File.pathSeparator)) {

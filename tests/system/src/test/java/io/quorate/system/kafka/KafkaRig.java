@@ -40,7 +40,7 @@ import org.awaitility.core.ConditionFactory;
  * -Dquorate.kafka.sinks=DIRECTORY} adds further plugins.
  */
 final class KafkaRig implements AutoCloseable {
-  private static final Path CONNECTOR = Path.of("../../kafka-connector");
+  private static final Path CONNECTOR = Path.of("../../integrations/kafka-connector");
   private static final Path GUIDE = Path.of("../../docs/guide/kafka.md");
 
   private final String address = Subnet.reserve().address(1);

@@ -48,7 +48,8 @@ final class CassandraFiles {
         home.resolve("classes"),
         Path.of(main.getProtectionDomain().getCodeSource().getLocation().toURI()));
     Files.createSymbolicLink(
-        home.resolve("lib"), Path.of("../../migrate/cassandra-reader/target/lib").toRealPath());
+        home.resolve("lib"),
+        Path.of("../../integrations/migrate/cassandra-reader/target/lib").toRealPath());
     return home;
   }
 }

@@ -319,7 +319,7 @@ class CassandraMigrationTest {
         .formatted(
             directory,
             tag,
-            System.getProperty("migration.reader", "../../migrate/cassandra-reader"));
+            System.getProperty("migration.reader", "../../integrations/migrate/cassandra-reader"));
   }
 
   private Path passwordFile(Cluster cluster) throws IOException {

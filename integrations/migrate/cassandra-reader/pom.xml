@@ -7,7 +7,7 @@
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
     <version>0.5.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>quorate-cassandra-reader</artifactId>
   <name>Quorate :: cassandra-reader</name>

@@ -130,7 +130,7 @@ class ConnectTypesTest {
 
   @Test
   void theGuideHasEachTypeAndEachSetting() throws IOException {
-    String page = Files.readString(Path.of("../docs/guide/kafka.md"));
+    String page = Files.readString(Path.of("../../docs/guide/kafka.md"));
     for (Scalar type : Scalar.values()) {
       assertThat(page).containsPattern("(?m)^\\| [^|]*`" + type + "`");
     }
