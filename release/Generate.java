@@ -1,5 +1,5 @@
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.codegen.docgen.manpage.ManPageGenerator;
@@ -89,7 +89,7 @@ String comment(String markdown) {
 // --- Completion and manual --------------------------------------------------------------------
 
 void completion(Path share) throws IOException {
-  String script = AutoComplete.bash("quorate", Quorate.commandLine());
+  String script = AutoComplete.bash("quorate", AllCommands.commandLine());
   write(share.resolve("bash-completion/completions/quorate"), script);
   // zsh runs this file at the first Tab. The script registers itself for all later ones. It
   // calls compopt, which only bash has.
@@ -101,7 +101,7 @@ void completion(Path share) throws IOException {
 }
 
 void manual(Path directory) throws IOException {
-  CommandLine.Model.CommandSpec root = Quorate.commandLine().getCommandSpec();
+  CommandLine.Model.CommandSpec root = AllCommands.commandLine().getCommandSpec();
   if (ManPageGenerator.generateManPage(directory.toFile(), null, new boolean[0], true, root) != 0) {
     throw new IllegalStateException("the manual was not generated");
   }

@@ -1,28 +1,25 @@
 package io.quorate.tools;
 
-import io.quorate.tools.bench.BenchCommand;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
+import io.quorate.tools.cli.SeparateSubcommands;
 import io.quorate.tools.cli.TextWidth;
 import io.quorate.tools.cli.UserTerminal;
 import io.quorate.tools.cluster.CertificatesCommand;
 import io.quorate.tools.cluster.DownCommand;
 import io.quorate.tools.cluster.InitCommand;
 import io.quorate.tools.cluster.UpCommand;
-import io.quorate.tools.demo.DemoCommand;
-import io.quorate.tools.drill.DrillCommand;
 import io.quorate.tools.migrate.MigrateCommand;
 import io.quorate.tools.nodetool.NodeTool;
 import io.quorate.tools.shell.InitScriptsCommand;
 import io.quorate.tools.shell.ShellCommand;
-import io.quorate.tools.sim.LabCommand;
-import io.quorate.tools.sim.SimCommand;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -35,6 +32,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * The root command. Turns the exceptions of all commands into one line on stderr and an exit code.
+ * The program of a release passes the commands of the lab to it.
  */
 @Command(
     name = "quorate",
@@ -58,12 +56,7 @@ public final class Quorate implements Callable<Integer> {
           InitScriptsCommand.class,
           NodeTool.class,
           MigrateCommand.class,
-          BenchCommand.class,
-          DemoCommand.class,
-          DrillCommand.class,
-          KubernetesCommands.class,
-          LabCommand.class,
-          SimCommand.class);
+          KubernetesCommands.class);
 
   /** A logger that is collected loses its level. */
   private static final Logger DRIVER_LOG = Logger.getLogger("io.quorate.client");
@@ -73,6 +66,15 @@ public final class Quorate implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   public static void main(String[] arguments) {
+    main(List.of(), arguments);
+  }
+
+  /**
+   * Runs one command line, and ends the process.
+   *
+   * @param further the commands of other modules; the help lists them last
+   */
+  public static void main(List<Class<?>> further, String[] arguments) {
     Locale.setDefault(Locale.ROOT); // scripts read the numbers, and statements contain them
     // Most commands report lost nodes and the warnings of servers themselves.
     DRIVER_LOG.setLevel(Level.OFF);
@@ -80,7 +82,7 @@ public final class Quorate implements Callable<Integer> {
       System.setProperty("java.util.logging.SimpleFormatter.format", "warning: %5$s%n");
       NODES_LOG.setLevel(Level.WARNING);
     }
-    System.exit(run(arguments));
+    System.exit(commandLine(further, arguments).execute(arguments));
   }
 
   /** Runs one command line and returns its exit code. */
@@ -90,8 +92,14 @@ public final class Quorate implements Callable<Integer> {
 
   /** Builds the parser for the given arguments. Without any, it has all commands. */
   public static CommandLine commandLine(String... arguments) {
+    return commandLine(List.of(), arguments);
+  }
+
+  /** Builds a parser that also has the commands of other modules. */
+  public static CommandLine commandLine(List<Class<?>> further, String... arguments) {
     CommandLine line = new CommandLine(new Quorate());
-    List<String> rest = Subcommands.add(line, COMMANDS, List.of(arguments));
+    List<Class<?>> commands = Stream.concat(COMMANDS.stream(), further.stream()).toList();
+    List<String> rest = Subcommands.add(line, commands, List.of(arguments));
     CommandLine nodetool = line.getSubcommands().get("nodetool");
     if (nodetool != null) {
       Subcommands.add(nodetool, NodeTool.commands(), rest);
@@ -162,7 +170,7 @@ public final class Quorate implements Callable<Integer> {
       CommandSpec below = above.subcommand().commandSpec();
       for (OptionSpec given : above.matchedOptions()) {
         OptionSpec own = below.findOption(given.longestName());
-        if (own == null && above.commandSpec().userObject() instanceof BenchCommand) {
+        if (own == null && above.commandSpec().userObject() instanceof SeparateSubcommands) {
           throw new ParameterException(
               below.commandLine(), "'" + below.name() + "' has no option " + given.longestName());
         }

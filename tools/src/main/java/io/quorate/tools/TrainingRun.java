@@ -187,7 +187,7 @@ public final class TrainingRun {
   }
 
   private static void command(String... words) {
-    int code = Quorate.run(words);
+    int code = AllCommands.commandLine(words).execute(words);
     if (code != 0) {
       throw new CommandFailed(String.join(" ", words) + " exited with code " + code);
     }

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -26,23 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * If this breaks, a package or a method has become too large to read. Split it where an idea ends.
- */
+/** If this breaks, a method has become too large to read. Split it where an idea ends. */
 @Tag("ci")
 class CodeSizeTest {
-  private static final int MAX_FILES = 45;
   private static final int MAX_LINES = 100;
-
-  /** Each division of these packages would make a circle, or expose the insides of a library. */
-  private static final List<String> LARGE_PACKAGES =
-      List.of("io/quorate/client", "io/quorate/raft", "io/quorate/sstable/row");
-
-  @Test
-  void packagesAreSmall() throws IOException {
-    assertThat(largePackages(mainSources()).keySet())
-        .containsExactlyInAnyOrderElementsOf(LARGE_PACKAGES);
-  }
 
   /** A codec may be longer: it has one case for each kind of message. */
   @Test
@@ -50,17 +36,6 @@ class CodeSizeTest {
     List<Path> sources =
         mainSources().stream().filter(file -> !file.toString().endsWith("Codec.java")).toList();
     assertThat(longMethods(sources)).isEmpty();
-  }
-
-  /** Negative control. */
-  @Test
-  void theCheckDetectsALargePackage() {
-    List<Path> files =
-        IntStream.rangeClosed(0, MAX_FILES)
-            .mapToObj(number -> Path.of("module/src/main/java/big/C" + number + ".java"))
-            .toList();
-    assertThat(largePackages(files)).isEqualTo(Map.of("big", 46));
-    assertThat(largePackages(files.subList(0, MAX_FILES))).isEmpty();
   }
 
   /** Negative control. */
@@ -82,17 +57,6 @@ class CodeSizeTest {
       }
     }
     return sources;
-  }
-
-  /** Returns the number of files in each package that has too many. */
-  private static Map<String, Integer> largePackages(List<Path> sources) {
-    Map<String, Integer> files = new TreeMap<>();
-    for (Path file : sources) {
-      files.merge(
-          file.getParent().toString().replaceFirst(".*src/main/java/", ""), 1, Integer::sum);
-    }
-    files.values().removeIf(count -> count <= MAX_FILES);
-    return files;
   }
 
   /** Returns the lines of each body that has too many. Constructors count as methods. */

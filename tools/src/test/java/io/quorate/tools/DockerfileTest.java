@@ -65,7 +65,8 @@ class DockerfileTest {
     Matcher modules = MODULES.matcher(Files.readString(Path.of("../release/runtime")));
     assertThat(modules.find()).isTrue();
     List<String> arguments = new ArrayList<>(List.of("--list-deps", "--ignore-missing-deps"));
-    for (Class<?> type : List.of(Quorate.class, NodeProcess.class, Environment.class)) {
+    for (Class<?> type :
+        List.of(AllCommands.class, Quorate.class, NodeProcess.class, Environment.class)) {
       arguments.add(
           Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
     }

@@ -14,11 +14,8 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -54,49 +51,6 @@ class QuorateTest {
     assertThat(run("nodetool", "help", "cluster", "plan")).isZero();
     assertThat(out.toString()).contains("Usage: quorate nodetool cluster plan");
     assertThat(run("nodetool", "help", "clusters")).isEqualTo(2);
-  }
-
-  /** Otherwise a scheduled {@code drill restore -h HOST} prints its help, and passes. */
-  @Test
-  void aHostIsNeverTakenForARequestForHelp() {
-    assertThat(run("drill", "restore", "-h", "127.255.255.254")).isEqualTo(1);
-    assertThat(err.toString()).contains("127.255.255.254");
-    assertThat(run("drill", "restore", "-h", "10.0.0.1", "10.0.0.2")).isEqualTo(2);
-    assertThat(run("shell", "-h", "10.0.0.1")).isEqualTo(2);
-    assertThat(run("migrate", "verify", "-h", "10.0.0.1")).isEqualTo(2);
-    assertThat(run("-h", "10.0.0.1", "nodetool", "status")).isEqualTo(2);
-    assertThat(run("bench", "-h", "10.0.0.1", "suite")).isEqualTo(2);
-    assertThat(err.toString()).contains("put --host after 'suite'");
-    assertThat(run("bench", "--keys", "5", "suite")).isEqualTo(2);
-    assertThat(err.toString()).contains("'suite' has no option --keys");
-    assertThat(out.toString()).isEmpty();
-    assertShortHost(Quorate.commandLine());
-  }
-
-  private static void assertShortHost(CommandLine line) {
-    var options = line.getCommandSpec().optionsMap();
-    if (!line.getCommandName().equals("shell")) { // which refuses cqlsh's -h with an explanation
-      assertThat(options.get("-h")).as(line.getCommandName()).isSameAs(options.get("--host"));
-    }
-    line.getSubcommands().values().stream()
-        .filter(below -> !below.getCommandSpec().helpCommand())
-        .forEach(QuorateTest::assertShortHost);
-  }
-
-  @Test
-  @Tag("ci")
-  void everyCommandHasHelp() {
-    assertHelp(Quorate.commandLine(), List.of());
-    assertThat(err.toString()).isEmpty();
-  }
-
-  private void assertHelp(CommandLine line, List<String> words) {
-    List<String> arguments = new ArrayList<>(words);
-    arguments.add("--help");
-    assertThat(run(arguments.toArray(String[]::new))).as("%s", arguments).isZero();
-    line.getSubcommands()
-        .forEach((name, below) ->
-            assertHelp(below, Stream.concat(words.stream(), Stream.of(name)).toList()));
   }
 
   /**
@@ -148,8 +102,6 @@ class QuorateTest {
   void anUnreachableNodeGivesOneLineAndExitCodeOne() {
     assertThat(run("nodetool", "-h", "127.0.0.1", "-p", "1", "status")).isEqualTo(1);
     assertThat(err.toString().strip()).startsWith("no node answers at 127.0.0.1:1").hasLineCount(1);
-    assertThat(run("bench", "read", "--host", "127.0.0.1:1")).isEqualTo(1);
-    assertThat(err.toString().strip()).hasLineCount(2);
   }
 
   @Test
@@ -161,8 +113,6 @@ class QuorateTest {
     assertThat(run("up", "--set", "listen_address=127.0.0.5")).isEqualTo(2);
     assertThat(run("up", "--set", "internode_port=7100")).isEqualTo(2);
     assertThat(err.toString()).contains("use --dir", "use --address", "use --internode-port");
-    assertThat(run("drill", "leader-kiled")).isEqualTo(2);
-    assertThat(run("drill", "--rate", "0")).isEqualTo(2);
     assertThat(run()).isEqualTo(2);
     assertThat(err.toString()).doesNotContain("Exception", "\tat ");
   }

@@ -7,7 +7,7 @@ import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.node.TestTimeout;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import io.quorate.tools.cli.AdminClient;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -52,7 +52,7 @@ public final class Clients {
   public static String run(int code, String... words) {
     StringWriter printed = new StringWriter();
     PrintWriter out = new PrintWriter(printed);
-    int ended = Quorate.commandLine(words).setOut(out).setErr(out).execute(words);
+    int ended = AllCommands.commandLine(words).setOut(out).setErr(out).execute(words);
     assertThat(ended).as(() -> String.join(" ", words) + ": " + printed).isEqualTo(code);
     return printed.toString();
   }

@@ -6,6 +6,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.SeparateSubcommands;
 import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cli.UserTerminal;
 import io.quorate.tools.cluster.Contact;
@@ -46,7 +47,7 @@ import picocli.CommandLine.Spec;
       "Puts a load on a cluster and measures it. Works with any CQL server: Quorate, Cassandra.",
       "Keys are 16-byte blobs, statements are prepared. Reads need data: --prepare writes it."
     })
-public final class BenchCommand implements Callable<Integer> {
+public final class BenchCommand implements Callable<Integer>, SeparateSubcommands {
   private static final int LOAD_CONCURRENCY = 128;
 
   private enum Distribution {

@@ -16,6 +16,8 @@
  *   <li>{@code OutputOption}: chooses between a table and JSON.
  *   <li>{@code Pause}: sleeps for a time, or until a condition holds.
  *   <li>{@code Launcher}: the script that starts commands and servers.
+ *   <li>{@link io.quorate.tools.cli.SeparateSubcommands}: marks a command whose options do not
+ *       apply to its subcommands.
  * </ul>
  */
 @NullMarked

@@ -13,7 +13,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -21,9 +20,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network in front of one node of a local cluster. The node advertises the port of its proxy,
- * so all messages from other nodes pass through it. This needs neither root nor a switch in the
- * node. Clients connect to the node directly.
+ * The network in front of one node of a local cluster. The node {@linkplain
+ * NodeDirectory#leavePortToProxy advertises} the port of its proxy, so all messages from other
+ * nodes pass through it. This needs neither root nor a switch in the node. Clients connect to the
+ * node directly.
  *
  * <p>A connection between nodes carries messages in one direction, and names its sender in the
  * first bytes. While either end is cut off, the proxy holds the bytes back, as TCP does. Behind a
@@ -89,17 +89,6 @@ public final class FaultProxy implements AutoCloseable {
           "cannot listen at " + name + " (" + e.getMessage() + "); choose another --address", e);
     }
     threads.execute(this::accept);
-  }
-
-  /** Configures a new node to listen at another port, and to leave its own one to the proxy. */
-  public static void configure(NodeDirectory node) {
-    int port = node.config().internode().port();
-    node.reconfigure(
-        Map.of(
-            "broadcast_port",
-            Integer.toString(port),
-            "internode_port",
-            Integer.toString(port + NodeAddresses.SHARED_SLOTS)));
   }
 
   private void accept() {

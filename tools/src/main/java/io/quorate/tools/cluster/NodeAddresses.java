@@ -24,7 +24,7 @@ record NodeAddresses(
   static final String LOOPBACK = "127.0.0.1";
   static final NodeAddresses DEFAULT = new NodeAddresses(LOOPBACK, 9042, 7080, 7000, false);
 
-  /** The slots of a shared address. The next ports are for the {@link FaultProxy} of each. */
+  /** The slots of a shared address. The next ports are for the proxy that a drill gives each. */
   static final int SHARED_SLOTS = 20;
 
   private static final int LAST_OCTET = 254;

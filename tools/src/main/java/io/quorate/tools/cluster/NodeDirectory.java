@@ -282,6 +282,17 @@ public final class NodeDirectory {
     return !isRunning(process) && (threads == null || threads.length <= 1);
   }
 
+  /** Configures a new node to listen at another port, and to leave its own one to a proxy. */
+  public void leavePortToProxy() {
+    int port = config().internode().port();
+    reconfigure(
+        Map.of(
+            "broadcast_port",
+            Integer.toString(port),
+            "internode_port",
+            Integer.toString(port + NodeAddresses.SHARED_SLOTS)));
+  }
+
   /**
    * Starts the process in a session of its own, so that it outlives this command and the terminal.
    *

@@ -93,7 +93,7 @@ public final class ProfileOption {
   }
 
   /** A cluster of {@code quorate up} must not get the password of this server's node. */
-  boolean mayUseInstalled(@Nullable Path dir) {
+  public boolean mayUseInstalled(@Nullable Path dir) {
     return findsInstalledNode
         && dir == null
         && !Contact.hasCluster(defaultDirectory)

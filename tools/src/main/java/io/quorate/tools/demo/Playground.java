@@ -76,7 +76,7 @@ final class Playground implements AutoCloseable {
   Playground(LocalCluster cluster, @Nullable String firstAddress) {
     this.cluster = cluster;
     cluster.createNew(NODES, firstAddress, SETTINGS);
-    cluster.nodes().forEach(FaultProxy::configure);
+    cluster.nodes().forEach(NodeDirectory::leavePortToProxy);
     ring = new PlaygroundRing(Layout.ONE_DATACENTER, List.of(), Map.of());
   }
 

@@ -60,7 +60,7 @@ final class CongestedLink extends Drill {
 
   @Override
   void prepare(List<NodeDirectory> nodes) {
-    nodes.forEach(FaultProxy::configure);
+    nodes.forEach(NodeDirectory::leavePortToProxy);
     new Latency(ROUND_TRIP_MILLIS).applyTo(nodes);
     for (int side = 0; side < 2; side++) {
       Bottleneck link = towards.get(side);

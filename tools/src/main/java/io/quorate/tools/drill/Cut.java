@@ -40,7 +40,7 @@ final class Cut extends Drill {
   @Override
   void prepare(List<NodeDirectory> nodes) {
     for (NodeDirectory node : nodes) {
-      FaultProxy.configure(node);
+      node.leavePortToProxy();
       String receiver = nameOf(node);
       proxies.add(
           new FaultProxy(

@@ -18,7 +18,7 @@ final class RandomFaults {
 
   /** Puts a proxy in front of a node that has not started yet, so that it can be cut off. */
   FaultProxy proxyFor(NodeDirectory node) {
-    FaultProxy.configure(node);
+    node.leavePortToProxy();
     return new FaultProxy(node.config(), name -> name.equals(cutNode) ? Link.CUT : Link.HEALTHY);
   }
 

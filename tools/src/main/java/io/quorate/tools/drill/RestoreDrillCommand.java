@@ -72,7 +72,7 @@ import picocli.CommandLine.Spec;
           + " backup are missing. Changes no data in the running cluster, whose metrics"
           + " record the last successful drill."
     })
-final class RestoreDrillCommand implements Callable<Integer> {
+public final class RestoreDrillCommand implements Callable<Integer> {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration RETRY = Duration.ofHours(1);
   private static final int ANSWER_MILLIS = 600_000;

@@ -2,7 +2,7 @@ package io.quorate.tools.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -267,7 +267,7 @@ class BenchTest {
   @Test
   void aMissingProcessIsReportedBeforeTheRun() {
     StringWriter printed = new StringWriter();
-    CommandLine line = Quorate.commandLine();
+    CommandLine line = AllCommands.commandLine();
     line.setErr(new PrintWriter(printed));
     assertThat(line.execute("bench", "--pause-pid", "99999999")).isEqualTo(1);
     assertThat(printed.toString().lines())

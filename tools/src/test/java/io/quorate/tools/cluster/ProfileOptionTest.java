@@ -174,8 +174,8 @@ class ProfileOptionTest {
   }
 
   @Test
-  void benchAndMigrateTakeAProfileButNotTheNodeOfAServer() {
-    Map.of("bench", false, "migrate", false, "shell", true, "nodetool", true)
+  void migrateTakesAProfileButNotTheNodeOfAServer() {
+    Map.of("migrate", false, "shell", true, "nodetool", true)
         .forEach((name, mayUse) -> {
           CommandLine command = Quorate.commandLine(name).getSubcommands().get(name);
           assertThat(profiles(command.getCommandSpec()).map(each -> each.mayUseInstalled(null)))

@@ -2,7 +2,7 @@ package io.quorate.tools.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import io.quorate.tools.cli.Pause;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class DemoCommandTest {
                 System.getProperty("java.class.path"),
                 "-Dquorate.home=" + home,
                 "-Djava.io.tmpdir=" + home,
-                Quorate.class.getName(),
+                AllCommands.class.getName(),
                 "demo")
             .redirectErrorStream(true)
             .redirectOutput(home.resolve("output").toFile())

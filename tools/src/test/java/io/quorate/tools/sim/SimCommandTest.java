@@ -10,7 +10,7 @@ import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.node.api.Json;
 import io.quorate.simulation.Scenario;
 import io.quorate.simulation.cluster.ReachedSteps;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -34,7 +34,7 @@ class SimCommandTest {
     Logger log = (Logger) LoggerFactory.getLogger("io.quorate");
     Level level = log.getLevel();
     try {
-      return Quorate.commandLine()
+      return AllCommands.commandLine()
           .setOut(new PrintWriter(out))
           .setErr(new PrintWriter(err))
           .execute(("sim --seed 2 " + options).split(" "));

@@ -9,7 +9,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import io.quorate.node.config.LogLevels;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +104,7 @@ class GuideCommandsTest {
     assertThat(commands).hasSizeGreaterThan(50);
     for (List<String> command : commands) {
       String[] words = command.toArray(String[]::new);
-      assertThatCode(() -> Quorate.commandLine(words).parseArgs(words))
+      assertThatCode(() -> AllCommands.commandLine(words).parseArgs(words))
           .as(String.join(" ", command))
           .doesNotThrowAnyException();
     }
@@ -112,7 +112,7 @@ class GuideCommandsTest {
 
   @Test
   void everyMentionedCommandAndOptionExists() throws IOException {
-    CommandLine quorate = Quorate.commandLine();
+    CommandLine quorate = AllCommands.commandLine();
     List<String> unknown = new ArrayList<>();
     int mentions = 0;
     for (Path page : pages()) {

@@ -13,7 +13,7 @@ import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.JsonValue;
 import io.quorate.system.Subnet;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import io.quorate.tools.cli.AdminClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -559,7 +559,7 @@ class NodeToolTest {
                 System.getProperty("java.class.path"),
                 "-Djava.io.tmpdir=/proc",
                 "-Duser.home=" + directory,
-                Quorate.class.getName(),
+                AllCommands.class.getName(),
                 "nodetool",
                 "sstabledump",
                 "--raw",

@@ -8,7 +8,7 @@ import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
 import io.quorate.system.TestLauncher;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -57,7 +57,7 @@ class KilledRestoreTest {
       Process nodetool =
           new ProcessBuilder(
                   TestLauncher.java(
-                      Quorate.class.getName(), "nodetool", "-h", asked, "restore", "one"))
+                      AllCommands.class.getName(), "nodetool", "-h", asked, "restore", "one"))
               .redirectErrorStream(true)
               .redirectOutput(output.toFile())
               .start();

@@ -11,7 +11,7 @@ import io.quorate.system.InProcessNode;
 import io.quorate.system.JsonValue;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestLauncher;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
@@ -59,7 +59,7 @@ class RestoreDrillTest {
   private int run(String... words) {
     out.getBuffer().setLength(0);
     err.getBuffer().setLength(0);
-    CommandLine line = Quorate.commandLine();
+    CommandLine line = AllCommands.commandLine();
     line.setOut(new PrintWriter(out));
     line.setErr(new PrintWriter(err));
     return line.execute(words);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class FootprintCommandTest {
               .formatted(
                   System.getProperty("java.home"),
                   System.getProperty("java.class.path"),
-                  Quorate.class.getName(),
+                  AllCommands.class.getName(),
                   cluster.address(1));
       String words =
           "bench|footprint|--readings|5000|--seconds|0.01|-h|%s|--data|%s|--packages|%s|--json|%s"

@@ -15,7 +15,7 @@ import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import io.quorate.system.TestLauncher;
 import io.quorate.system.features.EveryFeature;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -351,7 +351,8 @@ class CassandraMigrationTest {
                   String.join(",", KEYSPACES),
                   directory.resolve("state"));
       this.process =
-          new ProcessBuilder(TestLauncher.java((Quorate.class.getName() + " " + line).split(" +")))
+          new ProcessBuilder(
+                  TestLauncher.java((AllCommands.class.getName() + " " + line).split(" +")))
               .redirectErrorStream(true)
               .redirectOutput(output.toFile())
               .start();

@@ -9,7 +9,7 @@ import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
 import io.quorate.system.features.Contents;
 import io.quorate.system.features.EveryFeature;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -127,7 +127,7 @@ class MigrateFaultsTest {
   /** Runs one pass. Its exit code depends on the rows that clients happen to change. */
   private void fixOnce() {
     PrintWriter ignored = new PrintWriter(Writer.nullWriter());
-    Quorate.commandLine().setOut(ignored).setErr(ignored).execute(command("verify --fix"));
+    AllCommands.commandLine().setOut(ignored).setErr(ignored).execute(command("verify --fix"));
   }
 
   @Test

@@ -16,7 +16,7 @@ import io.quorate.system.ForkedNode;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import io.quorate.system.TestLauncher;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +87,7 @@ class CertificateTimesTest {
   @Test
   void anAuthorityFromAClockThatWasAheadIsValid() throws Exception {
     List<String> command =
-        withClock("+3h", Quorate.class.getName(), "certificates", "--node", "127.0.0.1");
+        withClock("+3h", AllCommands.class.getName(), "certificates", "--node", "127.0.0.1");
     assertThat(new ProcessBuilder(command).directory(directory.toFile()).start().waitFor())
         .isZero();
     Path files = directory.resolve("certificates");

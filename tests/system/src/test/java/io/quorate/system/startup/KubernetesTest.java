@@ -22,7 +22,7 @@ import io.quorate.node.config.NodeConfig;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -180,7 +180,7 @@ class KubernetesTest {
   @Test
   void theImageHasTheCommandsOfTheChart() {
     assertThat(rendered).contains("quorate kubernetes zone ", "[quorate, kubernetes, shrink, ");
-    assertThat(Quorate.commandLine().getSubcommands().get("kubernetes").getSubcommands())
+    assertThat(AllCommands.commandLine().getSubcommands().get("kubernetes").getSubcommands())
         .containsKeys("zone", "shrink");
   }
 

@@ -8,7 +8,7 @@ import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestLauncher;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import io.quorate.tools.cluster.LocalCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -56,7 +56,7 @@ class LatencyTest {
     StringWriter out = new StringWriter();
     Stream<String> words = Stream.concat(Stream.of("up", "--dir=" + directory), Stream.of(options));
     int exitCode =
-        Quorate.commandLine()
+        AllCommands.commandLine()
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(out))
             .execute(words.toArray(String[]::new));

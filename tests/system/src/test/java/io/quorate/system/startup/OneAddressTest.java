@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.system.TestLauncher;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ class OneAddressTest {
     ProcessBuilder shell = new ProcessBuilder("unshare", "--net", "sh", "-c", SCRIPT, "sh");
     shell
         .command()
-        .addAll(TestLauncher.java("-Dquorate.home=" + directory, Quorate.class.getName()));
+        .addAll(TestLauncher.java("-Dquorate.home=" + directory, AllCommands.class.getName()));
     shell.environment().put("QUORATE_JAVA_OPTS", "-Dio.netty.transport.noNative=true");
     Path script = Path.of("src/test/resources/drivers/each_node.py").toAbsolutePath();
     shell.environment().put("EACH_NODE", script.toString());

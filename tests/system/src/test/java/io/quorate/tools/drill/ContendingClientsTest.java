@@ -97,7 +97,7 @@ class ContendingClientsTest {
         new LocalCluster(directory.resolve("nodes"), "256m", new PrintWriter(Writer.nullWriter()));
     cluster.createNew(3, Subnet.reserve().address(1), Map.of("allow_anonymous", "true"));
     for (NodeDirectory node : cluster.nodes()) {
-      FaultProxy.configure(node);
+      node.leavePortToProxy();
       proxies.add(
           new FaultProxy(node.config(), name -> name.equals(cutNode) ? Link.CUT : Link.HEALTHY));
     }

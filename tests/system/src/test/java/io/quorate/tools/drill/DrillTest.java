@@ -9,7 +9,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.JsonValue;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestLauncher;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import io.quorate.tools.cluster.SteadyLoad;
@@ -57,7 +57,7 @@ class DrillTest {
 
   private JsonValue drill(String name, int seconds) throws Exception {
     StringWriter out = new StringWriter();
-    CommandLine line = Quorate.commandLine();
+    CommandLine line = AllCommands.commandLine();
     line.setOut(new PrintWriter(out));
     line.setErr(new PrintWriter(err));
     line.execute(

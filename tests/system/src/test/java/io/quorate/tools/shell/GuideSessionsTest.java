@@ -10,7 +10,7 @@ import io.quorate.system.Clients;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import io.quorate.system.TestLauncher;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.Screen;
 import java.io.IOException;
@@ -291,7 +291,7 @@ class GuideSessionsTest {
             .map(word -> word.group().replaceAll("^(['\"])(.*)\\1$", "$2"))
             .toArray(String[]::new);
     PrintWriter out = new PrintWriter(printed);
-    return Quorate.commandLine(words).setOut(out).setErr(out).execute(words) == 0;
+    return AllCommands.commandLine(words).setOut(out).setErr(out).execute(words) == 0;
   }
 
   /** Returns an output on one line, with {@code #} for the parts that differ between runs. */

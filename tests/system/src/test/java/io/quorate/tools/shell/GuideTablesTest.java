@@ -6,7 +6,7 @@ import io.quorate.metadata.Feature;
 import io.quorate.node.access.AuditEvent;
 import io.quorate.node.history.EventKind;
 import io.quorate.system.Clients;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import io.quorate.tools.copy.CopyOption;
 import io.quorate.tools.copy.CsvFormat;
 import java.io.IOException;
@@ -90,6 +90,6 @@ class GuideTablesTest {
   }
 
   private static CommandSpec command(String name) {
-    return Quorate.commandLine().getSubcommands().get(name).getCommandSpec();
+    return AllCommands.commandLine().getSubcommands().get(name).getCommandSpec();
   }
 }

@@ -3,7 +3,7 @@ package io.quorate.tools.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.SharedNode;
-import io.quorate.tools.Quorate;
+import io.quorate.tools.AllCommands;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -29,7 +29,7 @@ class ShellCommandTest {
   private final StringWriter err = new StringWriter();
 
   private int run(String... options) {
-    CommandLine line = Quorate.commandLine("shell");
+    CommandLine line = AllCommands.commandLine("shell");
     line.setOut(new PrintWriter(out));
     line.setErr(new PrintWriter(err));
     String[] words = new String[options.length + 2];
