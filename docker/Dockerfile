@@ -8,15 +8,15 @@ FROM ${BUILDER} AS build
 ARG IS_BUILT
 WORKDIR /source
 COPY . .
-RUN [ -n "$IS_BUILT" ] || { rm -rf tools/target docker/target \
-    && mvn -B -ntp -Dquick -pl tools -am package && release/runtime docker/target/jre; }
+RUN [ -n "$IS_BUILT" ] || { rm -rf lab/commands/target docker/target \
+    && mvn -B -ntp -Dquick -pl lab/commands -am package && release/runtime docker/target/jre; }
 RUN mkdir -p docker/target/doc && cp LICENSE docker/target/doc
 
 FROM ${BASE}
 COPY --from=build /source/docker/target/jre /opt/jre
 COPY --from=build /source/docker/target/doc /usr/share/doc/quorate
-COPY --from=build /source/tools/target/lib /opt/quorate/lib
-COPY --from=build /source/tools/target/quorate.jar /opt/quorate/
+COPY --from=build /source/lab/commands/target/lib /opt/quorate/lib
+COPY --from=build /source/lab/commands/target/quorate.jar /opt/quorate/
 COPY quorate docker/entrypoint.sh docker/cassandra.sh docker/startup.sh docker/healthcheck.sh docker/tool.sh /opt/quorate/
 COPY docs/monitoring /opt/quorate/monitoring
 ENV JAVA_HOME=/opt/jre PATH=$PATH:/opt/quorate

@@ -1,5 +1,5 @@
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.quorate.tools.AllCommands;
+import io.quorate.lab.AllCommands;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.codegen.docgen.manpage.ManPageGenerator;
@@ -17,7 +17,7 @@ void main(String[] arguments) throws IOException {
   write(home.resolve("quorate.yaml"), configuration(Path.of("docs/guide/configure.md")));
   completion(home.resolve("share"));
   manual(Path.of(arguments[1]));
-  Map<String, Object> sbom = JSON.std.mapFrom(new File("tools/target/bom.json"));
+  Map<String, Object> sbom = JSON.std.mapFrom(new File("lab/commands/target/bom.json"));
   Map<String, String> entries = entries(objects(sbom.get("components")), home.resolve("lib"));
   licences(entries, home, Path.of(arguments[3]));
   addRuntime(sbom);

@@ -10,130 +10,32 @@
   </parent>
   <artifactId>quorate-tools</artifactId>
   <name>Quorate :: tools</name>
-  <description>One command line: shell, nodetool, bench, lab, up</description>
+  <description>The commands for users and operators: up, init, shell, nodetool, migrate</description>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-migrate</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-simulation</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
-    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.jr</groupId><artifactId>jackson-jr-objects</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
-    <!-- For "bench suite". Provided, so that it is neither in lib/ nor in a release. -->
-    <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
-    <finalName>quorate</finalName>
     <plugins>
-      <!-- quorate.jar names the jars in lib/ in its manifest, so that the class path is one file in
-           one order: what a class-data archive needs. -->
+      <!-- "quorate -V" reads the version from the manifest. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <!-- The launcher takes this jar's time for the time of the build. -->
-          <forceCreation>true</forceCreation>
           <archive>
-            <manifest>
-              <addClasspath>true</addClasspath>
-              <classpathPrefix>lib/</classpathPrefix>
-              <useUniqueVersions>false</useUniqueVersions>
-              <mainClass>io.quorate.tools.AllCommands</mainClass>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-            </manifest>
+            <manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest>
           </archive>
         </configuration>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>runtime-jars</id>
-            <phase>package</phase>
-            <goals><goal>copy-dependencies</goal></goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
-            </configuration>
-          </execution>
-          <execution>
-            <id>apache-driver</id>
-            <phase>package</phase>
-            <goals><goal>copy-dependencies</goal></goals>
-            <configuration>
-              <includeScope>provided</includeScope>
-              <outputDirectory>${project.build.directory}/apache-driver</outputDirectory>
-              <stripVersion>true</stripVersion>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- ArchitectureTest reads the classes of the connector. A quick build needs none of them. -->
-      <id>architecture</id>
-      <activation><property><name>!quick</name></property></activation>
-      <dependencies>
-        <dependency>
-          <groupId>io.quorate</groupId><artifactId>quorate-kafka-connector</artifactId><version>${project.version}</version><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-
-    <profile>
-      <!-- The inputs of release/assemble. -->
-      <id>release</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.cyclonedx</groupId>
-            <artifactId>cyclonedx-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <goals><goal>makeBom</goal></goals>
-                <configuration>
-                  <projectType>application</projectType>
-                  <outputFormat>json</outputFormat>
-                  <includeProvidedScope>false</includeProvidedScope>
-                  <includeLicenseText>true</includeLicenseText>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>manual-generator</id>
-                <phase>package</phase>
-                <goals><goal>copy</goal></goals>
-                <configuration>
-                  <artifactItems>
-                    <artifactItem><groupId>info.picocli</groupId><artifactId>picocli-codegen</artifactId><version>${picocli.version}</version></artifactItem>
-                  </artifactItems>
-                  <outputDirectory>${project.build.directory}</outputDirectory>
-                  <stripVersion>true</stripVersion>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 
 </project>

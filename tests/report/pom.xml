@@ -40,6 +40,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-testing</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-example</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-commands</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-system-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-fuzz-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
   </dependencies>

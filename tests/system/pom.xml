@@ -51,7 +51,7 @@
       <id>test-helpers</id>
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
-        <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>io.quorate</groupId><artifactId>quorate-commands</artifactId><version>${project.version}</version><scope>test</scope></dependency>
         <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -8,7 +8,6 @@
  *       CommandSuggestions}: the names that a user may have meant.
  *   <li>{@code CassandraCommands}, {@code CassandraOptions}: explain the parts of Cassandra's
  *       nodetool and cqlsh that Quorate lacks. {@code NodeToolHelp}: groups commands by task.
- *   <li>{@link io.quorate.tools.TrainingRun}: makes the startup cache.
  *   <li>{@code KubernetesCommands}: steps of the Helm chart.
  * </ul>
  *
@@ -20,9 +19,9 @@
  *       choice of a cluster and its login.
  *   <li>{@code nodetool}.
  *   <li>{@code copy}: the shell's {@code COPY}.
- *   <li>{@code shell}, {@code migrate}, {@code bench}, {@code drill} and {@code demo}: the commands
- *       with these names. {@code shell} also has {@code init-scripts}.
- *   <li>{@code sim}: {@code sim} and {@code lab}.
+ *   <li>{@code shell} and {@code migrate}: the commands with these names. {@code shell} also has
+ *       {@code init-scripts}.
+ *   <li>{@code drill}: {@code drill restore}.
  *   <li>This package.
  * </ol>
  *

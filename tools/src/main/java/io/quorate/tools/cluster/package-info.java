@@ -11,8 +11,6 @@
  *   <li>{@code CreatedFiles}: the files that {@code down --delete} may delete.
  *   <li>{@link io.quorate.tools.cluster.ScriptFiles}: finds and checks the init scripts.
  *   <li>{@link io.quorate.tools.cluster.Suspension}: suspends and resumes a process.
- *   <li>{@link io.quorate.tools.cluster.FaultProxy}: delays or holds back the messages between
- *       nodes. A {@link io.quorate.tools.cluster.Bottleneck} limits their rate.
  *   <li>{@link io.quorate.tools.cluster.Latency}: the round trip of {@code up --latency}.
  *   <li>{@link io.quorate.tools.cluster.LocalCluster}: starts all nodes, waits until they are
  *       healthy, and stops them.
@@ -26,8 +24,6 @@
  *   <li>{@link io.quorate.tools.cluster.InitCommand}: writes the files of servers. {@link
  *       io.quorate.tools.cluster.InstalledNode} reads those of this server. {@code
  *       CertificatesCommand} makes certificates.
- *   <li>{@link io.quorate.tools.cluster.SteadyLoad}: writes and reads at a fixed rate, for the tour
- *       and the drills.
  * </ul>
  *
  * <p>The files are the only state. Commands find the processes by their {@code pid} files, and

@@ -3,9 +3,9 @@ package io.quorate.system.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.quorate.lab.AllCommands;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
-import io.quorate.tools.AllCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.NodeMetrics;
 import io.quorate.environment.Clock;
+import io.quorate.lab.cluster.FaultProxy;
+import io.quorate.lab.cluster.FaultProxy.Link;
 import io.quorate.node.TestTimeout;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.TestCluster;
 import io.quorate.system.drivers.ClientProxy.Passage;
-import io.quorate.tools.cluster.FaultProxy;
-import io.quorate.tools.cluster.FaultProxy.Link;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

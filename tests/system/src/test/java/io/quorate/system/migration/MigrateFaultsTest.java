@@ -4,12 +4,12 @@ import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
+import io.quorate.lab.AllCommands;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
 import io.quorate.system.features.Contents;
 import io.quorate.system.features.EveryFeature;
-import io.quorate.tools.AllCommands;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

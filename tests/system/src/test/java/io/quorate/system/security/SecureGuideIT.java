@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class SecureGuideIT {
   private static final Path PAGE = Path.of("../../docs/guide/secure.md");
-  private static final Path PACKAGED = Path.of("../../tools/target").toAbsolutePath();
+  private static final Path PACKAGED = Path.of("../../lab/commands/target").toAbsolutePath();
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\\n(.*?)^```$");
   private static final String ADDRESS = Subnet.reserve().address(1);
   private static final String END = "end of step, exit code ";

@@ -11,7 +11,7 @@ import java.util.List;
 
 /** A copy of the launcher and the packaged jars, in the layout of a release. */
 final class Distribution {
-  private static final Path PACKAGED = Path.of("../../tools/target");
+  private static final Path PACKAGED = Path.of("../../lab/commands/target");
 
   private final Path home;
 

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
+import io.quorate.lab.AllCommands;
 import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestLauncher;
-import io.quorate.tools.AllCommands;
 import io.quorate.tools.cluster.LocalCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;

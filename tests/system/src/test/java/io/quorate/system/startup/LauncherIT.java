@@ -76,7 +76,7 @@ class LauncherIT {
   void theCopyOfALauncherThatIsStartingIsKept() throws Exception {
     assumeTrue(
         new ProcessBuilder("/bin/sh", "-c", "command -v ps").start().waitFor() == 0, "needs ps");
-    Path built = Files.createDirectories(home.resolve("tools/target"));
+    Path built = Files.createDirectories(home.resolve("lab/commands/target"));
     Files.move(home.resolve("quorate.jar"), built.resolve("quorate.jar"));
     Files.move(home.resolve("lib"), built.resolve("lib"));
     Process ended = new ProcessBuilder("/bin/sh", "-c", "true").start();
@@ -192,7 +192,7 @@ class LauncherIT {
   @Test
   @Tag("soak")
   void aBuildDoesNotChangeTheJarsOfARunningNode() throws Exception {
-    Path built = Files.createDirectories(home.resolve("tools/target"));
+    Path built = Files.createDirectories(home.resolve("lab/commands/target"));
     Files.move(home.resolve("quorate.jar"), built.resolve("quorate.jar"));
     Files.move(home.resolve("lib"), built.resolve("lib"));
     String[] up = {"up", "--nodes", "1", "--address", address, "--heap", "256m"};

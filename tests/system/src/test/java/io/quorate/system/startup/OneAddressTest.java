@@ -3,8 +3,8 @@ package io.quorate.system.startup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.lab.AllCommands;
 import io.quorate.system.TestLauncher;
-import io.quorate.tools.AllCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

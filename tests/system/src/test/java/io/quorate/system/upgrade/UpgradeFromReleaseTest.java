@@ -61,8 +61,13 @@ class UpgradeFromReleaseTest {
 
   private final Path tree =
       Path.of(Objects.requireNonNull(System.getProperty("quorate.upgrade.from")));
+
+  /** Up to 0.4.0, the module tools builds the jar. */
+  private final Path built =
+      tree.resolve(Files.exists(tree.resolve("lab/commands")) ? "lab/commands" : "tools");
+
   private final List<String> release =
-      TestLauncher.javaOf(tree.resolve("tools/target/quorate.jar").toString());
+      TestLauncher.javaOf(built.resolve("target/quorate.jar").toString());
   private final List<ForkedNode> nodes = new ArrayList<>();
   private volatile boolean isLoading = true;
   private int steps;

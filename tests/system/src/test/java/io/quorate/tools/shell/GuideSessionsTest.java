@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
+import io.quorate.lab.AllCommands;
 import io.quorate.node.TestTimeout;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import io.quorate.system.TestLauncher;
-import io.quorate.tools.AllCommands;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.Screen;
 import java.io.IOException;

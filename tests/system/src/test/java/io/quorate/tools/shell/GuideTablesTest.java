@@ -2,11 +2,11 @@ package io.quorate.tools.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.lab.AllCommands;
 import io.quorate.metadata.Feature;
 import io.quorate.node.access.AuditEvent;
 import io.quorate.node.history.EventKind;
 import io.quorate.system.Clients;
-import io.quorate.tools.AllCommands;
 import io.quorate.tools.copy.CopyOption;
 import io.quorate.tools.copy.CsvFormat;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.quorate.tools.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.lab.AllCommands;
 import io.quorate.system.SharedNode;
-import io.quorate.tools.AllCommands;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;

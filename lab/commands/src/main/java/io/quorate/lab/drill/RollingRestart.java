@@ -1,0 +1,62 @@
+package io.quorate.lab.drill;
+
+import io.quorate.lab.cluster.SteadyLoad;
+import io.quorate.lab.drill.EventLog.EventType;
+import io.quorate.tools.cluster.NodeDirectory;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Drains, stops and starts each node in turn. No request may fail (F9). */
+final class RollingRestart extends Drill {
+  RollingRestart() {
+    super("rolling-restart", "drain, stop and start of each node in turn");
+  }
+
+  @Override
+  void run(Stage stage) {
+    Report report = stage.report();
+    SteadyLoad load = stage.load();
+    stage.warmUp();
+    NodeDirectory leader = stage.leader();
+    long begin = System.nanoTime();
+    for (NodeDirectory node : stage.nodes()) {
+      report.progress(
+          "%s%s: drain, stop, start",
+          node.name(),
+          node.number() == leader.number() ? ", the metadata leader at the beginning" : "");
+      long drained = System.nanoTime();
+      Stage.admin(node).post("/v1/drain", Map.of());
+      long stopped = System.nanoTime();
+      stage.cluster().stop(List.of(node));
+      long started = System.nanoTime();
+      stage.start(List.of(node));
+      long done = System.nanoTime();
+      report.step(
+          node.name(),
+          (done - drained) / 1e9,
+          String.format(
+              Locale.ROOT,
+              "drained in %.2f s, stopped in %.2f s, healthy %.2f s after its start",
+              (stopped - drained) / 1e9,
+              (started - stopped) / 1e9,
+              (done - started) / 1e9));
+    }
+    long end = System.nanoTime();
+    report.step("restarted", (end - begin) / 1e9, "all three, one at a time");
+    long elections =
+        stage
+            .eventLog()
+            .all(begin, end, event -> event.type() == EventType.LEADS && !event.text().isEmpty())
+            .stream()
+            .map(event -> event.text())
+            .distinct()
+            .count();
+    report.fact("terms", elections);
+    stage.hold();
+    stage.stepRoute(load, begin);
+    stage.stepHints(end, "the last start");
+    stage.verifyWrites(end);
+    stage.promiseNoFailure();
+  }
+}

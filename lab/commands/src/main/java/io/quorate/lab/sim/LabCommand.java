@@ -1,0 +1,134 @@
+package io.quorate.lab.sim;
+
+import io.quorate.environment.FileFailure;
+import io.quorate.node.api.Json;
+import io.quorate.simulation.lab.DatacenterLab;
+import io.quorate.simulation.lab.DatacenterReport;
+import io.quorate.simulation.lab.Lab;
+import io.quorate.simulation.lab.LabReport;
+import io.quorate.tools.cli.CommandFailed;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate lab}. */
+@Command(
+    name = "lab",
+    sortOptions = false,
+    description = {
+      "Shows what each consistency level guarantees during a network partition.",
+      "Clients write and read at ONE, QUORUM and ALL, add to numbers, and change the",
+      "schema on a simulated cluster of three, which is partitioned and healed.",
+      "Prints the results by level.",
+      "With --scenario DATACENTERS, the link between two data centres is cut.",
+      "Exits with 1 when a guarantee was violated."
+    })
+public final class LabCommand implements Callable<Integer> {
+  private enum Output {
+    TEXT,
+    JSON
+  }
+
+  private enum Scenario {
+    NODES,
+    DATACENTERS
+  }
+
+  @Option(
+      names = "--scenario",
+      description =
+          "a three-node partition, or a data centre split:"
+              + " ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
+  private Scenario scenario = Scenario.NODES;
+
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "a seed always gives the same run (default: ${DEFAULT-VALUE})")
+  private long seed = 1;
+
+  @Option(
+      names = "--break-quorum",
+      description =
+          "negative control: QUORUM or LOCAL_QUORUM waits for one replica only; the lab must report"
+              + " a violation")
+  private boolean breakQuorum;
+
+  @Option(
+      names = {"-o", "--output"},
+      description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
+  private Output output = Output.TEXT;
+
+  @Option(
+      names = "--html",
+      paramLabel = "FILE",
+      description = "also chart the requests per second in a self-contained HTML page")
+  private @Nullable Path html;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    SimCommand.silenceNodes(); // they complain about the faults of the scenario
+    return switch (scenario) {
+      case NODES -> {
+        LabReport report = Lab.run(seed, breakQuorum, this::progress);
+        write(
+            new LabPage(
+                "Three nodes, cut into two and one",
+                seed,
+                report.strips(),
+                report.broken(),
+                report.text()));
+        yield print(report.text(), report, report.broken());
+      }
+      case DATACENTERS -> {
+        DatacenterReport report = DatacenterLab.run(seed, breakQuorum, this::progress);
+        write(
+            new LabPage(
+                "Two data centres without their link",
+                seed,
+                report.strips(),
+                report.broken(),
+                report.text()));
+        yield print(report.text(), report, report.broken());
+      }
+    };
+  }
+
+  private void progress(String phase) {
+    PrintWriter err = spec.commandLine().getErr();
+    err.println("  " + phase);
+  }
+
+  private void write(LabPage page) {
+    if (html == null) {
+      return;
+    }
+    try {
+      Files.writeString(html, page.html());
+    } catch (IOException e) {
+      throw new CommandFailed("cannot write the page: " + FileFailure.describe(e), e);
+    }
+    progress("the page is in " + html);
+  }
+
+  private int print(String text, Record report, List<String> broken) {
+    PrintWriter out = spec.commandLine().getOut();
+    if (output == Output.JSON) {
+      out.println(Json.write(report));
+    } else {
+      out.print(text);
+    }
+    out.flush();
+    return broken.isEmpty() ? 0 : 1;
+  }
+}
