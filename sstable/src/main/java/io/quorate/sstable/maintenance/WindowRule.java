@@ -7,7 +7,7 @@ import io.quorate.sstable.compaction.TombstoneRule;
 import io.quorate.sstable.file.DropTimes;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
-import io.quorate.sstable.maintenance.Compaction.Due;
+import io.quorate.sstable.maintenance.CompactionPlanner.Due;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.table.StorageTask;
 import java.util.HashMap;
@@ -60,14 +60,16 @@ final class WindowRule {
       checks.put(numbers, check);
       if (due == null && check.isWorthwhile) {
         RewriteJob job = merges.jobThatFits(window, false, task);
-        due = job == null ? null : new Due("garbage in a time window", job);
+        due = job == null ? null : new Due(JobReason.WINDOW_GARBAGE, job);
       } else if (due == null && firstChecks < MOST_FIRST_CHECKS) {
         boolean isFirst = check.age == 0;
         double enough = beginCheck(check, merges.inputs(window), rule, merges, purge, nowSeconds);
         firstChecks += isFirst && check.age > 0 ? 1 : 0;
         if (enough < 1 && window.depth() <= GarbageRule.MOST_DEPTH) {
           RewriteJob job = merges.jobInOneStage(window, task).consultingWindows();
-          due = new Due("dry run", job.measuring(share -> check.isWorthwhile = share > enough));
+          due =
+              new Due(
+                  JobReason.DRY_RUN, job.measuring(share -> check.isWorthwhile = share > enough));
         }
       }
     }

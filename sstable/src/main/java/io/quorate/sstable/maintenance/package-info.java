@@ -2,11 +2,16 @@
  * Background work on the SSTables of tables: compaction, and the requests of administrators.
  *
  * <ul>
- *   <li>{@code Compaction}: runs the compactions that are due, and measures their {@code
- *       MergeSpeed}. Each table has a {@code CompactionQueue}. {@link
- *       io.quorate.sstable.maintenance.CompactionHistory} lists the last jobs.
+ *   <li>{@code Compaction}: runs the compactions that are due. Each table has a {@code
+ *       CompactionQueue}. {@link io.quorate.sstable.maintenance.CompactionHistory} lists the last
+ *       jobs.
+ *   <li>{@code CompactionPlanner}: chooses the next job of a table, for a {@code JobReason}.
+ *   <li>{@code CompactionScheduler}: gives threads to each {@code ScheduledJob}; it does no I/O.
+ *   <li>{@code CompactionSpace}: the disk space that jobs may use, and their waits for it.
+ *   <li>{@code StageRunner}: runs the steps of jobs, and measures their {@code MergeSpeed}.
  *   <li>{@link io.quorate.sstable.maintenance.Maintenance}: turns the request of an administrator
- *       into a {@code MaintenanceRequest} with jobs.
+ *       into a {@code MaintenanceRequest} with jobs. {@code OwnRequests} are those of the node
+ *       itself.
  *   <li>{@code CompactionJob}: works in short steps. A {@code RewriteJob} merges or rewrites
  *       SSTables, a {@code CleanupJob} removes the rows of other nodes, a {@code VerifyJob} checks
  *       one, and a {@code ScrubJob} recovers the rows of a damaged one. A {@code RestoreWritesJob}
