@@ -13,7 +13,6 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.environment.TlsMode;
 import io.quorate.environment.WorkloadId;
-import io.quorate.node.clients.CqlConnection.UnderWay;
 import io.quorate.node.config.RequestLimits;
 import io.quorate.protocol.Compression;
 import io.quorate.protocol.ConditionalMark;
@@ -216,7 +215,7 @@ public final class CqlServer {
             account,
             limits,
             () -> supported(connection.shard()),
-            new CqlConnection.Listener() {
+            new ConnectionListener() {
               @Override
               public void admitted(CqlConnection admitted) {
                 waiting.remove(admitted);

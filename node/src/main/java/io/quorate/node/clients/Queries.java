@@ -270,7 +270,7 @@ public final class Queries {
         try {
           processor.process(request, client, this);
         } catch (RuntimeException bug) {
-          accept(CqlConnection.FAILED);
+          accept(UnderWay.FAILED);
           throw bug;
         }
       }

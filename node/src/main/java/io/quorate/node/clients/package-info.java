@@ -6,8 +6,10 @@
  *   <li>{@link io.quorate.node.clients.Clients}: the port for clients, and the events that it
  *       sends. {@code MetadataEvents} computes them from two versions of the metadata. {@code
  *       AddressEvents} reports the new owner of an address later than the removal of the old one.
- *   <li>{@code CqlServer}: the connections of all shards. A {@code CqlConnection} decodes the
- *       requests of one client and sends the answers. {@code ConnectedClient} describes it.
+ *   <li>{@code CqlServer}: the connections of all shards, and their {@code ConnectionListener}. A
+ *       {@code CqlConnection} decodes the requests of one client and sends the answers. {@code
+ *       ConnectedClient} describes it. It begins with a {@code Handshake}, and has an {@code
+ *       UnderWay} for each request in progress.
  *   <li>{@code TlsOnlyConnection}: refuses a client without TLS, if TLS is required.
  *   <li>{@code Admission}: decides whether a client may send statements. {@code ClientLogin}: the
  *       admission by password or certificate.

@@ -139,14 +139,11 @@ class CqlConnectionTest {
     CqlConnection connection = open((request, answer) -> unanswered.add(answer));
     connection.received(queries(4, "SELECT 1"));
     List<ResponseReceiver> requests = List.copyOf(unanswered);
-    assertThat(connection.running())
-        .extracting(CqlConnection.UnderWay::id)
-        .hasSize(4)
-        .doesNotHaveDuplicates();
+    assertThat(connection.running()).extracting(UnderWay::id).hasSize(4).doesNotHaveDuplicates();
     requests.get(0).begins(RequestKind.READ, ConsistencyLevel.ONE);
     requests.get(1).begins(RequestKind.WRITE, ConsistencyLevel.ONE);
     requests.get(2).begins(RequestKind.CONDITIONAL, ConsistencyLevel.SERIAL);
-    connection.running().forEach(CqlConnection.UnderWay::cancel);
+    connection.running().forEach(UnderWay::cancel);
     assertThat(requests)
         .extracting(ResponseReceiver::isCancelled)
         .containsExactly(true, false, false, false);
