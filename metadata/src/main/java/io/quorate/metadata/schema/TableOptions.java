@@ -42,25 +42,26 @@ public record TableOptions(
 
   public static final TableOptions DEFAULT =
       new TableOptions(
-          "",
-          0.01,
-          Map.of("keys", "ALL", "rows_per_partition", "NONE"),
-          false,
-          Map.of("class", STRATEGIES + "UnifiedCompactionStrategy"),
-          Map.of("chunk_length_in_kb", "4", "class", COMPRESSORS + "LZ4Compressor"),
-          1.0,
-          0,
-          DEFAULT_GRACE_SECONDS,
-          0,
-          128,
-          2048,
-          "",
-          "BLOCKING",
-          "99p",
-          "99p",
-          true,
-          true,
-          false);
+          /* comment= */ "",
+          /* bloomFilterFpChance= */ 0.01,
+          /* caching= */ Map.of("keys", "ALL", "rows_per_partition", "NONE"),
+          /* cdc= */ false,
+          /* compaction= */ Map.of("class", STRATEGIES + "UnifiedCompactionStrategy"),
+          /* compression= */ Map.of(
+              "chunk_length_in_kb", "4", "class", COMPRESSORS + "LZ4Compressor"),
+          /* crcCheckChance= */ 1.0,
+          /* defaultTimeToLiveSeconds= */ 0,
+          /* gcGraceSeconds= */ DEFAULT_GRACE_SECONDS,
+          /* memtableFlushPeriodMillis= */ 0,
+          /* minIndexInterval= */ 128,
+          /* maxIndexInterval= */ 2048,
+          /* memtable= */ "",
+          /* readRepair= */ "BLOCKING",
+          /* speculativeRetry= */ "99p",
+          /* additionalWritePolicy= */ "99p",
+          /* allowAutoSnapshot= */ true,
+          /* incrementalBackups= */ true,
+          /* namesDefaultGrace= */ false);
 
   public TableOptions {
     caching = sorted(caching);
@@ -107,7 +108,7 @@ public record TableOptions(
         additionalWritePolicy,
         allowAutoSnapshot,
         incrementalBackups,
-        true);
+        /* namesDefaultGrace= */ true);
   }
 
   /** Returns {@code compaction} as clients see it: with the full class name and the thresholds. */
