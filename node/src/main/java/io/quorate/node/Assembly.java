@@ -83,18 +83,20 @@ final class Assembly {
   /** Returns the options of the storage engine. */
   static EngineOptions engineOptions(NodeConfig config) {
     return new EngineOptions(
-        config.commitLogSync(),
-        config.commitLogSyncPeriodMillis(),
-        config.commitLogSegmentBytes(),
-        config.commitLogBytes(),
-        config.memtableBytes(),
-        config.memtableMaxAgeMillis(),
-        config.blockCacheBytes(),
+        config.commitLog().sync(),
+        config.commitLog().syncPeriodMillis(),
+        config.commitLog().segmentBytes(),
+        config.commitLog().totalBytes(),
+        config.storage().memtableBytes(),
+        config.storage().memtableMaxAgeMillis(),
+        config.storage().blockCacheBytes(),
         RESERVED_DISK_BYTES,
         ReadEffort.DEFAULT,
         config
+            .storage()
             .rowSizes()
-            .within(config.commitLogSegmentBytes() / 2, config.requestLimits().memoryBytes() / 4));
+            .within(
+                config.commitLog().segmentBytes() / 2, config.requestLimits().memoryBytes() / 4));
   }
 
   static NodeParts make(

@@ -154,7 +154,7 @@ public final class Node {
               purgeHorizon,
               watch.reports());
       engine.maintenance().configure(config.compaction());
-      engine.transfers().configure(config.transferSizes());
+      engine.transfers().configure(config.repair().transferSizes());
       purgeHorizon.keepFor(engine.autoSnapshots());
       // The first requests would wait for both, and time out on a busy machine.
       if (!config.isWitness()) {
@@ -197,7 +197,7 @@ public final class Node {
   /** Returns the state of the change feed, which follows the replay of the commit log. */
   private Supplier<FeedState> openFeed(Path data) throws IOException {
     FileSystem files = environment.files();
-    long marginNanos = FeedUpkeep.marginNanos(config.writeTimeoutMillis());
+    long marginNanos = FeedUpkeep.marginNanos(config.timeouts().writeMillis());
     boolean hasTable =
         StorageEngine.hasTable(files, data.resolve("storage"), InternalTable.FEED.id());
     FeedState[] state = {FeedState.open(environment, data, hasTable, marginNanos)};
@@ -217,7 +217,7 @@ public final class Node {
         ReleaseVersion.OWN,
         List.of(),
         features,
-        config.nodeName());
+        config.joining().nodeName());
   }
 
   /**

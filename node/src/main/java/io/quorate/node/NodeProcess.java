@@ -153,7 +153,7 @@ public final class NodeProcess {
     log.info(
         "heap {} MiB, block cache {} MiB, {} shards; the machine has {} MiB and {} cores",
         machine.heapBytes() >> 20,
-        config.blockCacheBytes() >> 20,
+        config.storage().blockCacheBytes() >> 20,
         config.shards(),
         machine.memoryBytes() >> 20,
         machine.cores());

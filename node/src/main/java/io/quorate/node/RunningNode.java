@@ -122,7 +122,7 @@ public final class RunningNode {
   void start() {
     try {
       admin.listen(
-          new Endpoint(config.listenAddress(), config.adminPort()),
+          new Endpoint(config.addresses().listen(), config.addresses().adminPort()),
           config.security().tls().admin());
     } catch (IOException e) {
       life.fail(String.valueOf(e.getMessage()));
@@ -158,7 +158,7 @@ public final class RunningNode {
                 () -> node.ring().ordered().clusterId(),
                 node.hostId(),
                 environment.random().nextLong(),
-                new Endpoint(config.listenAddress(), config.internodePort()),
+                new Endpoint(config.addresses().listen(), config.addresses().internodePort()),
                 config.internode(),
                 config.security().tls().internode(),
                 rivals),
@@ -263,7 +263,7 @@ public final class RunningNode {
     }
     life.started();
     log.info("node {} serves clients at {}", hostId, node.self().nativeTransport());
-    if (parts.access().logins() == null && !AccessConfig.isLoopback(config.listenAddress())) {
+    if (parts.access().logins() == null && !AccessConfig.isLoopback(config.addresses().listen())) {
       log.warn("no login is needed: everyone who can reach this node may do everything");
     }
     services(NodeFeature::dataServices).forEach(NodeService::start);

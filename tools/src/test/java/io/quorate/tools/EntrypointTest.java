@@ -135,14 +135,16 @@ class EntrypointTest {
 
   @Test
   void theFirstSeedFormsTheCluster() throws Exception {
-    assertThat(start(OPEN, "CASSANDRA_SEEDS=\"other:7000,own\"").metadataVoters())
+    assertThat(start(OPEN, "CASSANDRA_SEEDS=\"other:7000,own\"").metadataRing().voters())
         .hasToString("[other:7000]");
-    assertThat(start(OPEN, "CASSANDRA_SEEDS=later").metadataVoters()).hasToString("[later:7000]");
-    assertThat(start(OPEN, "CASSANDRA_SEEDS=scaled").metadataVoters())
+    assertThat(start(OPEN, "CASSANDRA_SEEDS=later").metadataRing().voters())
+        .hasToString("[later:7000]");
+    assertThat(start(OPEN, "CASSANDRA_SEEDS=scaled").metadataRing().voters())
         .hasToString("[10.9.8.6:7000]");
     assertThat(
             start(OPEN, "CASSANDRA_SEEDS=own", "CASSANDRA_BROADCAST_ADDRESS=10.1.1.1")
-                .metadataVoters())
+                .metadataRing()
+                .voters())
         .hasToString("[10.1.1.1:7000]");
   }
 
@@ -156,7 +158,7 @@ class EntrypointTest {
     NodeConfig first =
         start(OPEN, "CASSANDRA_SEEDS=own, absent, unknown, port-closed, port-open, port-cut");
 
-    assertThat(first.metadataVoters()).containsExactly(first.internode());
+    assertThat(first.metadataRing().voters()).containsExactly(first.internode());
     assertThat(first.seeds())
         .extracting(Endpoint::host)
         .containsExactly("absent", "port-open", "port-cut", "10.9.8.7", "unknown", "port-closed");
@@ -192,9 +194,12 @@ class EntrypointTest {
 
   @Test
   void aPodOfTheSameNameInAnotherNamespaceIsAnotherNode() throws Exception {
-    assertThat(start(OPEN, "HOSTNAME=db-0", "CASSANDRA_SEEDS=db-0.db.east").metadataVoters())
+    assertThat(start(OPEN, "HOSTNAME=db-0", "CASSANDRA_SEEDS=db-0.db.east").metadataRing().voters())
         .hasToString("[10.9.8.7:7000]");
-    assertThat(start(OPEN, "HOSTNAME=db-0", "CASSANDRA_SEEDS=db-0.db.west.svc").metadataVoters())
+    assertThat(
+            start(OPEN, "HOSTNAME=db-0", "CASSANDRA_SEEDS=db-0.db.west.svc")
+                .metadataRing()
+                .voters())
         .hasToString("[db-0.db.west.svc:7000]");
   }
 
@@ -227,10 +232,10 @@ class EntrypointTest {
             "JVM_OPTS=-Dcassandra.initial_token=0 -Dcassandra.replace_address=10.0.0.1");
     assertThat(List.of(config.clusterName(), config.datacenter(), config.rack()))
         .containsExactly("Anna's shop #2", "east", "r2");
-    assertThat(config.numTokens()).isEqualTo(128);
+    assertThat(config.joining().numTokens()).isEqualTo(128);
     assertThat(config.internode()).hasToString("own:7000");
     assertThat(config.nativeTransport()).hasToString("127.0.0.1:9042");
-    assertThat(config.replaceNode()).isEqualTo("10.0.0.1");
+    assertThat(config.joining().replaceNode()).isEqualTo("10.0.0.1");
     assertThat(output)
         .contains("heap 1024M", "CASSANDRA_USER -Dcassandra.initial_token HEAP_NEWSIZE\n")
         .doesNotContain("hidden");

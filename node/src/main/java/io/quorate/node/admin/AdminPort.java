@@ -46,7 +46,8 @@ public final class AdminPort {
     this.environment = node.environment();
     AdminAccess access = new AdminAccess(parts.access().authenticator(), parts.access().audit());
     this.server =
-        new AdminServer(environment.shards().count(), node.config().adminHostNames(), access);
+        new AdminServer(
+            environment.shards().count(), node.config().addresses().adminHostNames(), access);
     new StatusApi(parts, problems, machine == null ? () -> 0 : machine::lostLogLines).addTo(server);
     server.post(
         "/v1/drain", (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));

@@ -155,7 +155,7 @@ final class OwnershipApi {
     String kind = String.valueOf(request.parameter("kind"));
     OwnershipPlan plan =
         switch (kind) {
-          case "join" -> OwnershipPlan.join(now, node.self(), node.config().numTokens());
+          case "join" -> OwnershipPlan.join(now, node.self(), node.config().joining().numTokens());
           case "decommission" ->
               OwnershipPlan.of(
                   now,
@@ -181,7 +181,7 @@ final class OwnershipApi {
     plan.preview(
         node.engine(),
         node.hostId(),
-        node.config().streamBytesPerSecond(),
+        node.config().repair().streamBytesPerSecond(),
         preview -> reply.accept(Reply.json(new Plan(kind, alive, preview))));
   }
 
@@ -215,7 +215,7 @@ final class OwnershipApi {
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException("'weight' is '" + weight + "'; a number is expected", e);
     }
-    return OwnershipPlan.moved(now, self, rack, wanted, node.config().numTokens());
+    return OwnershipPlan.moved(now, self, rack, wanted, node.config().joining().numTokens());
   }
 
   private void move(Request request, Consumer<Reply> reply) {
@@ -457,7 +457,7 @@ final class OwnershipApi {
   }
 
   private void change(MetadataChange change, Supplier<Record> done, Consumer<Reply> reply) {
-    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(node.config().metadataTimeoutMillis());
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(node.config().timeouts().metadataMillis());
     node.ring()
         .change(
             change,

@@ -58,7 +58,8 @@ final class SettingsApi {
       apply(request, key, text, reply);
       return;
     }
-    long ttlMillis = node.settings().after(key, text, request.isTrue("local")).autoSnapshotMillis();
+    long ttlMillis =
+        node.settings().after(key, text, request.isTrue("local")).storage().autoSnapshotMillis();
     Shard shard = node.environment().shards().currentOrFirst();
     node.engine()
         .autoSnapshots()
@@ -80,7 +81,7 @@ final class SettingsApi {
             .filter(each -> ttlMillis == 0 || each.createdMillis() <= limitMillis)
             .map(AutoSnapshots.Summary::name)
             .toList();
-    if (ttlMillis >= node.config().autoSnapshotMillis()) {
+    if (ttlMillis >= node.config().storage().autoSnapshotMillis()) {
       return null;
     } else if (lost.isEmpty()) {
       return node.config().isWitness()

@@ -94,7 +94,7 @@ final class SnapshotApi {
   }
 
   private List<AutoSnapshot> describeAll(List<AutoSnapshots.Summary> all) {
-    long lifetimeMillis = node.config().autoSnapshotMillis();
+    long lifetimeMillis = node.config().storage().autoSnapshotMillis();
     return all.stream()
         .map(one ->
             new AutoSnapshot(

@@ -226,7 +226,7 @@ public final class BackupControl {
           if (refusal == null && !isConfirmed) {
             refusal = lossOf(schedule.givenUp(state.schedule(), state.kept(), millis));
             if (refusal == null
-                && node.config().commitLogArchiveMillis() > 0
+                && node.config().commitLog().archiveMillis() > 0
                 && schedule.givesUpLogs(state, millis)) {
               refusal = WOULD_DELETE.formatted("archived logs, with their points in time");
             }

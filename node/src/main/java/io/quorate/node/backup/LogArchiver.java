@@ -185,7 +185,7 @@ public final class LogArchiver implements NodeService {
   private long intervalNanos() {
     return node.config().isWitness()
         ? 0
-        : TimeUnit.MILLISECONDS.toNanos(node.config().commitLogArchiveMillis());
+        : TimeUnit.MILLISECONDS.toNanos(node.config().commitLog().archiveMillis());
   }
 
   private void begin() {

@@ -76,7 +76,8 @@ public final class Canaries implements NodeFeature {
   /** Registers a message handler, so it must be created before the messaging starts. */
   public Canaries(NodeCore node, Coordinator coordinator) {
     this.node = node;
-    this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(node.config().canaryIntervalMillis());
+    this.intervalNanos =
+        TimeUnit.MILLISECONDS.toNanos(node.config().monitoring().canaryIntervalMillis());
     this.coordinator = coordinator;
     this.ownReader = new CanaryReader(node.clock(), coordinator);
     this.report = new CanaryReport(node.clock());

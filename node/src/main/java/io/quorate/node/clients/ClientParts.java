@@ -91,10 +91,10 @@ public record ClientParts(
 
   private static Timeouts timeouts(NodeConfig config) {
     return new Timeouts(
-        config.readTimeoutMillis(),
-        config.rangeTimeoutMillis(),
-        config.writeTimeoutMillis(),
+        config.timeouts().readMillis(),
+        config.timeouts().rangeMillis(),
+        config.timeouts().writeMillis(),
         Timeouts.DEFAULT.truncateMillis(),
-        config.metadataTimeoutMillis());
+        config.timeouts().metadataMillis());
   }
 }

@@ -53,7 +53,8 @@ public final class Clients {
     this.config = settings.current();
     this.ownAddress = ownAddress;
     this.requestMemory = requestMemory;
-    SlowQueryLog slowQueries = new SlowQueryLog(environment.shards(), config.slowQueryMillis());
+    SlowQueryLog slowQueries =
+        new SlowQueryLog(environment.shards(), config.monitoring().slowQueryMillis());
     this.cql =
         new CqlServer(
             environment,
@@ -65,7 +66,7 @@ public final class Clients {
             config.requestLimits(),
             new RequestTracer(tracing),
             slowQueries);
-    settings.follow(NodeConfig::slowQueryMillis, slowQueries::setThreshold);
+    settings.follow(changed -> changed.monitoring().slowQueryMillis(), slowQueries::setThreshold);
     settings.follow(NodeConfig::requestLimits, cql::limit);
     this.events = new AddressEvents(environment.shards().get(0), cql::broadcast);
   }
@@ -73,7 +74,7 @@ public final class Clients {
   /** Opens the port for clients, if it is closed. */
   public void listen() throws IOException {
     cql.listen(
-        new Endpoint(config.listenAddress(), config.nativeTransportPort()),
+        new Endpoint(config.addresses().listen(), config.addresses().nativeTransportPort()),
         config.security().tls().clients());
   }
 

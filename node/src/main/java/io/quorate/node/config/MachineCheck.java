@@ -98,7 +98,7 @@ public final class MachineCheck {
   public long neededMemoryBytes() {
     return machine.heapBytes()
         + processBytes()
-        + Math.min(config.blockCacheBytes(), Long.MAX_VALUE / 2);
+        + Math.min(config.storage().blockCacheBytes(), Long.MAX_VALUE / 2);
   }
 
   /** Checks that the machine has the {@link #neededMemoryBytes}. */
@@ -111,7 +111,7 @@ public final class MachineCheck {
             + " for a heap of "
             + mebibytes(machine.heapBytes())
             + ", a block cache of "
-            + mebibytes(config.blockCacheBytes())
+            + mebibytes(config.storage().blockCacheBytes())
             + " and "
             + mebibytes(processBytes())
             + " for the JVM and its buffers",
@@ -135,8 +135,8 @@ public final class MachineCheck {
   /** Checks that the settings leave a quarter of the heap for all other work. */
   public Optional<Problem> heapForBudgets() {
     double bytes =
-        0.02 * config.blockCacheBytes()
-            + config.memtableBytes()
+        0.02 * config.storage().blockCacheBytes()
+            + config.storage().memtableBytes()
             + config.requestLimits().memoryBytes()
             + (double) config.requestLimits().maxConnections() * RequestLimits.SMALL_BYTES;
     return problemIf(

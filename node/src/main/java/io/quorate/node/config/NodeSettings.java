@@ -141,7 +141,7 @@ public final class NodeSettings {
    * timeout. A refused write is planned again, and each of the two attempts can take the timeout.
    */
   public synchronized long writeEndNanos() {
-    long ofNewWrites = 2 * TimeUnit.MILLISECONDS.toNanos(current.writeTimeoutMillis());
+    long ofNewWrites = 2 * TimeUnit.MILLISECONDS.toNanos(current.timeouts().writeMillis());
     return Math.max(ofNewWrites, earlierWritesEndNanos - clock.nanos());
   }
 

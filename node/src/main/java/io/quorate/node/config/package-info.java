@@ -4,8 +4,9 @@
  * <ul>
  *   <li>{@link io.quorate.node.config.ConfigFile}: reads {@code quorate.yaml}. {@code ConfigValues}
  *       parses the value of each key.
- *   <li>{@link io.quorate.node.config.NodeConfig}: the result. Its parts are {@code RequestLimits},
- *       and {@code SecurityConfig} with {@code AccessConfig} and {@code TlsConfig}.
+ *   <li>{@link io.quorate.node.config.NodeConfig}: the result, in groups. Its larger parts are
+ *       {@code RequestLimits}, and {@code SecurityConfig} with {@code AccessConfig} and {@code
+ *       TlsConfig}.
  *   <li>{@link io.quorate.node.config.NodeSettings}: the configuration of a running node, with the
  *       changes at run time. {@code ConfigSource} parses the file again for each change.
  *   <li>{@code VoterPolicy}, {@code OwnershipPolicy}, {@code AuditSettings}: the settings of these

@@ -37,7 +37,7 @@ final class KnownAddresses implements Predicate<NodeAddress> {
 
   KnownAddresses(NodeConfig config) {
     Set<Endpoint> all = new TreeSet<>(config.seeds());
-    all.addAll(config.metadataVoters());
+    all.addAll(config.metadataRing().voters());
     all.add(config.internode());
     configured = Set.copyOf(all);
   }

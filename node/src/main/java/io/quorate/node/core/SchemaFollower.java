@@ -138,7 +138,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   private boolean hasJustLostColumn(@Nullable TableMetadata table) {
     long sinceMicros =
         clock.wallMicros()
-            - TimeUnit.MILLISECONDS.toMicros(settings.current().autoSnapshotMillis());
+            - TimeUnit.MILLISECONDS.toMicros(settings.current().storage().autoSnapshotMillis());
     return table != null
         && table.dropped().stream().anyMatch(drop -> drop.droppedAtMicros() > sinceMicros);
   }
@@ -148,7 +148,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
     NodeConfig config = settings.current();
     AutoSnapshots.Request request =
         removal.snapshot(hostId, config.clusterName(), clock.wallMicros() / 1_000, isReplayed);
-    return request == null || (config.autoSnapshotMillis() == 0 && !isReplayed)
+    return request == null || (config.storage().autoSnapshotMillis() == 0 && !isReplayed)
         ? Procedure.NOTHING
         : Procedure.steps().await(done -> engine.autoSnapshots().create(request, done));
   }
@@ -204,7 +204,8 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   public void recovered() {
     hasRecovered = true;
     engine.autoSnapshots().exempt(restoredSnapshot);
-    settings.follow(NodeConfig::autoSnapshotMillis, engine.autoSnapshots()::expireAfter);
+    settings.follow(
+        changed -> changed.storage().autoSnapshotMillis(), engine.autoSnapshots()::expireAfter);
     for (KeyspaceMetadata keyspace : known.keyspaces()) {
       for (TableMetadata table : keyspace.tables().values()) {
         UUID id = table.id();

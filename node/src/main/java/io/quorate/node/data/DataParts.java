@@ -96,7 +96,7 @@ public record DataParts(
             hints,
             node.membership()::isAlive,
             memory.open());
-    long writeNanos = TimeUnit.MILLISECONDS.toNanos(node.config().writeTimeoutMillis());
+    long writeNanos = TimeUnit.MILLISECONDS.toNanos(node.config().timeouts().writeMillis());
     BatchLog batches = new BatchLog(environment, replicas, onlyCopies, writeNanos);
     SerialService serial =
         new SerialService(environment, clock, replicas, batches, barrier, requests);
@@ -110,7 +110,7 @@ public record DataParts(
             requests,
             barrier,
             entries,
-            () -> FeedUpkeep.marginNanos(node.config().writeTimeoutMillis()));
+            () -> FeedUpkeep.marginNanos(node.config().timeouts().writeMillis()));
     RingCoordinator coordinator =
         new RingCoordinator(
             environment.shards(), clock, replicas, batches, serial, transactions, counters, feeds);
@@ -176,13 +176,14 @@ public record DataParts(
             files.withClock(node.checkedClock()),
             files.parallelism().shard(-1),
             node.config().dataDirectory().resolve("hints"),
-            HintConfig.DEFAULT.withMaxBytes(node.config().hintBytes()),
+            HintConfig.DEFAULT.withMaxBytes(node.config().hints().maxBytes()),
             delivery,
             target -> lacking.add(target, node.metadata().epoch()));
     HintDelivery.registerHandler(node.internode(), hints::takeOver);
     node.settings()
         .follow(
-            now -> now, now -> hints.configure(now.hintWindowMillis(), now.hintBytesPerSecond()));
+            now -> now,
+            now -> hints.configure(now.hints().windowMillis(), now.hints().bytesPerSecond()));
     return hints;
   }
 }

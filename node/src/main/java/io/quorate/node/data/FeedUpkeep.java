@@ -86,7 +86,7 @@ public final class FeedUpkeep implements NodeService {
   }
 
   private long marginNanos() {
-    return marginNanos(node.config().writeTimeoutMillis());
+    return marginNanos(node.config().timeouts().writeMillis());
   }
 
   @Override
@@ -164,7 +164,9 @@ public final class FeedUpkeep implements NodeService {
   private long expiredBelow(FeedState state, long now) {
     // A first page reaches back by the margin, which a long write timeout makes large.
     long retention =
-        Math.max(TimeUnit.MILLISECONDS.toNanos(node.config().feedRetentionMillis()), marginNanos());
+        Math.max(
+            TimeUnit.MILLISECONDS.toNanos(node.config().storage().feedRetentionMillis()),
+            marginNanos());
     long window = Math.min(WINDOW_NANOS, retention / 2);
     long stamp = Math.floorDiv(now - retention, window) * window;
     return stamp > state.first() ? stamp : 0;

@@ -52,7 +52,7 @@ public record MetadataParts(
   }
 
   private static void createRaft(NodeCore node, Environment files, RingEvents events) {
-    int snapshotEntries = node.config().metadataSnapshotEntries();
+    int snapshotEntries = node.config().metadataRing().snapshotEntries();
     // The address may be the name of another voter. The log has the name of this node.
     RaftConfig raftConfig =
         RaftConfig.of(new PeerId(node.hostId().toString()), firstVoters(node))
@@ -105,10 +105,10 @@ public record MetadataParts(
    */
   private static List<PeerId> firstVoters(NodeCore node) {
     List<PeerId> voters =
-        node.config().metadataVoters().stream().map(RaftNames::ofAddress).toList();
+        node.config().metadataRing().voters().stream().map(RaftNames::ofAddress).toList();
     List<PeerId> others =
         voters.stream().filter(voter -> !voter.equals(RaftMetadataRing.peer(node.self()))).toList();
-    return node.config().replaceNode() == null || others.isEmpty() ? voters : others;
+    return node.config().joining().replaceNode() == null || others.isEmpty() ? voters : others;
   }
 
   private static void send(NodeCore node, PeerId to, byte[] message) {

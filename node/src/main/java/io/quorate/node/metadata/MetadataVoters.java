@@ -72,7 +72,7 @@ public final class MetadataVoters implements NodeService {
   MetadataVoters(NodeCore core) {
     this.core = core;
     this.raft = core.ring().raft();
-    this.policy = core.config().voterPolicy();
+    this.policy = core.config().metadataRing().voterPolicy();
     this.changes = core.worker();
   }
 

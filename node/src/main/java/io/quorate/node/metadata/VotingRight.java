@@ -61,7 +61,7 @@ public final class VotingRight {
     this.core = core;
     this.settling = core.worker();
     this.self = core.self();
-    this.isReplacement = core.config().replaceNode() != null;
+    this.isReplacement = core.config().joining().replaceNode() != null;
     this.firstVoters = firstVoters;
     this.record = record;
     this.ring = core.ring();

@@ -99,12 +99,12 @@ public final class Checklist {
         limits.poolThreads(),
         machine.heapBytes(),
         Machine.leastHeapBytes(config.shards()),
-        config.memtableBytes(),
+        config.storage().memtableBytes(),
         config.requestLimits().memoryBytes(),
-        config.blockCacheBytes(),
+        config.storage().blockCacheBytes(),
         check.neededMemoryBytes(),
-        config.commitLogBytes(),
-        config.hintBytes(),
+        config.commitLog().totalBytes(),
+        config.hints().maxBytes(),
         config.requestLimits().maxConnections(),
         check.neededFiles(peers, sstables));
   }
@@ -145,7 +145,7 @@ public final class Checklist {
 
   private void checkStorage(NodeConfig config, long tableBytes, long diskBytes) {
     addIf(
-        config.commitLogSync() == SyncMode.PERIODIC,
+        config.commitLog().sync() == SyncMode.PERIODIC,
         "commitlog-sync",
         "writes are acknowledged before they are on disk, so a power loss can take them",
         "Set 'commitlog_sync: group', and restart the node.");

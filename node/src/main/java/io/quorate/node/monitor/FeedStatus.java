@@ -51,7 +51,7 @@ public record FeedStatus(NodeCore node, FeedConsumers consumers) implements Mult
               table.name(),
               ofTable.size(),
               TimeUnit.NANOSECONDS.toSeconds(lagNanos),
-              node.config().feedRetentionMillis() / 1_000));
+              node.config().storage().feedRetentionMillis() / 1_000));
     }
     return furthestBehind(lags.stream());
   }

@@ -93,7 +93,7 @@ public final class Joining {
     this.core = core;
     this.ring = core.ring();
     this.self = core.self();
-    this.replacedNode = core.config().replaceNode();
+    this.replacedNode = core.config().joining().replaceNode();
     this.listener = listener;
     this.begunNanos = core.clock().nanos();
     this.backoff = Backoff.afterRefusal(core.environment().random());
@@ -248,7 +248,7 @@ public final class Joining {
     if (isBegun) {
       refuse(
           "joining was cancelled; restart this node to join again"
-              + (core.config().replaceNode() == null
+              + (core.config().joining().replaceNode() == null
                   ? ""
                   : ". If the node in replace_node has been removed, delete that key first"));
       return;
@@ -327,7 +327,7 @@ public final class Joining {
         metadata.nodesAfter(), // includes nodes that are joining
         self.datacenter(),
         self.rack(),
-        core.config().numTokens(),
+        core.config().joining().numTokens(),
         self.datacenter().hashCode() & 0xFFFF,
         metadata.allocationGoal(self.datacenter()));
   }
@@ -364,7 +364,7 @@ public final class Joining {
   }
 
   private boolean acceptsLoss() {
-    return replacedNode != null && core.config().replaceAcceptsDataLoss();
+    return replacedNode != null && core.config().joining().replaceAcceptsDataLoss();
   }
 
   private void change(MetadataChange change) {

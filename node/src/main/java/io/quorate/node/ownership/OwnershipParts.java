@@ -4,7 +4,6 @@ import io.quorate.coordinator.stream.FileService;
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Throttle;
-import io.quorate.node.config.NodeConfig;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
@@ -32,8 +31,8 @@ public record OwnershipParts(
       OutdatedRows outdatedRows,
       Transitions.Owner owner) {
     Environment environment = node.environment();
-    Throttle throttle = new Throttle(node.clock(), node.config().streamBytesPerSecond());
-    node.settings().follow(NodeConfig::streamBytesPerSecond, throttle::limitTo);
+    Throttle throttle = new Throttle(node.clock(), node.config().repair().streamBytesPerSecond());
+    node.settings().follow(changed -> changed.repair().streamBytesPerSecond(), throttle::limitTo);
     RangeFetch.Services fetches =
         new RangeFetch.Services(
             node.checkedClock(),

@@ -87,7 +87,7 @@ public final class RivalProcesses implements Messaging.Refusals {
               node.membership().members().stream()
                   .anyMatch(each -> each.endpoint().equals(peer) && node.isAlive(each.hostId()));
           boolean isFirstNode =
-              node.config().metadataVoters().equals(List.of(node.self().internode()));
+              node.config().metadataRing().voters().equals(List.of(node.self().internode()));
           if (!isMet && (isFirstNode || node.metadata().clusterId() != null)) {
             node.membership().greet(peer);
           }

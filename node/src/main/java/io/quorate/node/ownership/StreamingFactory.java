@@ -153,7 +153,7 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
       KeyspaceMetadata keyspace = found == null ? null : node.metadata().keyspace(found.keyspace());
       return keyspace != null
           && keyspace.durableWrites()
-          && keyspace.commitLogSync().or(node.config().commitLogSync()) != SyncMode.PERIODIC;
+          && keyspace.commitLogSync().or(node.config().commitLog().sync()) != SyncMode.PERIODIC;
     }
 
     @Override

@@ -430,7 +430,7 @@ public final class RoundMember implements NodeService {
 
   private long hintGraceSeconds(ClusterMetadata metadata) {
     return metadata.features().contains(Feature.HINT_GRACE)
-        ? TimeUnit.MILLISECONDS.toSeconds(node.config().hintGraceMillis())
+        ? TimeUnit.MILLISECONDS.toSeconds(node.config().hints().graceMillis())
         : 0;
   }
 

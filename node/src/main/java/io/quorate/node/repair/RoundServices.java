@@ -18,7 +18,7 @@ record RoundServices(NodeCore node, DataParts data) {
 
   /** Returns the regular pause between two rounds. */
   long intervalNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(node.config().repairIntervalMillis());
+    return TimeUnit.MILLISECONDS.toNanos(node.config().repair().intervalMillis());
   }
 
   /** Returns the time after which a round continues without a node. */

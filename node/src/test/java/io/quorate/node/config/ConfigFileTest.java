@@ -150,57 +150,63 @@ class ConfigFileTest {
         new NodeConfig(
             "quorate",
             Path.of("/etc/quorate/data"),
-            "127.0.0.1",
-            "127.0.0.1",
-            7000,
-            "127.0.0.1",
-            9042,
-            7000,
-            9042,
-            7080,
             "datacenter1",
             "rack1",
+            /* isWitness= */ false,
+            /* shards= */ 2,
             List.of(self),
-            List.of(self),
-            VoterPolicy.DEFAULT,
-            10_000,
-            false,
-            16,
-            2,
-            SyncMode.GROUP,
-            1_000,
-            32 << 20,
-            512L << 20,
-            0,
-            128L << 20,
-            3_600_000,
-            512L << 20,
-            RowSizes.DEFAULT,
-            TransferSizes.DEFAULT,
+            new NodeConfig.Addresses(
+                "127.0.0.1",
+                /* internodePort= */ 7000,
+                /* nativeTransportPort= */ 9042,
+                /* adminPort= */ 7080,
+                "127.0.0.1",
+                /* broadcastPort= */ 7000,
+                "127.0.0.1",
+                /* broadcastRpcPort= */ 9042,
+                Set.of("localhost", "127.0.0.1")),
+            new NodeConfig.MetadataRing(
+                List.of(self), VoterPolicy.DEFAULT, /* snapshotEntries= */ 10_000),
+            new NodeConfig.Joining(
+                /* numTokens= */ 16,
+                /* nodeName= */ "",
+                /* replaceNode= */ null,
+                /* replaceAcceptsDataLoss= */ false),
+            OwnershipPolicy.DEFAULT,
+            new NodeConfig.CommitLog(
+                SyncMode.GROUP,
+                /* syncPeriodMillis= */ 1_000,
+                /* segmentBytes= */ 32 << 20,
+                /* totalBytes= */ 512L << 20,
+                /* archiveMillis= */ 0),
+            new NodeConfig.Storage(
+                /* memtableBytes= */ 128L << 20,
+                /* memtableMaxAgeMillis= */ 3_600_000,
+                /* blockCacheBytes= */ 512L << 20,
+                RowSizes.DEFAULT,
+                /* feedRetentionMillis= */ 86_400_000,
+                /* autoSnapshotMillis= */ 86_400_000),
             new CompactionOptions(2, 0, 0.8, CompactionOptions.DEFAULT.stepEntries()),
             new RequestLimits(
                 (512L << 20) / 6, 16 << 20, 16 << 20, 4_096, 60_000, Guardrails.DEFAULT),
-            5_000,
-            10_000,
-            2_000,
-            10_000,
-            500,
-            10_000,
-            10_800_000,
-            259_200_000,
-            3_600_000,
-            86_400_000,
-            86_400_000,
-            0,
+            new NodeConfig.RequestTimeouts(
+                /* readMillis= */ 5_000,
+                /* rangeMillis= */ 10_000,
+                /* writeMillis= */ 2_000,
+                /* metadataMillis= */ 10_000),
+            new NodeConfig.Hints(
+                /* windowMillis= */ 10_800_000,
+                /* graceMillis= */ 259_200_000,
+                /* bytesPerSecond= */ 0,
+                /* maxBytes= */ 8L << 30),
+            new NodeConfig.Repair(
+                /* intervalMillis= */ 3_600_000,
+                /* streamBytesPerSecond= */ 0,
+                TransferSizes.DEFAULT),
             new BackupConfig(Path.of("/etc/quorate/backups"), null, 0),
-            Set.of("localhost", "127.0.0.1"),
-            null,
-            false,
-            "",
-            OwnershipPolicy.DEFAULT,
             SecurityConfig.OPEN,
-            0,
-            8L << 30,
+            new NodeConfig.Monitoring(
+                /* slowQueryMillis= */ 500, /* canaryIntervalMillis= */ 10_000),
             Diagnostics.NONE,
             ConfigSource.NONE);
     assertThatValues(parse("")).isEqualTo(expected);
@@ -218,33 +224,41 @@ class ConfigFileTest {
             new NodeConfig(
                 "orders",
                 Path.of("/etc/quorate/store"),
-                "0.0.0.0",
-                "10.0.0.7",
-                17001,
-                "node7.example.org",
-                19043,
-                7001,
-                9043,
-                7081,
                 "vienna",
                 "r2",
+                /* isWitness= */ false,
+                /* shards= */ 3,
                 List.of(new Endpoint("10.0.0.7", 7001), new Endpoint("10.0.0.8", 7005)),
-                List.of(new Endpoint("10.0.0.8", 7005), new Endpoint("10.0.0.9", 7001)),
-                new VoterPolicy(5, 1_500),
-                77,
-                false,
-                8,
-                3,
-                SyncMode.BATCH,
-                50,
-                8 << 20,
-                64L << 20,
-                5_000,
-                2L << 20,
-                60_000,
-                4L << 20,
-                RowSizes.DEFAULT,
-                TransferSizes.DEFAULT,
+                new NodeConfig.Addresses(
+                    "0.0.0.0",
+                    /* internodePort= */ 7001,
+                    /* nativeTransportPort= */ 9043,
+                    /* adminPort= */ 7081,
+                    "10.0.0.7",
+                    /* broadcastPort= */ 17001,
+                    "node7.example.org",
+                    /* broadcastRpcPort= */ 19043,
+                    Set.of("localhost", "0.0.0.0", "10.0.0.7", "node7", "db.example.org")),
+                new NodeConfig.MetadataRing(
+                    List.of(new Endpoint("10.0.0.8", 7005), new Endpoint("10.0.0.9", 7001)),
+                    new VoterPolicy(5, 1_500),
+                    /* snapshotEntries= */ 77),
+                new NodeConfig.Joining(
+                    /* numTokens= */ 8, "db-7", "10.0.0.5", /* replaceAcceptsDataLoss= */ true),
+                new OwnershipPolicy(5_000, 3_600_000),
+                new NodeConfig.CommitLog(
+                    SyncMode.BATCH,
+                    /* syncPeriodMillis= */ 50,
+                    /* segmentBytes= */ 8 << 20,
+                    /* totalBytes= */ 64L << 20,
+                    /* archiveMillis= */ 5_000),
+                new NodeConfig.Storage(
+                    /* memtableBytes= */ 2L << 20,
+                    /* memtableMaxAgeMillis= */ 60_000,
+                    /* blockCacheBytes= */ 4L << 20,
+                    RowSizes.DEFAULT,
+                    /* feedRetentionMillis= */ 600_000,
+                    /* autoSnapshotMillis= */ 7_000),
                 new CompactionOptions(3, 7L << 20, 0.25, CompactionOptions.DEFAULT.stepEntries())
                     .withAutomatic(false),
                 new RequestLimits(
@@ -264,18 +278,20 @@ class ConfigFileTest {
                             new Guardrails.Threshold(1_000, 2_000),
                             new Guardrails.Threshold(3_000, 86_400_000)),
                         new LargeData.Thresholds(2 << 10, 29, 0, 3L << 30, 30))),
-                11,
-                12,
-                13,
-                14,
-                2_000,
-                250,
-                0,
-                5_000,
-                300_000,
-                600_000,
-                7_000,
-                9L << 20,
+                new NodeConfig.RequestTimeouts(
+                    /* readMillis= */ 11,
+                    /* rangeMillis= */ 12,
+                    /* writeMillis= */ 13,
+                    /* metadataMillis= */ 14),
+                new NodeConfig.Hints(
+                    /* windowMillis= */ 0,
+                    /* graceMillis= */ 5_000,
+                    /* bytesPerSecond= */ 5L << 20,
+                    /* maxBytes= */ 3L << 20),
+                new NodeConfig.Repair(
+                    /* intervalMillis= */ 300_000,
+                    /* streamBytesPerSecond= */ 9L << 20,
+                    TransferSizes.DEFAULT),
                 new BackupConfig(
                     Path.of("/backup"),
                     new Bucket(
@@ -285,11 +301,6 @@ class ConfigFileTest {
                         "eu-west-1",
                         Path.of("/etc/quorate/s3-keys")),
                     5L << 20),
-                Set.of("localhost", "0.0.0.0", "10.0.0.7", "node7", "db.example.org"),
-                "10.0.0.5",
-                true,
-                "db-7",
-                new OwnershipPolicy(5_000, 3_600_000),
                 new SecurityConfig(
                     new AccessConfig(
                         true,
@@ -312,8 +323,8 @@ class ConfigFileTest {
                         TlsMode.OFF,
                         TlsMode.OPTIONAL),
                     new KeySource.InFile(Path.of("/run/keys"))),
-                5L << 20,
-                3L << 20,
+                new NodeConfig.Monitoring(
+                    /* slowQueryMillis= */ 2_000, /* canaryIntervalMillis= */ 250),
                 new Diagnostics(
                     0.5, new TreeMap<>(Map.of("io.quorate.raft", "DEBUG", "ROOT", "WARN"))),
                 ConfigSource.NONE));
@@ -332,7 +343,7 @@ class ConfigFileTest {
     NodeConfig config =
         parse(
             "seeds: [10.0.0.1, 10.0.0.2, 10.0.0.3]\nlisten_address: 10.0.0.2\ninternode_tls: off");
-    assertThat(config.metadataVoters()).isEqualTo(config.seeds()).hasSize(3);
+    assertThat(config.metadataRing().voters()).isEqualTo(config.seeds()).hasSize(3);
     assertThat(config.internode()).isEqualTo(config.seeds().get(1));
   }
 
@@ -371,7 +382,7 @@ class ConfigFileTest {
   void aNodeWithoutSeedsIsAlone() {
     NodeConfig config = parse("seeds: none");
     assertThat(config.isAlone()).isTrue();
-    assertThat(config.metadataVoters()).containsExactly(config.internode());
+    assertThat(config.metadataRing().voters()).containsExactly(config.internode());
     assertThat(parse("").isAlone()).as("others may join it").isFalse();
     assertRefused(
         "seeds: none\nreplace_node: 10.0.0.5",

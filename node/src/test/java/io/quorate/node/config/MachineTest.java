@@ -42,10 +42,10 @@ class MachineTest {
     Machine machine = new Machine(heap << 20, memory << 30, cores).withDisk(disk << 30);
     NodeConfig config = parse("", machine);
     assertThat(config.shards()).isEqualTo(cores);
-    assertThat(config.memtableBytes()).isEqualTo(memtables << 20);
-    assertThat(config.blockCacheBytes()).isEqualTo(cache << 20);
-    assertThat(config.commitLogBytes()).isEqualTo(log << 20);
-    assertThat(config.hintBytes()).isEqualTo(hints << 30);
+    assertThat(config.storage().memtableBytes()).isEqualTo(memtables << 20);
+    assertThat(config.storage().blockCacheBytes()).isEqualTo(cache << 20);
+    assertThat(config.commitLog().totalBytes()).isEqualTo(log << 20);
+    assertThat(config.hints().maxBytes()).isEqualTo(hints << 30);
     assertThat(config.requestLimits().maxConnections()).isEqualTo(clients);
     assertThat(config.compaction().threads()).isEqualTo(compactors);
     assertThat(new ProcessLimits(heap << 20, cores, cores).poolThreads()).isEqualTo(pool);
@@ -59,7 +59,8 @@ class MachineTest {
     NodeConfig config = parse("", huge);
     assertThat(config.shards()).isEqualTo(256);
     assertThat(config.compaction().threads()).isEqualTo(256);
-    assertThat(config.commitLogBytes()).isEqualTo(16L << 30);
-    assertThat(parse("memtable_bytes: " + (1 << 30), huge).commitLogBytes()).isEqualTo(2L << 30);
+    assertThat(config.commitLog().totalBytes()).isEqualTo(16L << 30);
+    assertThat(parse("memtable_bytes: " + (1 << 30), huge).commitLog().totalBytes())
+        .isEqualTo(2L << 30);
   }
 }

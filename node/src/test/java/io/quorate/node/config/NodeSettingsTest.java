@@ -64,7 +64,7 @@ class NodeSettingsTest {
   @Test
   void theNewestCommandCounts() {
     List<Long> followed = new ArrayList<>();
-    settings.follow(config -> config.streamBytesPerSecond() >> 20, followed::add);
+    settings.follow(config -> config.repair().streamBytesPerSecond() >> 20, followed::add);
     assertThat(shown("compaction_throughput")).isEqualTo("0 default");
     assertThat(shown("stream_throughput")).isEqualTo("10 file");
     setForCluster("stream_throughput", "20");
@@ -169,7 +169,7 @@ class NodeSettingsTest {
     setForCluster("hint_throughput", "5");
     assertThat(settings.current().shards()).isEqualTo(2);
     assertThat(shown("stream_throughput")).isEqualTo("10 file");
-    assertThat(settings.current().hintBytesPerSecond()).isEqualTo(5 << 20);
+    assertThat(settings.current().hints().bytesPerSecond()).isEqualTo(5 << 20);
   }
 
   /** Otherwise a node could close a repair round while an earlier write is still in progress. */

@@ -64,7 +64,7 @@ record ClusterSecrets(Path directory) {
       }
       for (NodeDirectory node : nodes) {
         PrivateFiles.close(directory.resolve(node.name())); // an older version has left it open
-        List<String> hosts = List.of(node.config().listenAddress(), "localhost");
+        List<String> hosts = List.of(node.config().addresses().listen(), "localhost");
         authority.node(hosts, VALIDITY).write(directory.resolve(node.name()), "node");
       }
     } catch (IOException e) {

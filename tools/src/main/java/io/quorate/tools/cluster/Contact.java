@@ -85,13 +85,17 @@ public record Contact(String host, int nativePort, int adminPort) {
     return nodes.stream()
         .filter(_ -> nodes.stream().anyMatch(NodeDirectory::isMember))
         .map(NodeDirectory::config)
-        .filter(node -> name.equals(node.internode().brief()) || name.equals(node.listenAddress()))
+        .filter(
+            node -> name.equals(node.internode().brief()) || name.equals(node.addresses().listen()))
         .findFirst()
         .map(Contact::ofNode);
   }
 
   private static Contact ofNode(NodeConfig config) {
-    return new Contact(config.listenAddress(), config.nativeTransportPort(), config.adminPort());
+    return new Contact(
+        config.addresses().listen(),
+        config.addresses().nativeTransportPort(),
+        config.addresses().adminPort());
   }
 
   /**

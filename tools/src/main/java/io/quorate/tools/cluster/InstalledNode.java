@@ -102,19 +102,22 @@ public record InstalledNode(NodeConfig config) {
   }
 
   public Contact contact() {
-    String listen = config.listenAddress();
+    String listen = config.addresses().listen();
     boolean isAny = listen.equals("0.0.0.0") || listen.equals("::");
     return new Contact(
-        isAny ? config.broadcastAddress() : listen,
-        config.nativeTransportPort(),
-        config.adminPort());
+        isAny ? config.addresses().broadcast() : listen,
+        config.addresses().nativeTransportPort(),
+        config.addresses().adminPort());
   }
 
   /** The broadcast address may lead through the host, so only a certificate is a reason for it. */
   public Contact contactInContainer() {
     return requiresTls()
         ? contact()
-        : new Contact(NodeAddresses.LOOPBACK, config.nativeTransportPort(), config.adminPort());
+        : new Contact(
+            NodeAddresses.LOOPBACK,
+            config.addresses().nativeTransportPort(),
+            config.addresses().adminPort());
   }
 
   private boolean requiresTls() {
@@ -150,14 +153,14 @@ public record InstalledNode(NodeConfig config) {
    * TLS, because its address may have passed to somebody else.
    */
   public LocalLogin loginAt(String host, int port) {
-    boolean isAdmin = port == config.adminPort();
+    boolean isAdmin = port == config.addresses().adminPort();
     TlsConfig tls = config.security().tls();
     boolean hasTls = (isAdmin ? tls.admin() : tls.clients()) != TlsMode.OFF;
     boolean isKnown =
         Contact.isSameHost(host, contact().host())
             || (hasTls
                 && config.seeds().stream().anyMatch(seed -> Contact.isSameHost(host, seed.host())));
-    if (!isKnown || !(isAdmin || port == config.nativeTransportPort())) {
+    if (!isKnown || !(isAdmin || port == config.addresses().nativeTransportPort())) {
       return LocalLogin.NONE;
     }
     AccessConfig access = config.security().access();

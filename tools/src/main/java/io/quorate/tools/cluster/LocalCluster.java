@@ -165,7 +165,7 @@ public final class LocalCluster {
             node(number),
             first == null
                 ? layout.yaml(number)
-                : layout.yaml(number, texts(first.seeds()), texts(first.metadataVoters())));
+                : layout.yaml(number, texts(first.seeds()), texts(first.metadataRing().voters())));
       }
     }
     missing.forEach((node, yaml) -> requireFreePorts(node, node.parse(yaml)));
@@ -444,7 +444,10 @@ public final class LocalCluster {
         throw new CommandFailed(
             "%s serves no clients; open its port: %s nodetool -h %s -p %s enablebinary"
                 .formatted(
-                    node.name(), Launcher.command(), config.listenAddress(), config.adminPort()));
+                    node.name(),
+                    Launcher.command(),
+                    config.addresses().listen(),
+                    config.addresses().adminPort()));
       }
     }
   }

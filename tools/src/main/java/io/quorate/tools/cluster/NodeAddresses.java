@@ -42,13 +42,15 @@ record NodeAddresses(
   /** Returns those of an existing cluster. */
   static NodeAddresses of(List<NodeDirectory> nodes) {
     NodeConfig config = nodes.getFirst().config();
-    String first = config.listenAddress();
+    String first = config.addresses().listen();
     return new NodeAddresses(
         first,
-        config.nativeTransportPort(),
-        config.adminPort(),
+        config.addresses().nativeTransportPort(),
+        config.addresses().adminPort(),
         config.internode().port(),
-        nodes.size() > 1 ? nodes.get(1).config().listenAddress().equals(first) : isAlone(first));
+        nodes.size() > 1
+            ? nodes.get(1).config().addresses().listen().equals(first)
+            : isAlone(first));
   }
 
   /** Returns whether this machine has an address, but not the next one. */
@@ -161,8 +163,8 @@ record NodeAddresses(
 
   int slotOf(NodeConfig node) {
     return isShared
-        ? node.nativeTransportPort() - nativePort + 1
-        : lastOctet(node.listenAddress()) - lastOctet(first) + 1;
+        ? node.addresses().nativeTransportPort() - nativePort + 1
+        : lastOctet(node.addresses().listen()) - lastOctet(first) + 1;
   }
 
   String address(int slot) {

@@ -135,7 +135,8 @@ public final class NodeDirectory {
   /** Returns the address of the node's port for clients. */
   public InetSocketAddress cqlAddress() {
     NodeConfig config = config();
-    return new InetSocketAddress(config.listenAddress(), config.nativeTransportPort());
+    return new InetSocketAddress(
+        config.addresses().listen(), config.addresses().nativeTransportPort());
   }
 
   /** Parses the text of a configuration for this node. */
@@ -198,25 +199,28 @@ public final class NodeDirectory {
   public AdminClient admin(Duration answerLimit) {
     NodeConfig config = config();
     return new AdminClient(
-        config.listenAddress(),
-        config.adminPort(),
+        config.addresses().listen(),
+        config.addresses().adminPort(),
         Math.toIntExact(answerLimit.toMillis()),
-        loginAt(config.listenAddress(), config.adminPort()).credentials());
+        loginAt(config.addresses().listen(), config.addresses().adminPort()).credentials());
   }
 
   /** Asks whether the node serves clients. That needs neither a login nor TLS. */
   AdminClient.Answer readiness() {
     NodeConfig config = config();
-    return new AdminClient(config.listenAddress(), config.adminPort(), (int) ADMIN_LIMIT.toMillis())
+    return new AdminClient(
+            config.addresses().listen(),
+            config.addresses().adminPort(),
+            (int) ADMIN_LIMIT.toMillis())
         .ask("GET", "/health/ready", Map.of("for", "clients"));
   }
 
   /** Returns the files that the configuration names for a port; none if it is not this node's. */
   public LocalLogin loginAt(String host, int port) {
     NodeConfig config = config();
-    boolean isAdmin = port == config.adminPort();
-    if (!Contact.isSameHost(host, config.listenAddress())
-        || !(isAdmin || port == config.nativeTransportPort())) {
+    boolean isAdmin = port == config.addresses().adminPort();
+    if (!Contact.isSameHost(host, config.addresses().listen())
+        || !(isAdmin || port == config.addresses().nativeTransportPort())) {
       return LocalLogin.NONE;
     }
     AccessConfig access = config.security().access();

@@ -27,16 +27,19 @@ final class Ports {
 
   /** Describes the conflict when a port of a node is in use; null when all are free. */
   static @Nullable String conflict(NodeConfig config) {
-    String host = config.listenAddress();
+    String host = config.addresses().listen();
     List<Integer> ports =
-        List.of(config.adminPort(), config.nativeTransportPort(), config.internodePort());
+        List.of(
+            config.addresses().adminPort(),
+            config.addresses().nativeTransportPort(),
+            config.addresses().internodePort());
     long deadline = System.nanoTime() + WAIT_NANOS;
     while (true) {
       String refusal = refusal(host, ports);
       if (refusal == null) {
         return null;
       }
-      String cluster = clusterAt(host, config.adminPort());
+      String cluster = clusterAt(host, config.addresses().adminPort());
       if (cluster != null) {
         return cluster;
       }

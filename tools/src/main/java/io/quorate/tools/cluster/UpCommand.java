@@ -283,9 +283,9 @@ public final class UpCommand implements Callable<Integer> {
           node.name(),
           config.nativeTransport(),
           (config.security().tls().admin() == TlsMode.REQUIRED ? "https://" : "http://")
-              + config.listenAddress()
+              + config.addresses().listen()
               + ":"
-              + config.adminPort(),
+              + config.addresses().adminPort(),
           node.hasLeft()
               ? "has left"
               : node.process().map(process -> Long.toString(process.pid())).orElse("down"));

@@ -298,7 +298,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
 
   private static Session connect(NodeDirectory node) {
     NodeConfig config = node.config();
-    return node.loginAt(config.listenAddress(), config.nativeTransportPort())
+    return node.loginAt(config.addresses().listen(), config.addresses().nativeTransportPort())
         .credentials()
         .session()
         .contactPoint(node.cqlAddress())

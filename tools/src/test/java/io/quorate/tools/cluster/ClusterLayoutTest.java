@@ -25,11 +25,11 @@ class ClusterLayoutTest {
   @Test
   void theServerAcceptsTheWrittenConfiguration() {
     NodeConfig third = config(layout(List.of(3), Map.of()), 3);
-    assertThat(third.listenAddress()).isEqualTo("127.0.0.3");
-    assertThat(third.nativeTransportPort()).isEqualTo(9042);
+    assertThat(third.addresses().listen()).isEqualTo("127.0.0.3");
+    assertThat(third.addresses().nativeTransportPort()).isEqualTo(9042);
     assertThat(third.datacenter()).isEqualTo("datacenter1");
     assertThat(third.seeds()).hasSize(3);
-    assertThat(third.metadataVoters()).isEqualTo(third.seeds());
+    assertThat(third.metadataRing().voters()).isEqualTo(third.seeds());
     assertThat(third.dataDirectory()).isEqualTo(Path.of("/x/data"));
   }
 
@@ -45,7 +45,7 @@ class ClusterLayoutTest {
     assertThat(layout.nodeCount()).isEqualTo(5);
     assertThat(layout.datacenter(2)).isEqualTo("datacenter1");
     assertThat(layout.datacenter(3)).isEqualTo("datacenter2");
-    assertThat(config(layout, 5).listenAddress()).isEqualTo("127.0.0.5");
+    assertThat(config(layout, 5).addresses().listen()).isEqualTo("127.0.0.5");
   }
 
   @Test
@@ -53,7 +53,7 @@ class ClusterLayoutTest {
     NodeConfig config =
         config(layout(List.of(1), Map.of("rack", "r9", "max_hint_window_ms", "0")), 1);
     assertThat(config.rack()).isEqualTo("r9");
-    assertThat(config.hintWindowMillis()).isZero();
+    assertThat(config.hints().windowMillis()).isZero();
     assertThat(ClusterLayout.withOverrides("# note: x\nrack: a\n", Map.of("rack", "b")))
         .isEqualTo("# note: x\nrack: b\n");
   }
@@ -89,7 +89,7 @@ class ClusterLayoutTest {
     NodeAddresses shared = new NodeAddresses("127.0.0.1", 9042, 7080, 7100, true);
     NodeConfig third = config(new ClusterLayout(List.of(3), shared, Map.of()), 3);
     assertThat(third.nativeTransport()).hasToString("127.0.0.1:9044");
-    assertThat(third.adminPort()).isEqualTo(7082);
+    assertThat(third.addresses().adminPort()).isEqualTo(7082);
     assertThat(third.seeds()).hasToString("[127.0.0.1:7100, 127.0.0.1:7101, 127.0.0.1:7102]");
     assertThatThrownBy(() -> new ClusterLayout(List.of(21), shared, Map.of()))
         .hasMessageContaining("at most 20 nodes");

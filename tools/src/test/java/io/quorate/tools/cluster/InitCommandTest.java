@@ -84,7 +84,7 @@ class InitCommandTest {
     NodeConfig config = InstalledNode.read(file("10.0.0.2/quorate.yaml")).config();
     assertThat(config.clusterName()).isEqualTo("123");
     assertThat(config.seeds()).hasToString("[10.0.0.1:7000, 10.0.0.3:7000, [fd00::4]:7000]");
-    assertThat(config.adminHostNames()).contains("db2");
+    assertThat(config.addresses().adminHostNames()).contains("db2");
   }
 
   private int initWithNames(String... servers) {

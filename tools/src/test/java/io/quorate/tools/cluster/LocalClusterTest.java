@@ -147,7 +147,7 @@ class LocalClusterTest {
     cluster().createNew(6, null, Map.of());
     NodeConfig first = cluster().node(1).config();
     NodeConfig sixth = cluster().node(6).config();
-    assertThat(sixth.metadataVoters()).hasSize(3).isEqualTo(first.metadataVoters());
+    assertThat(sixth.metadataRing().voters()).hasSize(3).isEqualTo(first.metadataRing().voters());
     assertThat(sixth.seeds()).isEqualTo(first.seeds());
     assertThat(sixth.internode()).isEqualTo(layout().addresses().internode(6));
   }

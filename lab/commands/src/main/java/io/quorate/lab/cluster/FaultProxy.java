@@ -79,11 +79,15 @@ public final class FaultProxy implements AutoCloseable {
       Function<String, @Nullable Bottleneck> bottleneckOfSender) {
     this.bottleneckOfSender = bottleneckOfSender;
     this.name = node.internode().brief();
-    this.target = new InetSocketAddress(node.listenAddress(), node.internodePort());
+    this.target =
+        new InetSocketAddress(node.addresses().listen(), node.addresses().internodePort());
     this.linkOfNode = linkOfNode;
     try {
       this.listener =
-          new ServerSocket(node.broadcastPort(), 0, InetAddress.getByName(node.listenAddress()));
+          new ServerSocket(
+              node.addresses().broadcastPort(),
+              0,
+              InetAddress.getByName(node.addresses().listen()));
       listener.setReceiveBufferSize(SMALL_SOCKET_BYTES);
     } catch (IOException e) {
       throw new CommandFailed(

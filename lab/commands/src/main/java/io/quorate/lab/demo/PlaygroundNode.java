@@ -196,7 +196,7 @@ final class PlaygroundNode {
     disconnect();
     session =
         Session.builder()
-            .contactPoint(config.listenAddress(), config.nativeTransportPort())
+            .contactPoint(config.addresses().listen(), config.addresses().nativeTransportPort())
             .onlyContactPoints()
             .localDatacenter(config.datacenter())
             .requestTimeout(REQUEST_LIMIT)

@@ -256,7 +256,11 @@ final class PlaygroundRing {
     return new NodeView(
         name,
         node.config().datacenter(),
-        "http://" + node.config().listenAddress() + ":" + node.config().adminPort() + "/",
+        "http://"
+            + node.config().addresses().listen()
+            + ":"
+            + node.config().addresses().adminPort()
+            + "/",
         token == null ? null : token.toString(),
         node.phase(),
         node.isSlow(),

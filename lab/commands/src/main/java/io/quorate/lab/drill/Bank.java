@@ -108,7 +108,7 @@ final class Bank extends Drill {
     Runtime.getRuntime().addShutdownHook(new Thread(copy::end, "end the restored cluster"));
     try {
       String backups = Json.write(old.backups().directory().toAbsolutePath().toString());
-      copy.startNew(1, old.listenAddress(), Map.of("backup_directory", backups), START_LIMIT);
+      copy.startNew(1, old.addresses().listen(), Map.of("backup_directory", backups), START_LIMIT);
       try (Session session = stage.only(copy.node(1))) {
         session.execute(
             "CREATE KEYSPACE drill WITH replication ="

@@ -41,7 +41,8 @@ final class NodeObserver implements AutoCloseable {
   NodeObserver(NodeDirectory node, List<NodeDirectory> all, EventLog eventLog) {
     this.node = node;
     NodeConfig config = node.config();
-    this.admin = new AdminClient(config.listenAddress(), config.adminPort(), ANSWER_MILLIS);
+    this.admin =
+        new AdminClient(config.addresses().listen(), config.addresses().adminPort(), ANSWER_MILLIS);
     this.eventLog = eventLog;
     this.names = new HashMap<>();
     all.forEach(one -> names.put(one.config().internode().toString(), one.name()));

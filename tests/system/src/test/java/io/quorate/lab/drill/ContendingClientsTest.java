@@ -116,7 +116,8 @@ class ContendingClientsTest {
 
   private static InetSocketAddress cql(NodeDirectory node) {
     NodeConfig config = node.config();
-    return new InetSocketAddress(config.listenAddress(), config.nativeTransportPort());
+    return new InetSocketAddress(
+        config.addresses().listen(), config.addresses().nativeTransportPort());
   }
 
   @AfterEach

@@ -198,9 +198,9 @@ class KubernetesTest {
     assertThat(config.datacenter()).isEqualTo("vienna");
     assertThat(config.backups().bucket().url("")).isEqualTo("s3://bucket/a");
     assertThat(config.nativeTransport()).hasToString("10.1.2.3:9042");
-    assertThat(port("internode")).isEqualTo(config.internodePort());
-    assertThat(port("cql")).isEqualTo(config.nativeTransportPort());
-    assertThat(port("admin")).isEqualTo(config.adminPort());
+    assertThat(port("internode")).isEqualTo(config.addresses().internodePort());
+    assertThat(port("cql")).isEqualTo(config.addresses().nativeTransportPort());
+    assertThat(port("admin")).isEqualTo(config.addresses().adminPort());
     assertThat(pod().getEnableServiceLinks()).isFalse();
   }
 
