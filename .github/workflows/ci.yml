@@ -42,7 +42,7 @@ jobs:
           path: |
             target/*.log
             */target/*-reports
-            tests/*/target/*-reports
+            */*/target/*-reports
             tests/system/target/server-logs
 
   upgrade:

@@ -222,13 +222,17 @@ class DocumentationTest {
   /** All Java files below this directory of any module. */
   private static List<String> sources(String directory) throws IOException {
     List<String> sources = new ArrayList<>();
-    try (Stream<Path> modules =
-        Stream.concat(Files.list(ROOT), Files.list(ROOT.resolve("tests")))) {
-      for (Path module : modules.filter(it -> Files.isDirectory(it.resolve(directory))).toList()) {
-        try (Stream<Path> files = Files.walk(module.resolve(directory))) {
-          for (Path file : files.filter(it -> it.toString().endsWith(".java")).toList()) {
-            sources.add(Files.readString(file));
-          }
+    List<Path> modules =
+        Pattern.compile("<module>(.*?)<")
+            .matcher(Files.readString(ROOT.resolve("pom.xml")))
+            .results()
+            .map(module -> ROOT.resolve(module.group(1)))
+            .filter(module -> Files.isDirectory(module.resolve(directory)))
+            .toList();
+    for (Path module : modules) {
+      try (Stream<Path> files = Files.walk(module.resolve(directory))) {
+        for (Path file : files.filter(it -> it.toString().endsWith(".java")).toList()) {
+          sources.add(Files.readString(file));
         }
       }
     }
