@@ -49,7 +49,6 @@ import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.WriteType;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.index.SecondaryIndex;
-import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
 import java.util.List;
@@ -133,10 +132,7 @@ public final class RingCoordinator implements Coordinator {
       RequestContext context,
       Callback<Done, RequestFailure> answer) {
     requests.increment();
-    long lifetime = excessLifetime(table, mutation);
-    if (lifetime > 0) {
-      raiseLimit(table, lifetime, context, answer, () -> write(table, mutation, context, answer));
-    } else if (replicas.waits().isEmpty()) {
+    if (replicas.waits().isEmpty()) {
       write(table, mutation, WriteType.SIMPLE, context, answer);
     } else {
       List<Written> partition = List.of(new Written(table, Mutation.of(mutation).token()));
@@ -177,34 +173,6 @@ public final class RingCoordinator implements Coordinator {
         .filter(part -> part.writesStatic() || !part.written().isEmpty())
         .map(part -> new Written(part.table(), Murmur3.token(part.key())))
         .toList();
-  }
-
-  /** Returns the longest lifetime in a mutation if it is above the limit of its table; else 0. */
-  private long excessLifetime(TableMetadata table, byte[] mutation) {
-    long limit = ring.metadata().lifetimeLimitSeconds(table);
-    long lifetime = limit == Lifetime.UNLIMITED ? 0 : Lifetime.longest(Mutation.of(mutation));
-    return lifetime > limit ? lifetime : 0;
-  }
-
-  /**
-   * Raises the lifetime limit of a table, and begins a request again. Only nodes of 0.3.0 need
-   * this: once the upgrade is finalized, no table has a limit.
-   */
-  private void raiseLimit(
-      TableMetadata table,
-      long lifetimeSeconds,
-      RequestContext context,
-      Callback<?, RequestFailure> answer,
-      Runnable again) {
-    ring.change(
-        new MetadataChange.RaiseLifetimeLimit(table.id(), lifetimeSeconds),
-        context.deadlineNanos(),
-        Callback.of(
-            outcome -> again.run(),
-            failure ->
-                answer.failed(
-                    RequestFailure.outlivesLimit(
-                        context.level(), table.toString(), failure.message()))));
   }
 
   private void write(
@@ -281,18 +249,6 @@ public final class RingCoordinator implements Coordinator {
     if (mutations.isEmpty()) {
       answer.succeeded(Done.DONE);
       return;
-    }
-    for (TableMutation each : mutations) {
-      long lifetime = excessLifetime(each.table(), each.mutation());
-      if (lifetime > 0) {
-        raiseLimit(
-            each.table(),
-            lifetime,
-            context,
-            answer,
-            () -> writeBatch(mutations, logged, context, answer));
-        return;
-      }
     }
     pace(
         () -> written(mutations),
@@ -497,11 +453,6 @@ public final class RingCoordinator implements Coordinator {
         admit(transaction, context, answer, again);
         return;
       }
-      long limit = metadata.lifetimeLimitSeconds(part.table());
-      if (limit != Lifetime.UNLIMITED && part.longestLifetimeSeconds() > limit) {
-        raiseLimit(part.table(), part.longestLifetimeSeconds(), context, answer, again);
-        return;
-      }
     }
     pace(
         () -> written(transaction),
@@ -542,20 +493,12 @@ public final class RingCoordinator implements Coordinator {
       ConsistencyLevel serialLevel,
       RequestContext context,
       Callback<SerialStatement.Outcome, RequestFailure> answer) {
-    Runnable decide =
-        () ->
-            pace(
-                () -> List.of(new Written(statement.table(), Murmur3.token(statement.key()))),
-                serialLevel,
-                context,
-                answer,
-                paced -> serial.decide(id, isRepeatable, statement, serialLevel, context, paced));
-    long limit = ring.metadata().lifetimeLimitSeconds(statement.table());
-    if (limit != Lifetime.UNLIMITED && statement.longestLifetimeSeconds() > limit) {
-      raiseLimit(statement.table(), statement.longestLifetimeSeconds(), context, answer, decide);
-    } else {
-      decide.run();
-    }
+    pace(
+        () -> List.of(new Written(statement.table(), Murmur3.token(statement.key()))),
+        serialLevel,
+        context,
+        answer,
+        paced -> serial.decide(id, isRepeatable, statement, serialLevel, context, paced));
   }
 
   @Override

@@ -7,7 +7,6 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.MetadataChange.TransactionChange;
 import io.quorate.metadata.TransactionPause;
@@ -37,7 +36,6 @@ class RisingFenceTest {
 
   /** Returns metadata with a pause of transactions, which no node knows yet. */
   private ClusterMetadata raiseFence() {
-    nodes.enable(Feature.TRANSACTIONS);
     nodes.change(new TransactionChange.Admit(new TreeSet<>(List.of(SimulatedReplicas.TABLE_ID))));
     nodes.change(
         new BackupChange.Begin(

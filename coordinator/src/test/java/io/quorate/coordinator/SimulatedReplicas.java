@@ -699,26 +699,6 @@ public final class SimulatedReplicas {
     return metadata;
   }
 
-  /** Enables a feature. No node knows it yet. */
-  public void enable(String... names) {
-    TreeSet<String> features = new TreeSet<>(List.of(names));
-    for (NodeInfo node : metadata().nodes()) {
-      change(
-          new MetadataChange.RegisterNode(
-              new NodeInfo(
-                  node.hostId(),
-                  node.internode(),
-                  node.nativeTransport(),
-                  node.datacenter(),
-                  node.rack(),
-                  node.releaseVersion(),
-                  node.tokens(),
-                  features,
-                  node.name())));
-    }
-    change(new MetadataChange.EnableFeatures(features));
-  }
-
   /** Returns the metadata after a change that no node knows yet. */
   public ClusterMetadata change(MetadataChange change) {
     ChangeOutcome outcome = metadata.apply(change);

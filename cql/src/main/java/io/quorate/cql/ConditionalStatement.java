@@ -131,15 +131,6 @@ final class ConditionalStatement implements SerialStatement {
   }
 
   @Override
-  public long longestLifetimeSeconds() {
-    long longest = 0;
-    for (Part part : parts) {
-      longest = Math.max(longest, part.plan().lifetimeSeconds(context.withValues(part.values())));
-    }
-    return longest;
-  }
-
-  @Override
   public byte[] encoded() {
     return ForwardedStatement.encode(key, null, statements, values, context.parameters());
   }

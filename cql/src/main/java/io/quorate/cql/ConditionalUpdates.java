@@ -17,7 +17,6 @@ import io.quorate.cql.transaction.ResultForm;
 import io.quorate.cql.transaction.TransactionPlan;
 import io.quorate.cql.write.BoundModification;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.Feature;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Md5;
@@ -121,9 +120,8 @@ final class ConditionalUpdates {
       ExecutionContext context,
       long deadlineNanos,
       Consumer<Response> answer) {
-    boolean isAllowed = context.coordinator().metadata().features().contains(Feature.TRANSACTIONS);
-    ConditionalBatch batch = isAllowed ? new ConditionalBatch(statements, context) : null;
-    if (batch == null || batch.parts().size() < 2) {
+    ConditionalBatch batch = new ConditionalBatch(statements, context);
+    if (batch.parts().size() < 2) {
       long tables = statements.stream().map(each -> each.plan().table().id()).distinct().count();
       throw RequestException.invalid(
           "Batch with conditions cannot span multiple " + (tables > 1 ? "tables" : "partitions"));

@@ -74,11 +74,6 @@ final class PartitionTransaction implements SerialStatement {
   }
 
   @Override
-  public long longestLifetimeSeconds() {
-    return part.longestLifetimeSeconds();
-  }
-
-  @Override
   public byte[] encoded() {
     return ForwardedStatement.encode(
         part.key(),

@@ -42,7 +42,6 @@ class AuditedTextTest {
   }
 
   private List<String> aDeletionAmongInserts(int inserts, int literalLength) {
-    cql.finalizeUpgrade();
     cql.run("CREATE TABLE t (k int PRIMARY KEY, v text)");
     String insert = "INSERT INTO t (k, v) VALUES (2, '" + "x".repeat(literalLength) + "');";
     List<String> statements = new ArrayList<>(Collections.nCopies(inserts, insert));

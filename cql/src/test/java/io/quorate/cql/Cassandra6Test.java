@@ -14,7 +14,6 @@ class Cassandra6Test {
   private final Cql cql = new Cql();
 
   Cassandra6Test() {
-    cql.finalizeUpgrade();
     run(
         """
         CREATE TYPE u (a int, b int);

@@ -269,10 +269,7 @@ class ConditionalStatementTest {
             + " | Invalid comparison with null for operator \">\"",
         "DELETE FROM t WHERE k = 1 IF EXISTS"
             + " | DELETE statements must restrict all PRIMARY KEY columns with equality relations"
-            + " in order to delete non static columns",
-        "BEGIN BATCH INSERT INTO t (k, c) VALUES (1, 1) IF NOT EXISTS;"
-            + " INSERT INTO t (k, c) VALUES (2, 1); APPLY BATCH"
-            + " | Batch with conditions cannot span multiple partitions"
+            + " in order to delete non static columns"
       })
   void impossibleConditionsAreRefused(String statement, String message) {
     assertThat(cql.error(statement)).isEqualTo(message);

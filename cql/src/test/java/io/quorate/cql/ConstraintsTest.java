@@ -17,10 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConstraintsTest {
   private final Cql cql = new Cql();
 
-  ConstraintsTest() {
-    cql.finalizeUpgrade();
-  }
-
   private static String message(Response response) {
     return ((Response.Failure) response).message();
   }

@@ -15,7 +15,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Randomness;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.roles.Login;
 import io.quorate.metadata.roles.Role;
@@ -92,6 +92,8 @@ public final class Cql {
     processor = processor(() -> wallSeconds);
     coordinator.clockMicros = () -> wallSeconds * 1_000_000;
     coordinator.decoder = processor::decode;
+    coordinator.change(
+        new MetadataChange.RaiseVersion(ClusterVersion.LATEST), 0, Callback.ended(() -> {}));
     run(
         "CREATE KEYSPACE ks WITH replication = {'class': 'SimpleStrategy',"
             + " 'replication_factor': 1}");
@@ -277,11 +279,5 @@ public final class Cql {
             memory.open(),
             new Login(found, "", InetAddress.getLoopbackAddress(), "dc", new RoleUsage(0)));
     client.use("ks");
-  }
-
-  /** Switches on all features of this build, as the end of an upgrade does. */
-  void finalizeUpgrade() {
-    coordinator.change(
-        new MetadataChange.EnableFeatures(Feature.KNOWN), 0, Callback.ended(() -> {}));
   }
 }

@@ -72,7 +72,6 @@ class DescribeReplayTest {
       String name = '"' + hostile(random).replace("\"", "\"\"") + '"';
       String text = "'" + hostile(random).replace("'", "''") + "'";
       Cql cql = new Cql();
-      cql.finalizeUpgrade();
       """
       CREATE TYPE ks.%1$s (%1$s text)
       CREATE TABLE t (k text, %1$s text, u frozen<%1$s>, PRIMARY KEY (k, %1$s)) WITH comment = %2$s

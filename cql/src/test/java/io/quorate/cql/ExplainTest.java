@@ -77,7 +77,6 @@ class ExplainTest {
 
   @Test
   void aVectorSearchSaysWhetherItIsApproximate() {
-    cql.finalizeUpgrade();
     cql.run("ALTER TABLE t ADD e vector<float, 2>");
     cql.run("CREATE INDEX by_e ON t (e) USING 'sai'");
     String search = "ORDER BY e ANN OF [1, 2] LIMIT 3";

@@ -131,8 +131,6 @@ class FairRequestsTest {
   @Test
   void aRoleOrAConnectionCanBeBatchWork() {
     String batch = "ALTER ROLE greedy WITH OPTIONS = {'workload': 'batch'}";
-    assertThat(cql.error(batch)).contains("finalized");
-    cql.finalizeUpgrade();
     assertThat(cql.error(batch.replace("batch", "slow"))).contains("'batch' or 'interactive'");
     cql.logIn("greedy");
     assertThat(writesAsBatch()).isFalse();
@@ -188,7 +186,6 @@ class FairRequestsTest {
   @ParameterizedTest
   @ValueSource(ints = {10, 20_000})
   void onlyOperationsOnLargeValuesLeaveTheShard(int size) {
-    cql.finalizeUpgrade();
     cql.run("CREATE TABLE r (k int PRIMARY KEY, s text CHECK REGEXP() = '[a-z ]*')");
     String words = "word ".repeat(size);
     assertThat(leavesShard("UPDATE t SET s = ? WHERE k = 1 AND c = 1", words)).isFalse();

@@ -38,7 +38,6 @@ class ListWritersTest {
           l[1] = 9    | [3, 4] | [9, 3, 4]
           """)
   void aChangeOfTheOldListSparesTheNewOne(String change, String next, String expected) {
-    cql.finalizeUpgrade();
     set(10, "l = [1, 2]");
     set(30, change);
     set(20, "l = " + next);
@@ -47,25 +46,13 @@ class ListWritersTest {
 
   @Test
   void twoListsWithOneTimestampAreNotMixed() {
-    cql.finalizeUpgrade();
     set(10, "l = [1, 9]");
     set(10, "l = [2, 3]");
     assertThat(list()).isIn("[1, 9, 2, 3]", "[2, 3, 1, 9]");
   }
 
   @Test
-  void aListFromBeforeTheUpgradeSharesNoElementWithANewOne() {
-    set(10, "l = [1, 2]");
-    cql.finalizeUpgrade();
-    set(30, "l = l - [1]");
-    assertThat(list()).isEqualTo("[2]");
-    set(20, "l = [3, 4]");
-    assertThat(list()).isEqualTo("[3, 4]");
-  }
-
-  @Test
   void aRepeatedAssignmentDoesNotDependOnTheOtherListsOfItsRequest() {
-    cql.finalizeUpgrade();
     cql.run(
         "BEGIN BATCH USING TIMESTAMP 10 UPDATE t SET l = [9] WHERE k = 2;"
             + " UPDATE t SET l = [1, 2] WHERE k = 1; APPLY BATCH");
@@ -75,7 +62,6 @@ class ListWritersTest {
 
   @Test
   void aLateRetryDoesNotBringBackARemovedElement() {
-    cql.finalizeUpgrade();
     String batch =
         "BEGIN BATCH USING TIMESTAMP 10 UPDATE t SET l = [3, 2] WHERE k = 1;"
             + " UPDATE t SET l = [1] WHERE k = 1; UPDATE t SET l = [1] WHERE k = 1; APPLY BATCH";
@@ -88,7 +74,6 @@ class ListWritersTest {
   @ParameterizedTest
   @ValueSource(longs = {-Long.MAX_VALUE + 1, -1, 0, 1_700_000_000_000_000L, Long.MAX_VALUE})
   void aNewListKeepsItsOrderAtAnyTimestamp(long micros) {
-    cql.finalizeUpgrade();
     set(micros, "l = " + IntStream.range(1, 999).boxed().toList());
     set(micros, "l = [0] + l, l = l + [999]");
     assertThat(list()).isEqualTo(IntStream.range(0, 1_000).boxed().toList().toString());

@@ -44,26 +44,11 @@ class MetadataSizeTest {
       })
   @Tag("soak")
   void longTextsAreBounded(String statements) {
-    cql.finalizeUpgrade();
     assertThat(firstError(statements.replace("@", LONG).split(";"))).contains(FULL);
   }
 
   @Test
-  void aSchemaAboveTheLimitCanOnlyShrink() {
-    cql.run("CREATE TABLE t (k int PRIMARY KEY, v int) WITH comment = '" + LONG + "'");
-    assertThat(firstError("CREATE TABLE t# LIKE t")).isEqualTo("none");
-    cql.finalizeUpgrade();
-
-    assertThat(cql.error("ALTER TABLE t ADD w int")).contains(FULL);
-    cql.run("ALTER TABLE t DROP v");
-    cql.run("ALTER TABLE t WITH comment = 'short'");
-    assertThat(firstError("DROP TABLE t#")).isEqualTo("none");
-    cql.run("ALTER TABLE t ADD w int");
-  }
-
-  @Test
   void aTypeCountsForEachUse() {
-    cql.finalizeUpgrade();
     cql.run("CREATE TYPE u (a int)");
     firstError("CREATE TABLE t# (k int PRIMARY KEY, v frozen<u>)");
 
@@ -73,7 +58,6 @@ class MetadataSizeTest {
 
   @Test
   void compiledPatternsCount() {
-    cql.finalizeUpgrade();
     String column = " text CHECK REGEXP() = '" + "\\pL".repeat(150) + "'";
     cql.run("CREATE TABLE t (k int PRIMARY KEY, v" + column + ")");
     assertThat(firstError("ALTER TABLE t ADD v#" + column)).contains("too many Unicode classes");
@@ -82,7 +66,6 @@ class MetadataSizeTest {
 
   @Test
   void rolesAreBoundedAlikeAfterARestart() {
-    cql.finalizeUpgrade();
     ClusterMetadata metadata = cql.coordinator.metadata();
     int count = 0;
     while (count < 300 && store(metadata, count) instanceof ChangeOutcome.Applied applied) {

@@ -68,8 +68,7 @@ class OptionsTest {
   /** A new option fails here until it is known to act, or has a warning. */
   @Test
   void eachOptionOfATableActsOrWarns() {
-    assertNamed(warningsOfTable("cdc = true"), "cdc");
-    cql.finalizeUpgrade();
+    assertNamed(warningsOfTable("cdc = true"), "");
     Set<String> shown = new TreeSet<>();
     ((Response.Rows) cql.run("SELECT * FROM system_schema.tables"))
         .metadata()
@@ -114,17 +113,11 @@ class OptionsTest {
 
   @Test
   void theDescriptionOfAUsualTableHasNoWarnings() {
-    cql.finalizeUpgrade();
     cql.run("CREATE TABLE t (k int PRIMARY KEY)");
     String described = cql.rows("DESCRIBE TABLE t").getFirst();
     String statement = described.substring(described.indexOf("CREATE"), described.lastIndexOf(';'));
     cql.run("DROP TABLE t");
     assertThat(warnings(statement.replace("''", "'"))).isEmpty();
-  }
-
-  @Test
-  void theDefaultGracePeriodWarnsUntilTheUpgradeIsFinalized() {
-    assertNamed(warningsOfTable("gc_grace_seconds = 864000"), "gc_grace_seconds");
   }
 
   @Test
@@ -209,7 +202,6 @@ class OptionsTest {
   @ParameterizedTest
   @CsvSource({"5", "864000"})
   void aNamedGracePeriodSurvivesChangesCopiesAndTheReplayOfItsDescription(int seconds) {
-    cql.finalizeUpgrade();
     cql.run("CREATE TABLE t (k int PRIMARY KEY) WITH gc_grace_seconds = " + seconds);
     cql.run("ALTER TABLE t WITH comment = 'changed'");
     cql.run("CREATE TABLE copy LIKE t");
@@ -224,7 +216,6 @@ class OptionsTest {
 
   @Test
   void aGracePeriodIsDescribedOnlyWhereItHasAnEffect() {
-    cql.finalizeUpgrade();
     cql.run("CREATE TABLE t (k int PRIMARY KEY)");
     String described = cql.rows("DESCRIBE TABLE t").getFirst().replace("''", "'");
     assertThat(described).doesNotContain("gc_grace_seconds");

@@ -85,7 +85,6 @@ class RequestKindTest {
         "BEGIN TRANSACTION INSERT INTO t (k, v) VALUES (1, 1); COMMIT TRANSACTION"
       })
   void aRequestForAHotPartitionIsRefusedAndChangesNothing(String text) {
-    cql.finalizeUpgrade();
     isHot = true;
     kinds(text);
     Response.Failure refusal = (Response.Failure) last;
@@ -99,7 +98,6 @@ class RequestKindTest {
 
   @Test
   void aTransactionOverSeveralPartitionsCountsAsManyRequests() {
-    cql.finalizeUpgrade();
     String text = "BEGIN TRANSACTION DELETE FROM t WHERE k IN (%s); COMMIT TRANSACTION";
     assertThat(kinds(text.formatted("1"))).containsExactly("TRANSACTION SERIAL");
     assertThat(kinds(text.formatted("1, 2, 3"))).containsExactly("TRANSACTION SERIAL", "weight 24");

@@ -206,7 +206,6 @@ class RoleStatementsTest {
   @Test
   void aMaskedVectorCannotBeSearched() {
     cql.run("CREATE TABLE m (k int PRIMARY KEY, v vector<float, 2> MASKED WITH DEFAULT)");
-    cql.finalizeUpgrade();
     cql.run("CREATE INDEX ON m (v) USING 'sai'");
     cql.run("GRANT SELECT ON m TO anna");
     ClientState client =

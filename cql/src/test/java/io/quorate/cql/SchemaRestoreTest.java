@@ -6,7 +6,6 @@ import io.quorate.cql.schema.Descriptions;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.codec.MetadataCodec;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +42,7 @@ class SchemaRestoreTest {
     backup = MetadataCodec.decodeSchema(MetadataCodec.encodeSchema(metadata().keyspaces()));
   }
 
-  private void registerNode(String... features) {
+  private void registerNode() {
     Endpoint address = new Endpoint("127.0.0.1", 7000);
     apply(
         new MetadataChange.RegisterNode(
@@ -55,9 +53,7 @@ class SchemaRestoreTest {
                 "here",
                 "rack1",
                 "5.0",
-                List.of(0L),
-                new TreeSet<>(List.of(features)),
-                "")));
+                List.of(0L))));
   }
 
   private void run(String statements) {
@@ -119,8 +115,6 @@ class SchemaRestoreTest {
 
   @Test
   void aUserTypeGetsAFieldWhoseTypeIsRestoredToo() {
-    registerNode(Feature.KNOWN.toArray(String[]::new));
-    apply(new MetadataChange.EnableFeatures(Feature.KNOWN));
     run("CREATE TYPE phone (n text); CREATE TYPE person (a text, p frozen<phone>)");
     backup = List.copyOf(metadata().keyspaces());
     run("DROP TYPE person; DROP TYPE phone; CREATE TYPE person (a text)");
@@ -171,8 +165,6 @@ class SchemaRestoreTest {
   }
 
   private void backUpAView() {
-    registerNode(Feature.VIEWS);
-    apply(new MetadataChange.EnableFeatures(new TreeSet<>(List.of(Feature.VIEWS))));
     run(
         "CREATE MATERIALIZED VIEW m AS SELECT k, c, v FROM t"
             + " WHERE v IS NOT NULL AND k IS NOT NULL AND c > 1 PRIMARY KEY (v, k, c)");
@@ -215,8 +207,6 @@ class SchemaRestoreTest {
 
   @Test
   void aVectorIndexComesBack() {
-    registerNode(Feature.KNOWN.toArray(String[]::new));
-    cql.finalizeUpgrade();
     run("ALTER TABLE t ADD e vector<float, 2>; CREATE INDEX ann ON t (e) USING 'sai'");
     backup = MetadataCodec.decodeSchema(MetadataCodec.encodeSchema(metadata().keyspaces()));
     run("DROP INDEX ann");
@@ -226,8 +216,6 @@ class SchemaRestoreTest {
   @Test
   void constraintsAndAnnotationsComeBack() {
     run("DROP TABLE t");
-    registerNode(Feature.KNOWN.toArray(String[]::new));
-    cql.finalizeUpgrade();
     run(
         "CREATE TABLE t (k int PRIMARY KEY, v int CHECK v > 0); COMMENT ON COLUMN t.v IS 'a';"
             + " COMMENT ON FIELD u.b IS 'b'; COMMENT ON KEYSPACE ks IS 'c'");

@@ -75,7 +75,6 @@ class StatementFuzzTest {
   @Tag("soak")
   void everyTransactionGetsAnAnswer() {
     Cql cql = new Cql();
-    cql.finalizeUpgrade();
     cql.run("CREATE TYPE u (x int, y frozen<list<int>>)");
     cql.run(
         "CREATE TABLE t (k int, c int, v int, d decimal, w text, at timestamp, m map<text, int>,"

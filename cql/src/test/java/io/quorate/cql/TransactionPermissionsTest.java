@@ -18,7 +18,6 @@ class TransactionPermissionsTest {
   private final ClientState administrator = cql.client;
 
   TransactionPermissionsTest() {
-    cql.finalizeUpgrade();
     cql.run("CREATE TABLE t (k int PRIMARY KEY, pin int MASKED WITH mask_replace(0), v int)");
     cql.run("INSERT INTO t (k, pin, v) VALUES (1, 1234, 1)");
     cql.run("CREATE ROLE anna WITH LOGIN = true");

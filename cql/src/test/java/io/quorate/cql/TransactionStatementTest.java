@@ -3,7 +3,6 @@ package io.quorate.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.coordinator.request.Transaction;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.protocol.ColumnSpec;
 import io.quorate.protocol.ConsistencyLevel;
@@ -39,7 +38,6 @@ class TransactionStatementTest {
   private final Cql cql = new Cql();
 
   TransactionStatementTest() {
-    cql.finalizeUpgrade();
     cql.run("CREATE TABLE accounts (id text PRIMARY KEY, balance bigint)");
     cql.run("INSERT INTO accounts (id, balance) VALUES ('anna', 100)");
     cql.run("INSERT INTO accounts (id, balance) VALUES ('ben', 5)");
@@ -288,9 +286,6 @@ class TransactionStatementTest {
                     "DELETE FROM t WHERE k = 1 AND c > 1;"
                         + " INSERT INTO t (k, c, v) VALUES (3, 1, 1) USING TTL 60;")))
         .isEqualTo(Response.VoidResult.INSTANCE);
-    assertThat(cql.coordinator.parts)
-        .extracting(Transaction.Part::longestLifetimeSeconds)
-        .containsExactly(0L, 60L);
     assertThat(cql.rows("SELECT k, ttl(v) FROM t WHERE k IN (1, 3)"))
         .containsExactly("1 null", "3 60");
   }
@@ -421,18 +416,12 @@ class TransactionStatementTest {
   }
 
   @Test
-  void transactionsNeedTheirFeature() {
-    Cql old = new Cql();
-    old.run("CREATE TABLE t (k int PRIMARY KEY) WITH transactional_mode = 'full'");
-    assertThat(old.warnings)
+  void aTableNeedsNoTransactionalMode() {
+    cql.run("CREATE TABLE moded (k int PRIMARY KEY) WITH transactional_mode = 'full'");
+    assertThat(cql.warnings)
         .singleElement()
         .asString()
         .contains("transactional_mode has no effect");
-    assertThat(old.error(block("DELETE FROM t WHERE k = 1;"))).contains("upgrade finalize");
-    assertThat(
-            old.error(
-                "BEGIN BATCH DELETE FROM t WHERE k = 1 IF EXISTS DELETE FROM t WHERE k = 2 APPLY BATCH"))
-        .isEqualTo("Batch with conditions cannot span multiple partitions");
   }
 
   // ---- limits

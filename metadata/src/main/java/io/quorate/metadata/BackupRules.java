@@ -188,9 +188,7 @@ final class BackupRules {
     } else if (attempts > MAX_ATTEMPTS) {
       fail(
           next,
-          (metadata.features().contains(Feature.BACKUP_CUTS)
-                  ? "a node restarted, joined or was too slow"
-                  : "the schema or the owners of rows changed")
+          "a node restarted, joined or was too slow"
               + (metadata.transactions().tables().isEmpty()
                   ? ""
                   : ", or transactions could not be paused,")
@@ -364,12 +362,9 @@ final class BackupRules {
             backup.keyIds(),
             false));
     Predicate<KeptBackup> isRead = each -> isRead(each, backup.createdMillis());
-    boolean isByDate = !metadata.features().contains(Feature.CLOCK_REWINDS);
-    kept = schedule.retained(all, isRead, isByDate);
+    kept = schedule.retained(all, isRead);
     IrreversibleStep.SCHEDULED_BACKUP.reachedIf(() -> kept.size() < all.size());
-    if (metadata.features().contains(Feature.BACKUP_RETENTION)) {
-      oldestWithLogs = Math.max(oldestWithLogs, schedule.oldestWithLogs(kept, isRead, isByDate));
-    }
+    oldestWithLogs = Math.max(oldestWithLogs, schedule.oldestWithLogs(kept, isRead));
     failure = null;
     if (backup.request().isFallback()) {
       retainFallbacks(isRead);
@@ -489,7 +484,7 @@ final class BackupRules {
   /** Retention waits for the next complete backup, so that a wrong number can be corrected. */
   private void schedule(BackupChange.Schedule change) {
     BackupSchedule next = change.schedule();
-    String invalid = next.refusal(metadata);
+    String invalid = next.refusal();
     if (invalid != null) {
       refuse(invalid);
     } else if (next.equals(schedule)) {

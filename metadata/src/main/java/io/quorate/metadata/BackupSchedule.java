@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -46,11 +45,6 @@ public record BackupSchedule(
     return keepWeeks != 0 || keepMonths != 0;
   }
 
-  /** Returns whether all nodes of a cluster can read this schedule. */
-  public boolean isSupportedBy(ClusterMetadata cluster) {
-    return !keepsWeeksOrMonths() || cluster.features().contains(Feature.BACKUP_RETENTION);
-  }
-
   public boolean isOn() {
     return everySeconds > 0;
   }
@@ -66,7 +60,7 @@ public record BackupSchedule(
    * @param all oldest first
    */
   public List<KeptBackup> expired(List<KeptBackup> all) {
-    Set<KeptBackup> staying = new HashSet<>(retained(all, _ -> false, false));
+    Set<KeptBackup> staying = new HashSet<>(retained(all, _ -> false));
     return all.stream().filter(each -> !staying.contains(each)).toList();
   }
 
@@ -89,9 +83,9 @@ public record BackupSchedule(
       return false;
     }
     List<KeptBackup> later = withNext(before.kept(), wallMillis);
-    long anyway = before.schedule().every(everySeconds).oldestWithLogs(later, _ -> false, false);
+    long anyway = before.schedule().every(everySeconds).oldestWithLogs(later, _ -> false);
     long from = Math.max(before.oldestWithLogs(), anyway);
-    long to = oldestWithLogs(later, _ -> false, false);
+    long to = oldestWithLogs(later, _ -> false);
     return later.stream().anyMatch(each -> from <= each.number() && each.number() < to);
   }
 
@@ -103,12 +97,11 @@ public record BackupSchedule(
   }
 
   /** Returns the reason why this schedule is invalid; null if it is valid. */
-  public @Nullable String refusal(ClusterMetadata cluster) {
+  public @Nullable String refusal() {
     if (equals(NONE)) {
       return null;
     }
-    boolean isPaused = everySeconds == 0 && cluster.features().contains(Feature.PAUSED_SCHEDULES);
-    if ((everySeconds < 1 && !isPaused) || everySeconds > LONGEST_SECONDS) {
+    if (everySeconds < 0 || everySeconds > LONGEST_SECONDS) {
       return "the time between two backups must be at least a second, and at most 366 days";
     }
     if (offsetSeconds < 0 || offsetSeconds >= TimeUnit.DAYS.toSeconds(1)) {
@@ -132,19 +125,17 @@ public record BackupSchedule(
    *
    * @param all oldest first
    * @param isLeased tells the backups that stay in addition to those that the schedule asks for
-   * @param isByDate orders the periods as 0.3.0 does, and not as their backups were made. A period
-   *     from wrong clocks then stays the newest one
    */
   List<KeptBackup> retained(
-      List<KeptBackup> all, Predicate<KeptBackup> isLeased, boolean isByDate) {
+      List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
     List<KeptBackup> intact = counted(all);
     if (!isOn() || intact.size() < keep) {
       return all;
     }
     long oldestRecent = intact.get(intact.size() - keep).number();
-    Set<Long> periodic = new HashSet<>(firstOfPeriods(intact, isByDate, keepDays, day -> day));
-    periodic.addAll(firstOfPeriods(intact, isByDate, keepWeeks, day -> day.with(DayOfWeek.MONDAY)));
-    periodic.addAll(firstOfPeriods(intact, isByDate, keepMonths, day -> day.withDayOfMonth(1)));
+    Set<Long> periodic = new HashSet<>(firstOfPeriods(intact, keepDays, day -> day));
+    periodic.addAll(firstOfPeriods(intact, keepWeeks, day -> day.with(DayOfWeek.MONDAY)));
+    periodic.addAll(firstOfPeriods(intact, keepMonths, day -> day.withDayOfMonth(1)));
     return all.stream()
         .filter(each ->
             !each.request().isScheduled()
@@ -161,9 +152,9 @@ public record BackupSchedule(
    *
    * @param all oldest first
    */
-  long oldestWithLogs(List<KeptBackup> all, Predicate<KeptBackup> isLeased, boolean isByDate) {
+  long oldestWithLogs(List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
     List<KeptBackup> intact = counted(all);
-    List<Long> numbers = new ArrayList<>(firstOfPeriods(intact, isByDate, keepDays, day -> day));
+    List<Long> numbers = new ArrayList<>(firstOfPeriods(intact, keepDays, day -> day));
     if (!isOn() || intact.size() < keep || numbers.size() < keepDays) {
       return 0;
     }
@@ -179,10 +170,9 @@ public record BackupSchedule(
   /** Returns the number of the first backup in each of the last periods that have a backup. */
   private static List<Long> firstOfPeriods(
       List<KeptBackup> backups,
-      boolean isByDate,
       int periods,
       UnaryOperator<LocalDate> startOfPeriod) {
-    SequencedMap<LocalDate, Long> first = isByDate ? new TreeMap<>() : new LinkedHashMap<>();
+    SequencedMap<LocalDate, Long> first = new LinkedHashMap<>();
     for (KeptBackup each : backups) {
       LocalDate day = LocalDate.ofEpochDay(TimeUnit.MILLISECONDS.toDays(each.createdMillis()));
       first.putIfAbsent(startOfPeriod.apply(day), each.number());

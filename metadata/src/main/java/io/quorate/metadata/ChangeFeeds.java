@@ -92,8 +92,6 @@ public record ChangeFeeds(
     Restore restore = metadata.restore();
     if (!table.options().cdc()) {
       return "enable it with ALTER TABLE … WITH cdc = true";
-    } else if (!metadata.features().contains(Feature.CHANGE_FEED)) {
-      return "it begins with 'nodetool upgrade finalize'";
     } else if (!Objects.requireNonNull(metadata.keyspace(table.keyspace())).durableWrites()) {
       return "its keyspace has durable_writes = false";
     }

@@ -5,11 +5,9 @@ import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.schema.KeyspaceMetadata;
-import io.quorate.metadata.schema.LifetimeLimits;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.ViewCost;
-import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.TokenRange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -44,7 +42,7 @@ public final class ClusterMetadata {
           0,
           new TreeMap<>(),
           Topology.EMPTY,
-          Collections.emptySortedSet(),
+          ClusterVersion.UNSUPPORTED,
           RepairRounds.NONE,
           Roles.NONE,
           ClusterSettings.NONE,
@@ -58,7 +56,7 @@ public final class ClusterMetadata {
   private final long schemaEpoch;
   private final SortedMap<String, KeyspaceMetadata> keyspaces;
   private final Topology topology;
-  private final SortedSet<String> features;
+  private final int version;
   private final RepairRounds repairRounds;
   private final Roles roles;
   private final ClusterSettings settings;
@@ -89,14 +87,14 @@ public final class ClusterMetadata {
 
   /**
    * @param schemaEpoch epoch of the last schema change
-   * @param features enabled features
+   * @param version the number of the {@link ClusterVersion}
    */
   public ClusterMetadata(
       long epoch,
       long schemaEpoch,
       SortedMap<String, KeyspaceMetadata> keyspaces,
       Topology topology,
-      SortedSet<String> features,
+      int version,
       RepairRounds repairRounds,
       Roles roles,
       ClusterSettings settings,
@@ -111,7 +109,7 @@ public final class ClusterMetadata {
         schemaEpoch,
         keyspaces,
         topology,
-        features,
+        version,
         repairRounds,
         roles,
         settings,
@@ -132,7 +130,7 @@ public final class ClusterMetadata {
       long schemaEpoch,
       SortedMap<String, KeyspaceMetadata> keyspaces,
       Topology topology,
-      SortedSet<String> features,
+      int version,
       RepairRounds repairRounds,
       Roles roles,
       ClusterSettings settings,
@@ -149,7 +147,7 @@ public final class ClusterMetadata {
     this.feeds = feeds;
     this.restore = restore;
     this.clusterId = clusterId;
-    this.features = Collections.unmodifiableSortedSet(features);
+    this.version = version;
     this.epoch = epoch;
     this.schemaEpoch = schemaEpoch;
     this.keyspaces = Collections.unmodifiableSortedMap(keyspaces);
@@ -176,7 +174,7 @@ public final class ClusterMetadata {
     long schemaEpoch = ClusterMetadata.this.schemaEpoch;
     SortedMap<String, KeyspaceMetadata> keyspaces = ClusterMetadata.this.keyspaces;
     Topology topology = ClusterMetadata.this.topology;
-    SortedSet<String> features = ClusterMetadata.this.features;
+    int version = ClusterMetadata.this.version;
     RepairRounds repairRounds = ClusterMetadata.this.repairRounds;
     Roles roles = ClusterMetadata.this.roles;
     ClusterSettings settings = ClusterMetadata.this.settings;
@@ -202,7 +200,7 @@ public final class ClusterMetadata {
         draft.schemaEpoch,
         draft.keyspaces,
         draft.topology,
-        draft.features,
+        draft.version,
         draft.repairRounds,
         draft.roles,
         draft.settings,
@@ -289,18 +287,6 @@ public final class ClusterMetadata {
     return keyspace == null ? 0 : keyspace.truncations().getOrDefault(table.id(), 0L);
   }
 
-  /**
-   * Returns the longest {@link Lifetime} that a value of a table may have, on any node; {@link
-   * Lifetime#UNLIMITED} once the upgrade from 0.3.0 is finalized. See {@link LifetimeLimits}.
-   */
-  public long lifetimeLimitSeconds(TableMetadata table) {
-    KeyspaceMetadata keyspace = keyspaces.get(table.keyspace());
-    Long limit = keyspace == null ? null : keyspace.lifetimeLimits().get(table.id());
-    return limit == null || features.contains(Feature.UNLIMITED_LIFETIMES)
-        ? Lifetime.UNLIMITED
-        : limit;
-  }
-
   /** Returns the nodes that own ranges, by host ID. */
   public List<NodeInfo> nodes() {
     return owners;
@@ -343,12 +329,7 @@ public final class ClusterMetadata {
             .orElse(null);
   }
 
-  /** Returns whether a node and its replacement have one name in the metadata ring, as in 0.3.0. */
-  public boolean hasSharedRaftName() {
-    return members().stream().map(NodeInfo::raftName).distinct().count() < members.size();
-  }
-
-  /** Returns the random ID of this cluster; null without {@link Feature#HOST_IDS}. */
+  /** Returns the random ID of this cluster; null before its first node. */
   public @Nullable UUID clusterId() {
     return clusterId;
   }
@@ -449,7 +430,7 @@ public final class ClusterMetadata {
         applyAtOnce(alter) instanceof ChangeOutcome.Applied applied ? applied.metadata() : this;
     Transition running = after.alterationOf(alter.name());
     if (running == null
-        || !features.contains(Feature.LASTING_REPLICATION)
+        || !has(ClusterVersion.LASTING_REPLICATION)
         || after.obstacle(running, isDown) == null) {
       return alter;
     }
@@ -487,7 +468,7 @@ public final class ClusterMetadata {
     }
     Transition running = alterationOf(alter.name());
     return running != null
-        && features.contains(Feature.LASTING_REPLICATION)
+        && has(ClusterVersion.LASTING_REPLICATION)
         && running.step() == Transition.Step.READ_NEW
         && !alter
             .replication()
@@ -503,7 +484,7 @@ public final class ClusterMetadata {
   }
 
   private TransitionRules transitionRules() {
-    return new TransitionRules(topology, keyspaces.values(), epoch + 1, features);
+    return new TransitionRules(topology, keyspaces.values(), epoch + 1, version);
   }
 
   /**
@@ -682,17 +663,14 @@ public final class ClusterMetadata {
   }
 
   /**
-   * Lets the change feeds follow a change of the schema, the features, the nodes or the restore.
+   * Lets the change feeds follow a change of the schema, the nodes or the restore.
    */
   @SuppressWarnings("ReferenceEquality") // an unchanged part keeps its identity
   private ChangeOutcome followedByFeeds(ChangeOutcome.Applied applied) {
     ClusterMetadata next = applied.metadata();
     if (next.schemaEpoch == schemaEpoch
-        && next.features.size() == features.size()
         && next.removed().size() == removed().size()
-        && (next.ownershipEpoch() == ownershipEpoch()
-            || feeds.isEmpty()
-            || !features.contains(Feature.PAST_RINGS))
+        && (next.ownershipEpoch() == ownershipEpoch() || feeds.isEmpty())
         && next.restore == restore) {
       return applied;
     }
@@ -719,12 +697,27 @@ public final class ClusterMetadata {
   }
 
   /**
-   * Returns the names of the enabled features. A feature is enabled once all nodes support it, and
-   * is never disabled. So nodes of an older build never receive messages that they cannot decode,
-   * and older nodes that join later are refused.
+   * Returns the number of the {@link ClusterVersion}. It rises once all nodes support a higher one,
+   * and never falls. So nodes of an older build never receive messages that they cannot decode, and
+   * older nodes that join later are refused.
    */
-  public SortedSet<String> features() {
-    return features;
+  public int version() {
+    return version;
+  }
+
+  /** Returns whether the cluster has reached a version. */
+  public boolean has(ClusterVersion step) {
+    return version >= step.number();
+  }
+
+  /** Returns whether these metadata are from before the last release. */
+  public boolean isUnsupported() {
+    return version < ClusterVersion.OLDEST && !members.isEmpty();
+  }
+
+  /** Returns these metadata with the next epoch, in place of a change that had no other effect. */
+  public ClusterMetadata atNextEpoch() {
+    return next(_ -> {});
   }
 
   /** Returns whether a node has been removed from the cluster, and can never rejoin. */
@@ -994,8 +987,7 @@ public final class ClusterMetadata {
 
   /** Applies a change. Deterministic: gives the same result on all members of the metadata ring. */
   public ChangeOutcome apply(MetadataChange change) {
-    String loss =
-        features().contains(Feature.REPLICATION_CHECKS) ? lossOfLastReplica(change) : null;
+    String loss = lossOfLastReplica(change);
     if (loss != null) {
       return new ChangeOutcome.Invalid(loss);
     }
@@ -1018,13 +1010,12 @@ public final class ClusterMetadata {
       case MetadataChange.AlterTable alter -> schema.alterTable(alter);
       case MetadataChange.DropTable drop -> schema.dropTable(drop);
       case MetadataChange.TruncateTable truncate -> truncate(truncate.table());
-      case MetadataChange.RaiseLifetimeLimit raise -> raise(raise);
       case MetadataChange.ExpectImport expected -> expect(expected);
       case MetadataChange.CreateType create -> schema.createType(create);
       case MetadataChange.AlterType alter -> schema.alterType(alter);
       case MetadataChange.DropType drop -> schema.dropType(drop);
       case MetadataChange.OwnershipChange ofOwners -> change(ofOwners);
-      case MetadataChange.EnableFeatures enable -> enable(enable.names());
+      case MetadataChange.RaiseVersion raise -> raiseVersion(raise.version());
       case MetadataChange.RoundChange round -> change(round);
       case MetadataChange.ChangeSetting setting -> changeSetting(setting);
       case MetadataChange.BackupChange ofBackups -> BackupRules.apply(this, ofBackups);
@@ -1097,61 +1088,50 @@ public final class ClusterMetadata {
     return new ChangeOutcome.Applied(at(newEpoch, draft -> draft.roles = changed));
   }
 
-  /** Applies a change that adds or updates nodes, unless one of them lacks an enabled feature. */
+  /** Applies a change that adds or updates nodes, unless one of them is too old. */
   private ChangeOutcome admit(List<NodeInfo> nodes, Topology.Outcome outcome) {
     for (NodeInfo node : nodes) {
-      SortedSet<String> missing = new TreeSet<>(features);
-      missing.removeAll(node.features());
-      if (!missing.isEmpty()) {
-        return new ChangeOutcome.Invalid(lacking(node.internode().toString(), missing));
+      if (node.clusterVersion() < version) {
+        return new ChangeOutcome.Invalid(tooOld(node.internode().toString(), node));
       }
     }
     ChangeOutcome changed = topology(outcome);
-    // A new cluster has no old version to go back to. It begins with the features of its first
-    // node.
     return members().isEmpty()
             && !nodes.isEmpty()
             && changed instanceof ChangeOutcome.Applied applied
-        ? new ChangeOutcome.Applied(
-            applied.metadata().withFeatures(nodes.getFirst().features(), epoch + 1))
+        ? new ChangeOutcome.Applied(applied.metadata().foundedAt(nodes.getFirst().clusterVersion()))
         : changed;
   }
 
-  /** Returns the error message for a node that lacks enabled features. */
-  public static String lacking(String node, SortedSet<String> missing) {
-    return "the build of "
-        + node
-        + " is too old for this cluster: it does not support "
-        + String.join(", ", missing);
+  /** A new cluster has no old version to go back to, so it begins with that of its first node. */
+  private ClusterMetadata foundedAt(int firstVersion) {
+    // Host IDs are random, and all nodes must compute the same value.
+    byte[] founders = members.keySet().toString().getBytes(StandardCharsets.UTF_8);
+    return at(
+        epoch,
+        draft -> {
+          draft.version = Math.max(version, firstVersion);
+          draft.clusterId = clusterId != null ? clusterId : UUID.nameUUIDFromBytes(founders);
+        });
   }
 
-  private ChangeOutcome enable(SortedSet<String> names) {
-    if (features.containsAll(names)) {
+  /** Returns the error message for a node that does not support the version of this cluster. */
+  public String tooOld(String name, NodeInfo node) {
+    return "the build of %s is too old for this cluster: its cluster version is %d, and not %d"
+        .formatted(name, node.clusterVersion(), version);
+  }
+
+  private ChangeOutcome raiseVersion(int wanted) {
+    if (wanted <= version || isUnsupported()) {
       return new ChangeOutcome.Unchanged();
     }
     for (NodeInfo node : members()) {
-      if (!node.features().containsAll(names)) {
+      if (node.clusterVersion() < wanted) {
         return new ChangeOutcome.Invalid(
             node.internode() + " runs version " + node.releaseVersion() + ": upgrade it first");
       }
     }
-    return new ChangeOutcome.Applied(withFeatures(names, epoch + 1));
-  }
-
-  private ClusterMetadata withFeatures(SortedSet<String> names, long newEpoch) {
-    SortedSet<String> more = new TreeSet<>(features);
-    more.addAll(names);
-    return at(
-        newEpoch,
-        draft -> {
-          draft.features = more;
-          if (clusterId == null && more.contains(Feature.HOST_IDS)) {
-            // Host IDs are random, and all nodes must compute the same value.
-            draft.clusterId =
-                UUID.nameUUIDFromBytes(
-                    members.keySet().toString().getBytes(StandardCharsets.UTF_8));
-          }
-        });
+    return new ChangeOutcome.Applied(next(draft -> draft.version = wanted));
   }
 
   private ChangeOutcome change(MetadataChange.RoundChange change) {
@@ -1228,15 +1208,6 @@ public final class ClusterMetadata {
       return new ChangeOutcome.Conflict();
     }
     return withSameSchema(keyspace.truncated(id, epoch + 1));
-  }
-
-  private ChangeOutcome raise(MetadataChange.RaiseLifetimeLimit raise) {
-    TableMetadata table = table(raise.table());
-    if (table == null || raise.seconds() <= lifetimeLimitSeconds(table)) {
-      return new ChangeOutcome.Unchanged();
-    }
-    KeyspaceMetadata keyspace = Objects.requireNonNull(keyspaces.get(table.keyspace()));
-    return withSameSchema(LifetimeLimits.raised(keyspace, table, raise.seconds()));
   }
 
   private ChangeOutcome withSameSchema(KeyspaceMetadata keyspace) {

@@ -19,7 +19,7 @@ public record ClusterSettings(SortedMap<String, Value> values) {
   /**
    * The key with the progress of the init scripts, which is no key of {@code quorate.yaml}. A
    * change is a compare-and-set: its text begins with the epoch of the value that it replaces, or
-   * with 0. Needs {@link Feature#INIT_SCRIPTS}.
+   * with 0.
    */
   public static final String INIT_SCRIPTS = "init_scripts";
 

@@ -51,8 +51,7 @@ final class DataLossCheck {
 
   /**
    * Returns the refusal of a change after which no node would own the rows of a keyspace; otherwise
-   * null. Their next owner would find no source, and the cleanup would delete the only copies. For
-   * the same reason, rows without an owner get none before {@link Feature#REPLICATION_CHECKS}.
+   * null. Their next owner would find no source, and the cleanup would delete the only copies.
    */
   static @Nullable String ofLastReplica(ClusterMetadata metadata, MetadataChange change) {
     if (change instanceof MetadataChange.AlterKeyspace alter) {
@@ -60,16 +59,6 @@ final class DataLossCheck {
       if (keyspace != null && isOrphaned(metadata, keyspace, alter.replication(), List.of())) {
         return ("Keyspace %s would have no replica, so its rows would be lost. Keep at least one"
                 + " replica, or drop its tables first")
-            .formatted(alter.name());
-      }
-      if (keyspace != null
-          && !metadata.features().contains(Feature.REPLICATION_CHECKS)
-          && !keyspace.tables().isEmpty()
-          && metadata.replicas(alter.name(), 0).isEmpty()
-          && alter.replication().totalFactor() > 0
-          && !alter.replication().equals(keyspace.replication())) {
-        return ("Keyspace %s has no replica, so new replicas would not find its rows. Run"
-                + " 'nodetool upgrade finalize' first, or drop its tables")
             .formatted(alter.name());
       }
     } else if (change instanceof MetadataChange.BeginTransition begin

@@ -58,7 +58,7 @@ public sealed interface MetadataChange {
    *     now, the change ends in a conflict. Null for a change without this condition
    * @param givenUp nodes that the change leaves out although their data centre then has no quorum.
    *     The new replication must have no replica there. If a change to this replication is running,
-   *     it goes on without them. Needs {@link Feature#LASTING_REPLICATION}
+   *     it goes on without them. Needs {@link ClusterVersion#LASTING_REPLICATION}
    */
   record AlterKeyspace(
       String name,
@@ -159,9 +159,6 @@ public sealed interface MetadataChange {
 
   /** Some tables are about to get old data, for which the rounds so far prove nothing. */
   record ExpectImport(SortedSet<UUID> tables) implements MetadataChange {}
-
-  /** Raises the lifetime limit of a table, so that it may get values with this lifetime. */
-  record RaiseLifetimeLimit(UUID table, long seconds) implements MetadataChange {}
 
   /** Creates a user type. */
   record CreateType(UserType type, boolean ifNotExists) implements MetadataChange {
@@ -282,10 +279,11 @@ public sealed interface MetadataChange {
   record CancelTransition(long transition, boolean keepsNewcomers) implements OwnershipChange {}
 
   /**
-   * Finalizes an upgrade: enables features that all nodes support, for good. Nodes that do not
-   * support them can no longer start or join.
+   * Finalizes an upgrade, for good. Nodes of a lower version can no longer start or join.
+   *
+   * @param version the number of a {@link ClusterVersion} that all nodes support
    */
-  record EnableFeatures(SortedSet<String> names) implements MetadataChange {}
+  record RaiseVersion(int version) implements MetadataChange {}
 
   /**
    * Creates a keyspace or a table, and gives a role all permissions on it.
@@ -338,7 +336,7 @@ public sealed interface MetadataChange {
    * @param marginSeconds the clocks of nodes and clients may differ by less than this
    * @param absent the nodes that do not take part, because they are down
    * @param hintGraceSeconds the period of the {@link HintGrace}. Any value but 0 needs {@link
-   *     Feature#HINT_GRACE}
+   *     ClusterVersion#HINT_GRACE}
    */
   record BeginRound(
       long previousRound,
@@ -368,9 +366,9 @@ public sealed interface MetadataChange {
    * @param lacking the nodes that may lack writes that this node has coordinated
    * @param mayAllLack true if all other nodes may lack such writes too
    * @param backdated the tables that {@code leastMicros} leaves out, with their own least
-   *     timestamps. Needs {@link Feature#BACKDATED_TABLES}
+   *     timestamps
    * @param hasUndelivered true if the node still has hints or logged batches from before the round.
-   *     Needs {@link Feature#HINT_GRACE}
+   *     Needs {@link ClusterVersion#HINT_GRACE}
    */
   record CloseRound(
       long round,
@@ -505,8 +503,7 @@ public sealed interface MetadataChange {
     /**
      * Sets the schedule. If there was none, the first backup begins at once.
      *
-     * @param before the schedule that must still be in force; null for no such condition. It needs
-     *     {@link Feature#PAUSED_SCHEDULES}
+     * @param before the schedule that must still be in force; null for no such condition
      */
     record Schedule(BackupSchedule schedule, long wallSeconds, @Nullable BackupSchedule before)
         implements BackupChange {

@@ -33,8 +33,7 @@ final class MetadataLimits {
   /** Returns the outcome that {@code rules} give for a change, unless it exceeds a limit. */
   static ChangeOutcome apply(
       ClusterMetadata before, MetadataChange change, Supplier<ChangeOutcome> rules) {
-    if (!before.features().contains(Feature.METADATA_LIMITS)
-        || change instanceof MetadataChange.OwnershipChange) {
+    if (change instanceof MetadataChange.OwnershipChange) {
       return rules.get();
     }
     // The result of this small change could fill the heap, so it is measured in advance.

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * @param old the replicas before the change
  * @param next the replicas after it
  * @param lacking the old replicas that lack the rows, because they are {@link MissedRanges behind}
- * @param isUnowned whether the range had no replica. Release 0.2.0 allowed that, and left the rows
- *     on their last owners. These are unknown, so {@code old} has all nodes, and each is needed
+ * @param isUnowned whether the range had no replica. Its rows may still be on earlier owners. These
+ *     are unknown, so {@code old} has all nodes, and each is needed
  */
 record MovingRange(
     String keyspace,
@@ -30,14 +30,11 @@ record MovingRange(
   /**
    * Returns the ranges that a change moves. Keyspaces without tables have none: if one gets a table
    * later, all its writes go to the old and the new replicas.
-   *
-   * @param findsUnowned whether {@link Feature#REPLICATION_CHECKS} is enabled
    */
   static List<MovingRange> of(
       Transition transition,
       Topology topology,
-      Collection<KeyspaceMetadata> keyspaces,
-      boolean findsUnowned) {
+      Collection<KeyspaceMetadata> keyspaces) {
     Transition.Alteration alteration = transition.alteration();
     List<KeyspaceMetadata> concerned =
         keyspaces.stream()
@@ -63,8 +60,7 @@ record MovingRange(
     for (KeyspaceMetadata keyspace : concerned) {
       String name = keyspace.name();
       boolean isUnowned =
-          findsUnowned
-              && alteration != null
+          alteration != null
               && before.replicas(name, 0).isEmpty()
               && !after.replicas(name, 0).isEmpty();
       for (TokenRange tokens : TokenRange.ALL.split(lastOfRange)) {

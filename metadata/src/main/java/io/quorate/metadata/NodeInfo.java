@@ -2,10 +2,7 @@ package io.quorate.metadata;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.NodeAddress;
-import java.util.Collections;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -16,10 +13,9 @@ import java.util.UUID;
  * @param nativeTransport address for CQL clients
  * @param releaseVersion the version of Quorate with which it has last started
  * @param tokens ends of the token ranges that the node owns as primary, sorted; empty for a witness
- * @param features names of the features that its build supports ({@link ClusterMetadata#features})
+ * @param clusterVersion the number of the highest {@link ClusterVersion} that its build supports
  * @param name a name that outlives the disk and the address of the node; empty if it has none
- * @param raftName its name in the metadata ring. With {@link Feature#HOST_IDS} this never changes;
- *     before, it is the address
+ * @param raftName its name in the metadata ring. This never changes
  */
 public record NodeInfo(
     UUID hostId,
@@ -29,7 +25,7 @@ public record NodeInfo(
     String rack,
     String releaseVersion,
     List<Long> tokens,
-    SortedSet<String> features,
+    int clusterVersion,
     String name,
     String raftName) {
 
@@ -38,7 +34,6 @@ public record NodeInfo(
 
   public NodeInfo {
     tokens = tokens.stream().sorted().toList();
-    features = Collections.unmodifiableSortedSet(new TreeSet<>(features));
   }
 
   /** Creates a node whose address is its name in the metadata ring. */
@@ -50,7 +45,7 @@ public record NodeInfo(
       String rack,
       String releaseVersion,
       List<Long> tokens,
-      SortedSet<String> features,
+      int clusterVersion,
       String name) {
     this(
         hostId,
@@ -60,12 +55,12 @@ public record NodeInfo(
         rack,
         releaseVersion,
         tokens,
-        features,
+        clusterVersion,
         name,
         internode.toString());
   }
 
-  /** Creates a node that supports no features. */
+  /** Creates a node of this build. */
   public NodeInfo(
       UUID hostId,
       Endpoint internode,
@@ -82,7 +77,7 @@ public record NodeInfo(
         rack,
         releaseVersion,
         tokens,
-        Collections.emptySortedSet(),
+        ClusterVersion.LATEST,
         "");
   }
 
@@ -104,7 +99,7 @@ public record NodeInfo(
         newRack,
         releaseVersion,
         newTokens,
-        features,
+        clusterVersion,
         name,
         raftName);
   }
@@ -118,7 +113,7 @@ public record NodeInfo(
         rack,
         releaseVersion,
         tokens,
-        features,
+        clusterVersion,
         name,
         newName);
   }

@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * are independent, so any number of them can run.
  *
  * <p>All members of the metadata ring must get the same result: changing this rule requires a new
- * {@link Feature}.
+ * {@link ClusterVersion}.
  */
 final class Overlaps {
   /** Maximum number of concurrent changes of nodes; 2^4 rings are computed for them. */

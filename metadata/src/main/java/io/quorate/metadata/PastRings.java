@@ -52,7 +52,6 @@ public record PastRings(long since, List<Change> changes) {
   PastRings follow(ClusterMetadata before, ClusterMetadata next, Set<UUID> tables) {
     // A ring does not tell the replicas of another replication.
     if (tables.isEmpty()
-        || !next.features().contains(Feature.PAST_RINGS)
         || tables.stream()
             .anyMatch(id -> next.isMoving(Objects.requireNonNull(next.table(id)).keyspace()))) {
       return NONE;

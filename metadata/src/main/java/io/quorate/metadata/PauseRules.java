@@ -37,9 +37,6 @@ final class PauseRules {
   }
 
   static ChangeOutcome apply(ClusterMetadata metadata, TransactionChange change) {
-    if (!metadata.features().contains(Feature.TRANSACTIONS)) {
-      return new ChangeOutcome.Invalid("transactions need a finalized upgrade");
-    }
     PauseRules rules = new PauseRules(metadata, metadata.epoch() + 1);
     return switch (change) {
       case TransactionChange.Admit admit -> rules.admit(admit.tables());
@@ -79,7 +76,7 @@ final class PauseRules {
     KeyspaceMetadata old = metadata.keyspace(alter.name());
     Transition running = metadata.alterationOf(alter.name());
     Transition.Alteration replaced =
-        running != null && metadata.features().contains(Feature.LASTING_REPLICATION)
+        running != null && metadata.has(ClusterVersion.LASTING_REPLICATION)
             ? running.alteration()
             : null;
     if (old == null || (replaced == null && metadata.isMoving(alter.name()))) {
@@ -169,16 +166,7 @@ final class PauseRules {
     if (!tables.addAll(ids.stream().filter(id -> metadata.table(id) != null).toList())) {
       return new ChangeOutcome.Unchanged();
     }
-    RunningBackup backup = uploading();
-    boolean lacksPause =
-        backup != null
-            && state().pauseOf(backup) == null
-            && !keyspacesOf(created(backup)).isEmpty();
-    return backup != null && lacksPause ? restarted(backup) : applied();
-  }
-
-  private boolean hasCuts() {
-    return metadata.features().containsAll(List.of(Feature.BACKUP_CUTS, Feature.TRANSACTIONS));
+    return applied();
   }
 
   private void followBackup() {
@@ -190,11 +178,7 @@ final class PauseRules {
     }
     TransactionPause pause = state().pauseOf(backup);
     if (pause == null) {
-      pause = created(backup).at(Step.PREPARING, epoch, backup.awaited());
-      // A backup that is uploading when the upgrade is finalized ends as it has begun.
-      if (!keyspacesOf(pause).isEmpty() || (hasCuts() && backup.epoch() == epoch)) {
-        pauses.add(pause);
-      }
+      pauses.add(created(backup).at(Step.PREPARING, epoch, backup.awaited()));
     } else if (pause.step() == Step.PREPARING || pause.step() == Step.DRAINED) {
       stopAwaiting(pause, host -> !backup.awaited().contains(host));
     }
@@ -276,7 +260,7 @@ final class PauseRules {
       drain(pause); // intents may have moved to a node that has reported already
     } else {
       // A node that has not cut yet must not read later rows, and repair itself with them.
-      fence = backup != null && hasCuts() ? epoch : fence;
+      fence = backup != null ? epoch : fence;
       replace(pause.at(Step.DRAINED, epoch, backup == null ? awaited : backup.awaited()));
     }
   }

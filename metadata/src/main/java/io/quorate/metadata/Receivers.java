@@ -48,16 +48,14 @@ public final class Receivers {
 
   /**
    * Returns the fetches of a change. They differ after another node was left out of it.
-   *
-   * @param asksAllGivers whether {@link Feature#FORMER_REPLICAS} is enabled
    */
   static List<Fetch> fetches(
-      Transition transition, List<MovingRange> moving, Topology topology, boolean asksAllGivers) {
+      Transition transition, List<MovingRange> moving, Topology topology) {
     Receivers receivers = new Receivers(transition);
     for (MovingRange range : moving) {
       switch (transition.kind()) {
         case JOIN, LEAVE, REMOVE, REPLACE, MOVE -> receivers.addPairs(range);
-        case REPLICATION -> receivers.addAltered(range, asksAllGivers);
+        case REPLICATION -> receivers.addAltered(range);
         case CATCH_UP -> receivers.addMissed(range, topology.missed());
       }
     }
@@ -115,7 +113,7 @@ public final class Receivers {
    *   <li>If there was no replica, each new one fetches from all other nodes.
    * </ul>
    */
-  private void addAltered(MovingRange range, boolean asksAllGivers) {
+  private void addAltered(MovingRange range) {
     List<NodeInfo> presentOld = range.present(range.old(), transition);
     List<NodeInfo> presentNext = range.present(range.next(), transition);
     List<NodeInfo> takers = range.present(range.takers(), transition);
@@ -128,7 +126,7 @@ public final class Receivers {
       if (!sources.isEmpty()) {
         add(range, replica, sources, true);
       }
-      if (asksAllGivers && replica.equals(heir)) {
+      if (replica.equals(heir)) {
         // This fetch is separate, so the one above keeps the sources that other replicas share.
         List<NodeInfo> rest =
             MovingRange.without(range.present(range.givers(), transition), sources);

@@ -98,11 +98,10 @@ public record RestoreRequest(
   }
 
   /** Returns whether the restore has the step {@link Restore.Step#REPAIRING}. */
-  public boolean repairsIn(ClusterMetadata metadata) {
+  public boolean repairs() {
     return isOfAutoSnapshot()
         && !isOfColumns()
-        && !isLocal
-        && metadata.features().contains(Feature.SAFE_UNDO);
+        && !isLocal;
   }
 
   /** Returns the name of the backup, or the time. */

@@ -117,9 +117,6 @@ final class RestoreRules {
   private static @Nullable String refusal(
       ClusterMetadata metadata, RestoreRequest request, Set<UUID> nodes, Set<UUID> down) {
     Restore last = metadata.restore();
-    if (!metadata.features().contains(Feature.RESTORES)) {
-      return "the nodes cannot drive a restore before 'nodetool upgrade finalize'";
-    }
     if (last != null && last.isRunning()) {
       return "a restore of %s is running: wait for it, or run 'nodetool restore --cancel'"
           .formatted(last.request().name());
@@ -237,7 +234,7 @@ final class RestoreRules {
     if (awaited.isEmpty() && failures.isEmpty() && step != Step.FINISHING) {
       boolean hasAllRows =
           (step == Step.CREATING && plan.tables().isEmpty())
-              || (step == Step.IMPORTING && !before.request().repairsIn(metadata));
+              || (step == Step.IMPORTING && !before.request().repairs());
       enter(
           hasAllRows
               ? Step.FINISHING

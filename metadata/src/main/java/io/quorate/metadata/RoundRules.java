@@ -161,7 +161,7 @@ final class RoundRules {
 
   /** The last nodes of a round may fail when the absent ones are back. These need a new round. */
   private boolean abandons(LeaveOutOfRound leave) {
-    return metadata.features().contains(Feature.ABANDONED_ROUNDS)
+    return metadata.has(ClusterVersion.ABANDONED_ROUNDS)
         && leavesSome(owners(metadata), leave.hosts())
         && participants().equals(leave.hosts());
   }
@@ -237,7 +237,7 @@ final class RoundRules {
   }
 
   private void waitForHints() {
-    if (metadata.features().contains(Feature.HINT_GRACE)) {
+    if (metadata.has(ClusterVersion.HINT_GRACE)) {
       hintGrace = hintGrace.waiting(fence, horizonSeconds);
     }
   }

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param number changes when the snapshots have to be taken again
  * @param attempts how many numbers it has had
- * @param epoch at which the nodes were chosen. Without {@link Feature#BACKUP_CUTS}, the snapshots
- *     have its {@linkplain ClusterMetadata#layoutEpoch layout}
+ * @param epoch at which the nodes were chosen
  * @param awaited the nodes that have not uploaded their snapshots yet
  * @param exported the nodes that have
  * @param leftOut the nodes that do not take part, with the reasons

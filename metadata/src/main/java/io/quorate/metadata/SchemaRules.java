@@ -4,7 +4,6 @@ import io.quorate.metadata.schema.Annotations;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.IndexMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
-import io.quorate.metadata.schema.LifetimeLimits;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.UserTypes;
@@ -69,7 +68,6 @@ final class SchemaRules {
             old.types(),
             old.truncations(),
             old.typeEpochs(),
-            old.lifetimeLimits(),
             old.annotations()));
     if (old.replication().equals(alter.replication())) {
       return givingUp(alter, changed, topology);
@@ -89,7 +87,7 @@ final class SchemaRules {
       MetadataChange.AlterKeyspace alter,
       SortedMap<String, KeyspaceMetadata> changed) {
     Replication before = Objects.requireNonNull(running.alteration()).before();
-    boolean mayReplace = metadata.features().contains(Feature.LASTING_REPLICATION);
+    boolean mayReplace = metadata.has(ClusterVersion.LASTING_REPLICATION);
     if (topology.cancel(running.number(), false, nextEpoch)
         instanceof Topology.Outcome.Changed cancelled) {
       if (before.equals(alter.replication())) {
@@ -118,7 +116,7 @@ final class SchemaRules {
       return metadata.withSchema(changed, owners);
     }
     TransitionRules rules =
-        new TransitionRules(owners, changed.values(), nextEpoch, metadata.features());
+        new TransitionRules(owners, changed.values(), nextEpoch, metadata.version());
     return switch (rules.giveUp(running, alter.givenUp(), alter.replication())) {
       case Topology.Outcome.Changed next -> metadata.withSchema(changed, next.topology());
       case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
@@ -143,7 +141,7 @@ final class SchemaRules {
       return overlap == null ? metadata.withSchema(changed, owners.ownedSince(nextEpoch)) : overlap;
     }
     TransitionRules rules =
-        new TransitionRules(owners, changed.values(), nextEpoch, metadata.features());
+        new TransitionRules(owners, changed.values(), nextEpoch, metadata.version());
     return switch (rules.alter(new Transition.Alteration(alter.name(), before))) {
       case Topology.Outcome.Changed begun -> givingUp(alter, changed, begun.topology());
       case Topology.Outcome.Unchanged unchanged ->
@@ -216,9 +214,8 @@ final class SchemaRules {
     }
     KeyspaceMetadata annotated =
         keyspace.withAnnotations(keyspace.annotations().with(create.annotations())).with(table);
-    boolean hasLimits = !metadata.features().contains(Feature.UNLIMITED_LIFETIMES);
     return acceptsIndexes(keyspace, table) && acceptsViews(keyspace, table)
-        ? schemaWith(hasLimits ? LifetimeLimits.created(annotated, table) : annotated)
+        ? schemaWith(annotated)
         : new ChangeOutcome.Conflict();
   }
 
@@ -230,7 +227,7 @@ final class SchemaRules {
             || !acceptsViews(keyspace, alter.after())
             || addsOutdatedType(keyspace, typesOf(alter.before()), typesOf(alter.after()))
         ? new ChangeOutcome.Conflict()
-        : schemaWith(LifetimeLimits.altered(keyspace.with(alter.after()), alter.after()));
+        : schemaWith(keyspace.with(alter.after()));
   }
 
   private static List<CqlType> typesOf(TableMetadata table) {
@@ -249,14 +246,12 @@ final class SchemaRules {
 
   /**
    * Returns whether a new column or field has a user type that was altered or dropped since the
-   * change was planned. Release 0.1.0 applies such a change, and all members must reach the same
-   * result. So the check begins when the upgrade is finalized, which each of its features shows.
+   * change was planned.
    */
-  private boolean addsOutdatedType(
+  private static boolean addsOutdatedType(
       KeyspaceMetadata keyspace, List<CqlType> before, List<CqlType> after) {
     Set<CqlType> known = new HashSet<>(before);
-    return metadata.features().contains(Feature.CONSTRAINTS)
-        && !hasUserTypes(keyspace, after.stream().filter(type -> !known.contains(type)).toList());
+    return !hasUserTypes(keyspace, after.stream().filter(type -> !known.contains(type)).toList());
   }
 
   /** Returns whether no other table has an index of the same name. */

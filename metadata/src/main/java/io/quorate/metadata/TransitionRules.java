@@ -29,22 +29,23 @@ final class TransitionRules {
   private final SortedMap<UUID, NodeInfo> nodes;
   private final Collection<KeyspaceMetadata> keyspaces;
   private final long epoch;
-  private final Set<String> features;
+  private final int version;
 
   /**
    * @param epoch epoch of the change
+   * @param version the number of the {@link ClusterVersion}
    */
   TransitionRules(
-      Topology topology, Collection<KeyspaceMetadata> keyspaces, long epoch, Set<String> features) {
+      Topology topology, Collection<KeyspaceMetadata> keyspaces, long epoch, int version) {
     this.topology = topology;
     this.nodes = topology.nodes();
     this.keyspaces = keyspaces;
     this.epoch = epoch;
-    this.features = features;
+    this.version = version;
   }
 
   private TransitionRules on(Topology changed) {
-    return new TransitionRules(changed, keyspaces, epoch, features);
+    return new TransitionRules(changed, keyspaces, epoch, version);
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -111,7 +112,7 @@ final class TransitionRules {
         topology.without(cancelled),
         alteration == null ? keyspaces : keyspaces.stream().map(alteration::undoneIn).toList(),
         epoch,
-        features);
+        version);
   }
 
   /**
@@ -134,7 +135,7 @@ final class TransitionRules {
   }
 
   private boolean isLasting(Transition transition) {
-    return transition.alteration() != null && features.contains(Feature.LASTING_REPLICATION);
+    return transition.alteration() != null && version >= ClusterVersion.LASTING_REPLICATION.number();
   }
 
   private Outcome started(Transition begun) {
@@ -387,8 +388,7 @@ final class TransitionRules {
   /** A newcomer is like any other absent receiver, if the join still serves another one. */
   private boolean maySpareNewcomer(Transition now, UUID hostId, List<MovingRange> moving) {
     Transition next = now.leavingOut(hostId);
-    return features.contains(Feature.ABSENT_NEWCOMERS)
-        && now.kind() == Kind.JOIN
+    return now.kind() == Kind.JOIN
         && now.isOf(hostId)
         && next.subjects().stream().anyMatch(next::takesPart)
         && moving.stream().allMatch(range -> range.hasQuorums(next));
@@ -524,11 +524,11 @@ final class TransitionRules {
 
   private List<Fetch> fetches(Transition transition, List<MovingRange> moving) {
     return Receivers.fetches(
-        transition, moving, topology, features.contains(Feature.FORMER_REPLICAS));
+        transition, moving, topology);
   }
 
   private List<MovingRange> moving(Transition transition) {
     return MovingRange.of(
-        transition, topology, keyspaces, features.contains(Feature.REPLICATION_CHECKS));
+        transition, topology, keyspaces);
   }
 }

@@ -16,7 +16,7 @@
  *   <li>{@link io.quorate.metadata.MetadataChange}: a command of the metadata ring's log. {@link
  *       io.quorate.metadata.ChangeOutcome}: its result.
  *   <li>{@link io.quorate.metadata.ClusterSettings}: settings that were changed at run time.
- *   <li>{@link io.quorate.metadata.Feature}: names of features that the previous release lacks.
+ *   <li>{@link io.quorate.metadata.ClusterVersion}: the steps that the last release lacks.
  *   <li>{@link io.quorate.metadata.ChangeFeeds}: the epoch at which each change feed began. {@link
  *       io.quorate.metadata.PastRings}: the former owners, which have its entries.
  *   <li>{@code SchemaRules}: applies the changes of the schema.

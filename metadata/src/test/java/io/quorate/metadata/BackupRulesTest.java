@@ -170,25 +170,8 @@ class BackupRulesTest {
   }
 
   @Test
-  void logsExpireOnlyAfterTheUpgradeAndNotWhileTheirBackupIsRead() {
+  void logsDoNotExpireWhileTheirBackupIsRead() {
     long first = backUpAt(1);
-    assertThat(metadata.backups().oldestWithLogs()).isZero();
-
-    for (NodeInfo old : List.copyOf(metadata.members())) {
-      apply(
-          new MetadataChange.RegisterNode(
-              new NodeInfo(
-                  old.hostId(),
-                  old.internode(),
-                  new Endpoint(old.internode().host(), 9042),
-                  "dc",
-                  "r",
-                  "5",
-                  old.tokens(),
-                  Feature.KNOWN,
-                  "")));
-    }
-    apply(new MetadataChange.EnableFeatures(new TreeSet<>(Set.of(Feature.BACKUP_RETENTION))));
     apply(new BackupChange.TakeLease(READER, first, MINUTE));
     backUpAt(2);
     assertThat(metadata.backups().oldestWithLogs()).isEqualTo(first);

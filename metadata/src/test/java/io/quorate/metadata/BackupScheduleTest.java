@@ -36,8 +36,7 @@ class BackupScheduleTest {
       kept =
           schedule.retained(
               Stream.concat(kept.stream(), Stream.of(at(hour, hour != 5))).toList(),
-              any -> false,
-              false);
+              any -> false);
     }
     assertThat(kept)
         .map(KeptBackup::number)
@@ -47,7 +46,7 @@ class BackupScheduleTest {
   @Test
   void aDamagedBackupDoesNotReplaceAnIntactOne() {
     List<KeptBackup> all = List.of(at(1, true), at(2, true).damaged());
-    assertThat(new BackupSchedule(3_600, 0, 1, 0).retained(all, any -> false, false))
+    assertThat(new BackupSchedule(3_600, 0, 1, 0).retained(all, any -> false))
         .isEqualTo(all);
   }
 
@@ -66,7 +65,7 @@ class BackupScheduleTest {
     for (long hour = 0; hour <= lastHour; hour += 12) {
       kept =
           schedule.retained(
-              Stream.concat(kept.stream(), Stream.of(at(hour, true))).toList(), _ -> false, false);
+              Stream.concat(kept.stream(), Stream.of(at(hour, true))).toList(), _ -> false);
     }
     assertThat(kept)
         .map(each -> Instant.ofEpochMilli(each.createdMillis()).toString().substring(5, 13))
@@ -80,22 +79,22 @@ class BackupScheduleTest {
             "02-10T00",
             "02-11T00",
             "02-11T12");
-    assertThat(schedule.oldestWithLogs(kept, _ -> false, false)).isEqualTo(lastHour - 36);
+    assertThat(schedule.oldestWithLogs(kept, _ -> false)).isEqualTo(lastHour - 36);
   }
 
   @Test
   void aBackupFromAFarFutureCountsAsOnePeriod() {
     BackupSchedule schedule = new BackupSchedule(3_600, 0, 1, 3, 0, 3);
     List<KeptBackup> all = List.of(at(1, true), at(1_000, true), at(1_000_000, true));
-    assertThat(schedule.retained(all, _ -> false, false)).isEqualTo(all);
-    assertThat(schedule.oldestWithLogs(all, _ -> false, false)).isEqualTo(1);
+    assertThat(schedule.retained(all, _ -> false)).isEqualTo(all);
+    assertThat(schedule.oldestWithLogs(all, _ -> false)).isEqualTo(1);
   }
 
   @Test
   void aYoungScheduleLeavesTheLogsOfEarlierBackups() {
     List<KeptBackup> all = List.of(at(1, false), at(30, true), at(31, true));
-    assertThat(new BackupSchedule(3_600, 0, 3, 0).oldestWithLogs(all, _ -> false, false)).isZero();
-    assertThat(new BackupSchedule(3_600, 0, 1, 2).oldestWithLogs(all, _ -> false, false)).isZero();
+    assertThat(new BackupSchedule(3_600, 0, 3, 0).oldestWithLogs(all, _ -> false)).isZero();
+    assertThat(new BackupSchedule(3_600, 0, 1, 2).oldestWithLogs(all, _ -> false)).isZero();
   }
 
   @Test
@@ -113,7 +112,6 @@ class BackupScheduleTest {
             new TreeSet<>(),
             false);
     List<KeptBackup> all = List.of(wrong, at(1, true), at(2, true));
-    assertThat(schedule.retained(all, _ -> false, false)).isEqualTo(all.subList(1, 3));
-    assertThat(schedule.retained(all, _ -> false, true)).containsExactly(wrong, at(2, true));
+    assertThat(schedule.retained(all, _ -> false)).isEqualTo(all.subList(1, 3));
   }
 }

@@ -19,7 +19,6 @@ import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -36,21 +35,18 @@ class ChangeFeedsTest {
 
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
 
-  /** The nodes have been upgraded from a release without features. */
   ChangeFeedsTest() {
-    for (SortedSet<String> features : List.of(new TreeSet<String>(), Feature.KNOWN)) {
-      apply(new MetadataChange.RegisterNode(node(EAST, "east", features)));
-      apply(new MetadataChange.RegisterNode(node(WEST, "west", features)));
-    }
+    apply(new MetadataChange.RegisterNode(node(EAST, "east")));
+    apply(new MetadataChange.RegisterNode(node(WEST, "west")));
     apply(
         new MetadataChange.CreateKeyspace(new KeyspaceMetadata("ks", factors(1, 1), true), false));
   }
 
-  private static NodeInfo node(UUID host, String datacenter, SortedSet<String> features) {
+  private static NodeInfo node(UUID host, String datacenter) {
     long number = host.getLeastSignificantBits();
     Endpoint address = new Endpoint("10.0.0." + number, 7000);
     return new NodeInfo(
-        host, address, address, datacenter, "r", "5", List.of(number), features, "");
+        host, address, address, datacenter, "r", "5", List.of(number));
   }
 
   private static Replication factors(int east, int west) {
@@ -93,7 +89,6 @@ class ChangeFeedsTest {
   }
 
   private long begin() {
-    apply(new MetadataChange.EnableFeatures(Feature.KNOWN));
     return apply(new MetadataChange.CreateTable(table(true), false));
   }
 
@@ -144,15 +139,6 @@ class ChangeFeedsTest {
         replicas -> replicas.stream().noneMatch(node -> node.tokens().contains(token)));
   }
 
-  @Test
-  void ringsAreKeptOnlyAfterTheUpgrade() {
-    apply(new MetadataChange.EnableFeatures(new TreeSet<>(List.of(Feature.CHANGE_FEED))));
-    apply(new MetadataChange.CreateTable(table(true), false));
-    assertThat(metadata.feeds().rings()).isEqualTo(PastRings.NONE);
-    apply(new MetadataChange.EnableFeatures(Feature.KNOWN));
-    assertThat(metadata.feeds().rings().since()).isEqualTo(metadata.ownershipEpoch());
-  }
-
   private void completeTransitions() {
     while (metadata.isChanging()) {
       Transition now = metadata.transitions().getFirst();
@@ -175,15 +161,6 @@ class ChangeFeedsTest {
     assertThat(metadata.fence()).isEqualTo(on);
     assertThat(interruption("east", created)).contains("was off");
     assertThat(interruption("east", on)).isNull();
-  }
-
-  @Test
-  void theFeedBeginsWhenTheUpgradeIsFinalised() {
-    apply(new MetadataChange.CreateTable(table(true), false));
-    assertThat(metadata.feeds()).isEqualTo(ChangeFeeds.NONE);
-    long finalised = apply(new MetadataChange.EnableFeatures(Feature.KNOWN));
-    assertThat(interruption("east", finalised)).isNull();
-    assertThat(metadata.fence()).isEqualTo(finalised);
   }
 
   @Test

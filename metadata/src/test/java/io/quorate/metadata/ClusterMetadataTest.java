@@ -17,7 +17,6 @@ import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.sstable.commitlog.SyncMode;
-import io.quorate.sstable.row.Lifetime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -80,7 +78,7 @@ class ClusterMetadataTest {
             new MetadataChange.CreateType(ADDRESS, true),
             new MetadataChange.AlterType(ADDRESS, longer),
             new MetadataChange.DropType("ks", "address", false),
-            new MetadataChange.RegisterNode(feature(node(1, "dc1", "r1", 5, -7), "f", "g")),
+            new MetadataChange.RegisterNode(at(node(1, "dc1", "r1", 5, -7), ClusterVersion.OLDEST)),
             MetadataChange.BeginTransition.of(
                 List.of(new Newcomer(node(1, "dc1", "r1", 5), new UUID(3, 4), true))),
             MetadataChange.BeginTransition.of(Transition.Kind.JOIN, node(1, "dc1", "r1", 5), false),
@@ -94,7 +92,7 @@ class ClusterMetadataTest {
             new MetadataChange.AcknowledgeStep(7, Transition.Step.READ_NEW, new UUID(3, 4)),
             new MetadataChange.FinishStreaming(7, new UUID(3, 4), 0),
             new MetadataChange.CancelTransition(7, false),
-            new MetadataChange.EnableFeatures(new TreeSet<>(List.of("f"))));
+            new MetadataChange.RaiseVersion(ClusterVersion.LATEST));
     for (MetadataChange change : changes) {
       byte[] bytes = MetadataCodec.encode(change);
       assertThat(MetadataCodec.decodeChange(bytes)).isEqualTo(change);
@@ -129,14 +127,14 @@ class ClusterMetadataTest {
   /** If this breaks, an addition has changed the bytes of metadata that do not use it. */
   @Test
   void theFormatDoesNotChange() {
-    ClusterMetadata metadata =
-        applied(ClusterMetadata.EMPTY, new MetadataChange.RegisterNode(node(1, "dc", "r", 5)));
+    NodeInfo old = at(node(1, "dc", "r", 5), ClusterVersion.OLDEST);
+    ClusterMetadata metadata = applied(ClusterMetadata.EMPTY, new MetadataChange.RegisterNode(old));
     metadata = applied(metadata, new MetadataChange.CreateKeyspace(KEYSPACE, false));
     metadata = applied(metadata, new MetadataChange.CreateType(ADDRESS, false));
     metadata = applied(metadata, new MetadataChange.CreateTable(TABLE, false));
     CRC32C crc = new CRC32C();
     crc.update(MetadataCodec.encode(metadata));
-    assertThat(crc.getValue()).isEqualTo(0xE02A_D2DAL);
+    assertThat(crc.getValue()).isEqualTo(0x7A13_AA38L);
   }
 
   @Test
@@ -185,7 +183,6 @@ class ClusterMetadataTest {
             new MetadataChange.AlterType(
                 ADDRESS,
                 ADDRESS.withFields(List.of("street", "p"), List.of(Scalar.TEXT, phone.freeze()))));
-    MetadataChange finalization = new MetadataChange.EnableFeatures(Feature.KNOWN);
     ClusterMetadata planned = applied(schema(), new MetadataChange.CreateType(phone, false));
     List<MetadataChange> rivals =
         List.of(
@@ -194,14 +191,11 @@ class ClusterMetadataTest {
                 phone, phone.withFields(List.of("digits"), phone.fieldTypes())));
 
     for (MetadataChange use : uses) {
-      assertThat(applied(planned, finalization).apply(use))
+      assertThat(planned.apply(use))
           .isInstanceOf(ChangeOutcome.Applied.class);
       for (MetadataChange rival : rivals) {
         ClusterMetadata changed = applied(planned, rival);
-        assertThat(applied(changed, finalization).apply(use))
-            .isEqualTo(new ChangeOutcome.Conflict());
-        // Before the finalization, the result must be that of release 0.1.0.
-        assertThat(changed.apply(use)).isInstanceOf(ChangeOutcome.Applied.class);
+        assertThat(changed.apply(use)).isEqualTo(new ChangeOutcome.Conflict());
       }
     }
   }
@@ -356,7 +350,7 @@ class ClusterMetadataTest {
             alone -> assertThat(alone).isEqualTo(1));
   }
 
-  private static NodeInfo feature(NodeInfo node, String... features) {
+  private static NodeInfo at(NodeInfo node, int version) {
     return new NodeInfo(
         node.hostId(),
         node.internode(),
@@ -365,41 +359,48 @@ class ClusterMetadataTest {
         node.rack(),
         node.releaseVersion(),
         node.tokens(),
-        new TreeSet<>(List.of(features)),
+        version,
         "pod-" + node.internode().host());
   }
 
   /** If this breaks, a node receives data that its build cannot read. */
   @Test
-  void anEnabledFeatureIsRequiredOfNewNodes() {
-    NodeInfo young = feature(node(1, "dc", "r", 1), "f", "g");
-    NodeInfo old = feature(node(2, "dc", "r", 2), "f");
+  void theVersionOfTheClusterIsRequiredOfNewNodes() {
+    int last = ClusterVersion.OLDEST;
+    int next = 601; // this build does not know it
+    NodeInfo old = at(node(2, "dc", "r", 2), last);
     ClusterMetadata metadata = applied(ClusterMetadata.EMPTY, new MetadataChange.RegisterNode(old));
-    assertThat(metadata.features()).as("those of the first node").containsExactly("f");
-    metadata = applied(metadata, new MetadataChange.RegisterNode(young));
-    assertThat(metadata.apply(new MetadataChange.EnableFeatures(new TreeSet<>(List.of("g")))))
+    assertThat(metadata.version()).as("that of the first node").isEqualTo(last);
+    metadata = applied(metadata, new MetadataChange.RegisterNode(at(node(1, "dc", "r", 1), next)));
+    assertThat(metadata.apply(new MetadataChange.RaiseVersion(next)))
         .isEqualTo(
             new ChangeOutcome.Invalid(
                 "n2:1 runs version " + old.releaseVersion() + ": upgrade it first"));
-
-    assertThat(metadata.features()).containsExactly("f");
-    assertThat(metadata.apply(new MetadataChange.EnableFeatures(new TreeSet<>(List.of("f")))))
+    assertThat(metadata.apply(new MetadataChange.RaiseVersion(last)))
         .isInstanceOf(ChangeOutcome.Unchanged.class);
-    assertThat(metadata.apply(new MetadataChange.RegisterNode(node(3, "dc", "r", 3))))
+    assertThat(metadata.has(ClusterVersion.values()[0])).isFalse();
+
+    NodeInfo upgraded = at(old, next);
+    metadata = applied(metadata, new MetadataChange.RegisterNode(upgraded));
+    metadata = applied(metadata, new MetadataChange.RaiseVersion(next));
+    NodeInfo late = at(node(3, "dc", "r", 3), last);
+    assertThat(metadata.apply(new MetadataChange.RegisterNode(late)))
         .isEqualTo(
             new ChangeOutcome.Invalid(
-                "the build of n3:1 is too old for this cluster: it does not support f"));
-    assertThat(
-            metadata.apply(
-                MetadataChange.BeginTransition.of(
-                    Transition.Kind.JOIN, node(3, "dc", "r", 3), false)))
+                "the build of n3:1 is too old for this cluster: its cluster version is 400, and not 601"));
+    assertThat(metadata.apply(MetadataChange.BeginTransition.of(Transition.Kind.JOIN, late, false)))
         .isInstanceOf(ChangeOutcome.Invalid.class);
-    NodeInfo upgraded = feature(node(2, "dc", "r", 2), "f", "g");
-    metadata = applied(metadata, new MetadataChange.RegisterNode(upgraded));
-    metadata = applied(metadata, new MetadataChange.EnableFeatures(new TreeSet<>(List.of("g"))));
     ClusterMetadata back = MetadataCodec.decode(MetadataCodec.encode(metadata));
-    assertThat(back.features()).containsExactly("f", "g");
+    assertThat(back.version()).isEqualTo(next);
     assertThat(back.node(upgraded.hostId())).isEqualTo(upgraded);
+  }
+
+  @Test
+  void theStepsOfTheVersionAreInOrder() {
+    assertThat(Stream.of(ClusterVersion.values()).map(ClusterVersion::number))
+        .isSorted()
+        .doesNotHaveDuplicates()
+        .allMatch(number -> number > ClusterVersion.OLDEST);
   }
 
   /** A witness must not own rows, and must not delay changes of ownership. */
@@ -433,58 +434,6 @@ class ClusterMetadataTest {
   }
 
   /** If this breaks, truncated rows return, or new rows are removed. */
-  @Test
-  void aLifetimeLimitOnlyRisesAndSurvivesSnapshots() {
-    TableOptions usual = TableOptions.DEFAULT;
-    TableMetadata series =
-        TABLE.withOptions(
-            new TableOptions(
-                "",
-                0.01,
-                usual.caching(),
-                false,
-                usual.compaction(),
-                usual.compression(),
-                1,
-                160,
-                0,
-                0,
-                128,
-                2048,
-                "",
-                "BLOCKING",
-                "99p",
-                "99p",
-                true,
-                true,
-                false));
-    ClusterMetadata empty = ClusterMetadata.EMPTY;
-    empty = applied(empty, new MetadataChange.RegisterNode(node(1, "dc", "r", 10)));
-    empty = applied(empty, new MetadataChange.CreateKeyspace(KEYSPACE, false));
-    empty = applied(empty, new MetadataChange.CreateType(ADDRESS, false));
-    ClusterMetadata created = applied(empty, new MetadataChange.CreateTable(series, false));
-    MetadataChange raise = new MetadataChange.RaiseLifetimeLimit(TABLE.id(), 320);
-
-    ClusterMetadata raised =
-        applied(created, MetadataCodec.decodeChange(MetadataCodec.encode(raise)));
-    assertThat(raised.schemaVersion()).isEqualTo(created.schemaVersion());
-    assertThat(MetadataCodec.decode(MetadataCodec.encode(raised)).lifetimeLimitSeconds(TABLE))
-        .isEqualTo(342);
-    assertThat(raised.apply(new MetadataChange.RaiseLifetimeLimit(TABLE.id(), 200)))
-        .isInstanceOf(ChangeOutcome.Unchanged.class);
-    assertThat(
-            applied(raised, new MetadataChange.AlterTable(series, TABLE))
-                .lifetimeLimitSeconds(TABLE))
-        .isEqualTo(342);
-
-    ClusterMetadata plain = applied(empty, new MetadataChange.CreateTable(TABLE, false));
-    assertThat(
-            applied(plain, new MetadataChange.AlterTable(TABLE, series))
-                .lifetimeLimitSeconds(TABLE))
-        .as("it may have older values without a TTL")
-        .isEqualTo(Lifetime.UNLIMITED);
-  }
-
   @Test
   void truncationsAreRecordedWithTheirEpoch() {
     ClusterMetadata metadata = ClusterMetadata.EMPTY;

@@ -226,7 +226,7 @@ class OverlapsTest {
     assertThat(metadata.isMoving("first")).isTrue();
     assertThat(metadata.replicas("first", 0)).isEqualTo(before.replicas("first", 0));
     assertThat(metadata.otherReplicas("first", 0)).hasSize(4);
-    assertThat(refusal(metadata, alter(FIRST, 3))).contains("is already being changed");
+    assertThat(applied(metadata, alter(FIRST, 3)).transitions()).as("it replaces one").hasSize(2);
     assertThat(refusal(metadata, begin(Kind.LEAVE, nodes.get(0))))
         .contains("(REPLICATION of keyspace ");
 
@@ -400,7 +400,7 @@ class OverlapsTest {
               topology.missed(),
               epoch,
               topology.removed()),
-          now.features(),
+          now.version(),
           now.repairRounds(),
           now.roles(),
           ClusterSettings.NONE,

@@ -36,19 +36,7 @@ class PauseRulesTest {
 
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
 
-  private final SortedSet<String> features = new TreeSet<>(Feature.KNOWN);
-
   PauseRulesTest() {
-    found();
-  }
-
-  private void foundWithoutCuts() {
-    features.remove(Feature.BACKUP_CUTS);
-    metadata = ClusterMetadata.EMPTY;
-    found();
-  }
-
-  private void found() {
     List.of(A, B, C).forEach(host -> register(host, "dc"));
     apply(
         new MetadataChange.CreateKeyspace(
@@ -63,7 +51,7 @@ class PauseRulesTest {
     apply(
         new MetadataChange.RegisterNode(
             new NodeInfo(
-                host, address, address, datacenter, "r", "5", List.of(number), features, "")));
+                host, address, address, datacenter, "r", "5", List.of(number))));
   }
 
   private void create(UUID id, String name) {
@@ -123,35 +111,6 @@ class PauseRulesTest {
 
     assertThat(metadata.pausesTransactions(ACCOUNTS)).isTrue();
     assertThat(backup()).isEqualTo(first);
-  }
-
-  @Test
-  void aBackupGetsNoPauseWhenTheUpgradeIsFinalizedDuringItsUpload() {
-    foundWithoutCuts();
-    beginBackup(false);
-    features.add(Feature.BACKUP_CUTS);
-    List.of(A, B, C).forEach(host -> register(host, "dc"));
-    apply(new MetadataChange.EnableFeatures(features));
-    apply(new BackupChange.Uploaded(backup(), A, new TreeSet<>()));
-    assertThat(metadata.transactions().pauses()).isEmpty();
-
-    apply(new BackupChange.Restart(backup()));
-
-    assertThat(pause().step()).isEqualTo(Step.PREPARING);
-  }
-
-  @Test
-  void withoutCutsTablesWithoutTransactionsNeedNoPause() {
-    foundWithoutCuts();
-    beginBackup(false);
-    assertThat(apply(DROP)).isInstanceOf(ChangeOutcome.Applied.class);
-    assertThat(metadata.transactions()).isEqualTo(TransactionState.NONE);
-  }
-
-  @Test
-  void nothingChangesBeforeTheUpgradeIsFinalized() {
-    assertThat(ClusterMetadata.EMPTY.apply(new TransactionChange.Admit(ids(ACCOUNTS))))
-        .isInstanceOf(ChangeOutcome.Invalid.class);
   }
 
   private static MetadataChange alter(Replication replication) {
@@ -260,18 +219,16 @@ class PauseRulesTest {
   }
 
   @Test
-  void aBackupBeginsAgainAfterTheFirstTransactionAndAfterAnExpiry() {
-    foundWithoutCuts();
+  void aBackupBeginsAgainAfterAnExpiry() {
+    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
     beginBackup(false);
     long first = backup();
-    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
-    assertThat(pause().backup()).isEqualTo(first + 1).isEqualTo(backup());
     report(A, B, C);
 
     apply(new TransactionChange.Expire(pause().number()));
 
     assertThat(metadata.pausesTransactions(ACCOUNTS)).isFalse();
-    assertThat(pause().backup()).isEqualTo(first + 2).isEqualTo(backup());
+    assertThat(pause().backup()).isEqualTo(first + 1).isEqualTo(backup());
   }
 
   @Test
@@ -316,20 +273,6 @@ class PauseRulesTest {
 
     assertThat(backup()).isEqualTo(first);
     assertThat(pause().step()).isEqualTo(Step.DRAINED);
-  }
-
-  @Test
-  void thePauseOfABackupDoesNotOutliveItAfterTheLastTableWasDropped() {
-    foundWithoutCuts();
-    apply(new TransactionChange.Admit(ids(ACCOUNTS)));
-    apply(new TransactionChange.PauseForDrop("ks", "accounts", ids()));
-    report(A, B, C);
-    beginBackup(false);
-    assertThat(apply(DROP)).isInstanceOf(ChangeOutcome.Applied.class);
-
-    apply(new BackupChange.Restart(backup()));
-
-    assertThat(metadata.transactions().pauses()).isEmpty();
   }
 
   @Test

@@ -46,9 +46,7 @@ class RepairRoundsTest {
         "dc",
         "r",
         "5",
-        List.of(number * 1_000),
-        new TreeSet<>(List.of(Feature.HINT_GRACE)),
-        "");
+        List.of(number * 1_000));
   }
 
   private void change(MetadataChange change) {

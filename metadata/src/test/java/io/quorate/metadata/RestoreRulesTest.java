@@ -54,7 +54,7 @@ class RestoreRulesTest {
   private static NodeInfo node(UUID host) {
     long number = host.getLeastSignificantBits();
     Endpoint address = new Endpoint("10.0.0." + number, 7000);
-    return new NodeInfo(host, address, address, "dc", "r", "5", List.of(number), Feature.KNOWN, "");
+    return new NodeInfo(host, address, address, "dc", "r", "5", List.of(number));
   }
 
   private static SortedSet<UUID> ids(UUID... ids) {

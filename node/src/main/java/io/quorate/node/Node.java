@@ -11,7 +11,8 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Shard;
-import io.quorate.metadata.Feature;
+import io.quorate.environment.encrypted.KeySource;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.node.clients.MetadataEvents;
@@ -41,7 +42,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.SortedSet;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +58,7 @@ public final class Node {
 
   private final Environment environment;
   private final NodeConfig config;
-  private final SortedSet<String> features;
+  private final int clusterVersion;
   private final Shard shard;
   private final Executor thread;
   private final Lifecycle life;
@@ -72,25 +72,25 @@ public final class Node {
   private volatile @Nullable RunningNode running;
 
   public Node(Environment environment, NodeConfig config, Lifecycle.Listener listener) {
-    this(environment, config, Feature.KNOWN, listener);
+    this(environment, config, ClusterVersion.LATEST, listener);
   }
 
   /**
    * Creates a node that behaves like another build.
    *
-   * @param features features that it supports
+   * @param clusterVersion the number of the highest {@link ClusterVersion} that it supports
    */
   public Node(
       Environment environment,
       NodeConfig config,
-      SortedSet<String> features,
+      int clusterVersion,
       Lifecycle.Listener listener) {
     WatchedFiles files = new WatchedFiles(environment.files(), config.dataDirectory());
     this.inventory = files.inventory();
     this.environment = environment.withFiles(files);
     this.config = config;
     this.thread = environment.background().serial("start");
-    this.features = features;
+    this.clusterVersion = clusterVersion;
     this.shard = environment.shards().get(0);
     this.life = new Lifecycle(listener);
     this.tlsKeys = new KeyReloader(environment, config.security().tls());
@@ -122,6 +122,10 @@ public final class Node {
       environment.files().createDirectories(data);
       directoryLock = environment.files().lock(data.resolve("lock"));
       long lastGeneration = NodeIdentity.check(environment.files(), data);
+      if (NodeIdentity.isOfLastRelease(environment.files(), data)) {
+        KeySource keys = config.security().encryptionKeys();
+        OldDirectory.refuse(Encryption.forReading(environment, keys), data);
+      }
       boolean isNew = !environment.files().exists(data.resolve("storage"));
       StartReserve.release(environment.files(), data);
       NodeIdentity identity =
@@ -216,7 +220,7 @@ public final class Node {
         config.rack(),
         ReleaseVersion.OWN,
         List.of(),
-        features,
+        clusterVersion,
         config.joining().nodeName());
   }
 

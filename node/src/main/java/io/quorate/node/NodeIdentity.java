@@ -26,16 +26,15 @@ import java.util.zip.CRC32C;
  * <pre>
  *   file `identity` := text lines `version 7`, `host_id UUID`, `cluster_name NAME`, `generation N`,
  *                      `state new`, `state member` or `state left`, `address HOST:PORT`,
- *                      `created TIME`, `disk SERIALS`, `crc32c HEX` over the bytes of the lines
- *                      before
+ *                      `created TIME`, `disk SERIALS`, `release 5`, `crc32c HEX` over the bytes of
+ *                      the lines before
  * </pre>
  *
  * <p>The version is that of the whole data directory. The file is written after the directories of
  * all other data were created. An identity without these directories, or directories without an
  * identity, show that a disk is not mounted.
  *
- * @param place tells this directory from its copies. Release 0.3.0 ignores its three lines, and
- *     does not write them
+ * @param place tells this directory from its copies.
  */
 public record NodeIdentity(
     UUID hostId, String clusterName, long generation, State state, Place place) {
@@ -46,6 +45,7 @@ public record NodeIdentity(
 
   private static final int VERSION = 7;
   private static final Pattern FIRST_LINE = Pattern.compile("version ([0-9]{1,4})\n");
+  private static final String RELEASE = "\nrelease 5\n";
   private static final String CRC = "crc32c ";
 
   /**
@@ -75,6 +75,13 @@ public record NodeIdentity(
   public static long check(FileSystem files, Path directory) throws IOException {
     Path file = directory.resolve(FILE);
     return files.exists(file) ? parse(file, files.readAll(file)).generation : 0;
+  }
+
+  /** Returns whether 0.4.0 or an earlier release has run last. They write no line for it. */
+  static boolean isOfLastRelease(FileSystem files, Path directory) throws IOException {
+    Path file = directory.resolve(FILE);
+    return files.exists(file)
+        && !new String(files.readAll(file), StandardCharsets.UTF_8).contains(RELEASE);
   }
 
   /**
@@ -220,7 +227,7 @@ public record NodeIdentity(
             + place.origin.created()
             + "\ndisk "
             + place.origin.disk()
-            + "\n";
+            + RELEASE;
     int crc = crc(text.getBytes(StandardCharsets.UTF_8));
     return (text + CRC + HexFormat.of().toHexDigits(crc) + "\n").getBytes(StandardCharsets.UTF_8);
   }

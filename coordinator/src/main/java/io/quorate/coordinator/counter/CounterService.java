@@ -18,7 +18,6 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -101,9 +100,7 @@ public final class CounterService {
   }
 
   private boolean lacksMetadata(long epoch, Internode.Reply reply) {
-    ClusterMetadata own = replicas.ring().metadata();
-    return epoch - reply.allowedLag() > own.epoch()
-        && own.features().contains(Feature.COUNTER_LEADERS);
+    return epoch - reply.allowedLag() > replicas.ring().metadata().epoch();
   }
 
   /** Random, because a copy of the disk may repeat a generation. Those of 0.3.0 are positive. */

@@ -8,7 +8,6 @@ import io.quorate.environment.Invariant;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ChangeFeeds;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.RowKey;
@@ -112,11 +111,9 @@ public final class FeedLog implements ChangeRecorder {
     return lease.state;
   }
 
-  /** Returns the series of new positions. Release 0.3.0 knows only one: the first stamp. */
+  /** Returns the series of new positions. */
   long series() {
-    return ring.metadata().features().contains(Feature.FEED_SERIES)
-        ? state().series().current()
-        : state().first();
+    return state().series().current();
   }
 
   /** Returns whether a position is from the past of this disk. */

@@ -20,7 +20,6 @@ import io.quorate.environment.ShardTurns;
 import io.quorate.environment.Shards;
 import io.quorate.environment.WorkloadId;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -53,7 +52,7 @@ import org.slf4j.LoggerFactory;
  *   one way  := 3 u8 | verb u8   | payload
  *   to relay := 4 u8 | as a request up to its payload | count u8 | address* | payload
  *   relayed  := 5 u8 | as a request up to its payload | address of the first sender | payload
- *   address  := 0 u8 | host id uuid, or without {@link Feature#HOST_IDS}: length u8 | host | port u16
+ *   address  := 0 u8 | host id uuid, or for any node at an address: length u8 | host | port u16
  * </pre>
  *
  * <p>A response with a status other than 0 is a {@link ReplicaRefusal}.
@@ -651,7 +650,7 @@ public final class Internode {
 
   private void writeAddress(ByteBuf out, NodeAddress address) {
     UUID id = address.hostId();
-    if (id != null && metadata.get().features().contains(Feature.HOST_IDS)) {
+    if (id != null) {
       out.writeByte(0)
           .writeLong(id.getMostSignificantBits())
           .writeLong(id.getLeastSignificantBits());

@@ -52,7 +52,7 @@ public record ReplicaRefusal(Kind kind, String why, long neededEpoch) {
     return kind == Kind.TIMEOUT;
   }
 
-  /** Returns the status of a response with this refusal. A new status needs a {@code Feature}. */
+  /** Returns the status in a response. A new status needs a {@code ClusterVersion}. */
   int status() {
     return switch (kind) {
       case FAILED, TIMEOUT -> 1;

@@ -50,7 +50,7 @@ public final class TableEpochs {
     return next.topology() != known.topology()
         || next.feeds() != known.feeds()
         || next.restore() != known.restore()
-        || next.features().size() != known.features().size()
+        || next.version() != known.version()
         || !next.transactions().equals(known.transactions());
   }
 
@@ -63,8 +63,7 @@ public final class TableEpochs {
           || before.durableWrites() != keyspace.durableWrites()
           || before.commitLogSync() != keyspace.commitLogSync()
           || before.types() != keyspace.types()
-          || known.truncatedAt(table) != next.truncatedAt(table)
-          || known.lifetimeLimitSeconds(table) != next.lifetimeLimitSeconds(table)) {
+          || known.truncatedAt(table) != next.truncatedAt(table)) {
         ofTables.put(table.id(), next.epoch());
       }
     }

@@ -14,7 +14,6 @@ import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Callback;
 import io.quorate.environment.NodeAddress;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.ReadLimits;
@@ -177,7 +176,7 @@ public final class ForwardedStatements {
     public void failed(RequestFailure failure) {
       release();
       reply.send(
-          128, out -> SerialCodec.writeFailure(out, failure, replicas.has(Feature.SERIAL_REASONS)));
+          128, out -> SerialCodec.writeFailure(out, failure));
     }
   }
 }

@@ -34,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  *            | statement to the end       kind 2, an update, encoded by the query language
  *   reply   := 0 | result                 not applied, or read
  *            | 1                          applied
- *            | 2 | message                the statement is invalid
- *            | 3 | message                overloaded, nothing was done
  *            | 4 | level u16 | required u32 | alive u32      unavailable
  *            | 5 | level u16 | received u32 | required u32 | [message]
  *                                         the outcome is not known
@@ -45,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *            | 8 | applied u8 | result of a transaction, to the end
  *            | 9 | host id | was proposed u8                 another proposer decides
  *            | 10 | is overloaded u8 | name reason | message
- *                                         replaces 2 and 3 with {@code Feature.SERIAL_REASONS}
+ *                                         invalid or overloaded, nothing was done
  *   name    := length u32 | text
  * </pre>
  */
@@ -143,7 +141,7 @@ final class SerialCodec {
     }
   }
 
-  static void writeFailure(ByteBuf out, RequestFailure failure, boolean namesReason) {
+  static void writeFailure(ByteBuf out, RequestFailure failure) {
     switch (failure.details()) {
       case ErrorDetails.Unavailable it ->
           out.writeByte(4)
@@ -169,12 +167,10 @@ final class SerialCodec {
           writeUnknown(out, ConsistencyLevel.SERIAL, 0, 1);
         } else if (failure.code() == ErrorCode.SERVER_ERROR) {
           writeText(out.writeByte(6), failure.message());
-        } else if (namesReason) {
+        } else {
           out.writeByte(10).writeBoolean(isOverload);
           writeName(out, failure.details() instanceof ErrorDetails.Reason it ? it.name() : "");
           writeText(out, failure.message());
-        } else {
-          writeText(out.writeByte(isOverload ? 3 : 2), failure.message());
         }
       }
     }
@@ -212,8 +208,6 @@ final class SerialCodec {
     return switch (kind) {
       case 0 -> succeeded(new Outcome(false, ReadCodec.readResult(in)));
       case 1 -> succeeded(new Outcome(true, new ReadResult(new byte[] {0}, 0, null)));
-      case 2 -> failed(readOldRefusal(ErrorCode.INVALID, in));
-      case 3 -> failed(readOldRefusal(ErrorCode.OVERLOADED, in));
       case 4 ->
           failed(
               RequestFailure.unavailable(
@@ -235,12 +229,6 @@ final class SerialCodec {
       }
       default -> throw new IllegalArgumentException("unknown kind of reply " + kind);
     };
-  }
-
-  /** The format is that of version 0.3.0, which has no field for a reason. */
-  private static RequestFailure readOldRefusal(ErrorCode code, ByteBuf in) {
-    String message = Internode.text(in);
-    return new RequestFailure(code, message, ErrorDetails.Reason.ofOldMessage(code, message), true);
   }
 
   private static RequestFailure readTimeout(ByteBuf in) {

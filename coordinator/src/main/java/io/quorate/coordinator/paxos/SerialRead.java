@@ -23,11 +23,6 @@ record SerialRead(PartitionRead read) implements SerialStatement {
     return new byte[0];
   }
 
-  @Override
-  public long longestLifetimeSeconds() {
-    return 0;
-  }
-
   /**
    * Returns the rows as of the proposer's clock. With the clocks of the coordinators, an expired
    * value could come back in a later read by way of another node.

@@ -15,7 +15,7 @@ import java.util.Arrays;
  * </pre>
  *
  * @param isAcknowledgement whether the hint has counted for a write at {@code ANY}. Then it may be
- *     the only copy. Always false before {@code Feature.SAFE_UNDO}
+ *     the only copy
  */
 public record HintedMutation(long epoch, Mutation mutation, boolean isAcknowledgement) {
   private static final int HEADER_BYTES = Long.BYTES;

@@ -20,7 +20,6 @@ import io.quorate.environment.Messaging.Traffic;
 import io.quorate.environment.NodeAddress;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.RowCopies;
@@ -248,11 +247,6 @@ public final class Replicas {
     return needed == 0 ? 0 : times[needed - 1];
   }
 
-  /** Returns whether all nodes have a {@link Feature}. */
-  public boolean has(String feature) {
-    return ring.metadata().features().contains(feature);
-  }
-
   /**
    * Keeps a mutation for a replica. Those of an {@link InternalTable} are not kept.
    *
@@ -267,8 +261,7 @@ public final class Replicas {
     if (stored != null) {
       awaitedHints.increment();
     }
-    boolean isMarked = stored != null && ring.metadata().features().contains(Feature.SAFE_UNDO);
-    HintedMutation hint = new HintedMutation(epoch, mutation, isMarked);
+    HintedMutation hint = new HintedMutation(epoch, mutation, stored != null);
     hints.keep(replica.hostId(), hint.encode(), stored);
   }
 

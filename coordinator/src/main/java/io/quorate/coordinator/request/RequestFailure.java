@@ -53,16 +53,6 @@ public record RequestFailure(
     return unavailable(cannotAchieve(level) + ": " + node + why, level, replicas + 1, replicas);
   }
 
-  /** The lifetime limit of a table could not be raised for a write. Nothing was sent. */
-  public static RequestFailure outlivesLimit(ConsistencyLevel level, String table, String why) {
-    String message =
-        "A value would live longer than all earlier values of "
-            + table
-            + ". Until 'nodetool upgrade finalize', the metadata ring must record this first, and has failed: "
-            + why;
-    return unavailable(message, level, 1, 0);
-  }
-
   /** The first transaction of a table could not be recorded. Nothing was sent. */
   public static RequestFailure notAdmitted(ConsistencyLevel level, String why) {
     String message =

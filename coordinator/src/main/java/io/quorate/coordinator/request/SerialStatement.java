@@ -2,7 +2,6 @@ package io.quorate.coordinator.request;
 
 import io.quorate.environment.Callback;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 
@@ -16,9 +15,6 @@ public interface SerialStatement {
 
   /** Returns the partition key. */
   byte[] key();
-
-  /** Returns the longest {@link Lifetime} of the values that the statement may write. */
-  long longestLifetimeSeconds();
 
   /** Returns the statement in the form that the {@link Decoder} of another node understands. */
   byte[] encoded();

@@ -42,7 +42,6 @@ public interface Transaction {
    * @param scans further reads, each of which needs only its first live rows, as for a LIMIT
    * @param written the rows that any branch may write, sorted and disjoint
    * @param writesStatic whether any branch may write static columns
-   * @param longestLifetimeSeconds as {@link SerialStatement#longestLifetimeSeconds}
    */
   record Part(
       TableMetadata table,
@@ -50,8 +49,7 @@ public interface Transaction {
       ReadLimits rows,
       List<ReadLimits> scans,
       List<Slice> written,
-      boolean writesStatic,
-      long longestLifetimeSeconds) {}
+      boolean writesStatic) {}
 
   /** The result of an evaluation. */
   sealed interface Evaluation {}

@@ -570,37 +570,6 @@ public final class BatchLog {
   }
 
   /**
-   * Writes all entries to the commit log again. A restore to a point in time reads the archived log
-   * from its backup on, and must also find the batches that began earlier. Only needed before
-   * {@code Feature.BACKUP_CUTS}, with which the backup has these batches.
-   *
-   * @param answer called on the current shard
-   */
-  public void logAgain(Callback<Done, ReplicaRefusal> answer) {
-    logAgain(RangePosition.startOf(Long.MIN_VALUE), answer);
-  }
-
-  private void logAgain(@Nullable RangePosition from, Callback<Done, ReplicaRefusal> answer) {
-    if (from == null) {
-      answer.succeeded(Done.DONE);
-    } else {
-      readEntries(from, answer.onSuccess(page -> logAgain(page, 0, answer)));
-    }
-  }
-
-  private void logAgain(RangeRows page, int first, Callback<Done, ReplicaRefusal> answer) {
-    for (int index = first; index < page.partitions().size(); index++) {
-      BatchEntry entry = entryToComplete(page.partitions().get(index));
-      if (entry != null) {
-        int next = index + 1;
-        local.apply(entry.mutation(), answer.onSuccess(done -> logAgain(page, next, answer)));
-        return;
-      }
-    }
-    logAgain(page.next(), answer);
-  }
-
-  /**
    * Some batches of the log.
    *
    * @param next the start of the next page; null after the last one

@@ -13,7 +13,6 @@ import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedFileSystem;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Replication;
@@ -39,13 +38,7 @@ class CounterTest {
   private static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static SimulatedReplicas threeReplicas() throws IOException {
-    return finalized(new SimulatedReplicas(3, new Replication.Simple(3)));
-  }
-
-  private static SimulatedReplicas finalized(SimulatedReplicas nodes) {
-    nodes.enable(Feature.COUNTER_TERMS, Feature.COUNTER_LEADERS);
-    nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
-    return nodes;
+    return new SimulatedReplicas(3, new Replication.Simple(3));
   }
 
   private static void addAtFirst(SimulatedReplicas nodes, long amount) {
@@ -112,7 +105,6 @@ class CounterTest {
         nodes.peers.stream().filter(each -> !owners.contains(each.info)).findAny().orElseThrow();
     Peer leader =
         nodes.peers.stream().filter(each -> owners.contains(each.info)).toList().get(informed);
-    finalized(nodes);
     nodes.change(new MetadataChange.TruncateTable(SimulatedReplicas.TABLE_ID));
     stranger.adoptTruncation();
     RecordingCallback<Done, RequestFailure> answer =
@@ -306,7 +298,7 @@ class CounterTest {
    * @param repeats a bug on purpose: increments are repeated after a timeout
    */
   private static Count simulate(long seed, boolean repeats) throws IOException {
-    SimulatedReplicas nodes = finalized(new SimulatedReplicas(seed, 3, new Replication.Simple(3)));
+    SimulatedReplicas nodes = new SimulatedReplicas(seed, 3, new Replication.Simple(3));
     Random random = Seeds.random(seed);
     nodes.world.links().unreliable(0.05, 0.1, 0.05);
     List<RecordingCallback<Done, RequestFailure>> answers = new ArrayList<>();

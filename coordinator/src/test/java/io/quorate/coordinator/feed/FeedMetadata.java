@@ -3,7 +3,7 @@ package io.quorate.coordinator.feed;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.ColumnMetadata;
@@ -40,7 +40,7 @@ final class FeedMetadata {
         "r",
         "5",
         List.of(100L * number),
-        Feature.KNOWN,
+        ClusterVersion.LATEST,
         "");
   }
 

@@ -19,26 +19,21 @@ class SerialCodecTest {
         RequestFailure.ofFunction(
             "/ by zero",
             new ErrorDetails.FunctionFailure("system", "_divide", List.of("int", "bigint")));
-    assertArrives(failure, true);
+    assertArrives(failure);
   }
 
   @Test
   void aReasonDoesNotDependOnTheText() {
     for (ErrorDetails.Reason reason : ErrorDetails.Reason.values()) {
-      assertArrives(RequestFailure.invalid("other words").because(reason), true);
-      assertArrives(RequestFailure.overloaded("other words").because(reason), true);
+      assertArrives(RequestFailure.invalid("other words").because(reason));
+      assertArrives(RequestFailure.overloaded("other words").because(reason));
     }
-    assertArrives(RequestFailure.overloaded(RequestFailure.noMemory().message()), true);
+    assertArrives(RequestFailure.overloaded(RequestFailure.noMemory().message()));
   }
 
-  @Test
-  void theSentenceOfAnOldProposerIsRecognized() {
-    assertArrives(RequestFailure.noMemory(), false);
-  }
-
-  private static void assertArrives(RequestFailure failure, boolean namesReason) {
+  private static void assertArrives(RequestFailure failure) {
     ByteBuf message = Unpooled.buffer();
-    SerialCodec.writeFailure(message, failure, namesReason);
+    SerialCodec.writeFailure(message, failure);
     List<Object> told = new ArrayList<>();
     SerialCodec.readReply(message).tell(Callback.of(told::add, told::add), told::add);
     assertThat(told).containsExactly(failure);

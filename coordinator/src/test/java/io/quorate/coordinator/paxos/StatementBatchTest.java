@@ -15,7 +15,6 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.ReadEffort;
 import io.quorate.sstable.row.FragmentWriter;
-import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
@@ -63,11 +62,6 @@ class StatementBatchTest {
     @Override
     public byte[] key() {
       return PARTITION.key();
-    }
-
-    @Override
-    public long longestLifetimeSeconds() {
-      return Lifetime.UNLIMITED;
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.quorate.environment.Callback;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
-import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
@@ -39,11 +38,6 @@ public record SwapStatement(int number, int row, long expected, long next, int p
   @Override
   public byte[] key() {
     return SimulatedReplicas.key(number);
-  }
-
-  @Override
-  public long longestLifetimeSeconds() {
-    return Lifetime.UNLIMITED;
   }
 
   @Override

@@ -58,7 +58,7 @@ class RowsToLockTest {
   private static int lockForFirstRow(byte[] stored) {
     ReadLimits none = new ReadLimits(List.of(), false, false, Integer.MAX_VALUE, 0);
     ReadLimits first = new ReadLimits(List.of(Slice.ALL), false, false, 1, 0);
-    Part part = new Part(TABLE, new byte[4], none, List.of(first), List.of(), false, 0);
+    Part part = new Part(TABLE, new byte[4], none, List.of(first), List.of(), false);
     List<RowsToLock> attempts = new ArrayList<>();
     while (attempts.size() < 10) {
       RowsToLock.find(

@@ -3,7 +3,7 @@ package io.quorate.cql.request;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.TimeUuid;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.ByteSink;
 import java.util.HashMap;
@@ -84,11 +84,8 @@ public final class ElementIds {
     if (appendsNewLists) {
       return this::next;
     }
-    if (!cluster.features().contains(Feature.DISTINCT_LISTS)) {
-      return () -> TimeUuids.at(0, newListCount++); // a retry may reach a node of 0.3.0
-    }
     int number =
-        cluster.features().contains(Feature.INDEPENDENT_LISTS)
+        cluster.has(ClusterVersion.INDEPENDENT_LISTS)
             ? countAssignment(place)
             : newListCount++;
     ByteSink write = new ByteSink(20);

@@ -6,7 +6,6 @@ import io.quorate.cql.parser.ParsedStatement.Password;
 import io.quorate.cql.parser.ParsedStatement.RoleOptions;
 import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.roles.Cidr;
 import io.quorate.metadata.roles.Credentials;
@@ -83,15 +82,11 @@ final class RoleSettings {
         number(numbers, REQUESTS, old.requestsPerSecond()),
         number(numbers, CONNECTIONS, old.connections()),
         number(numbers, SCANS, old.concurrentScans()),
-        isBatch(numbers.get(WORKLOAD), old.isBatch(), metadata));
+        isBatch(numbers.get(WORKLOAD), old.isBatch()));
   }
 
   private static boolean isBatch(
-      @Nullable String text, boolean otherwise, ClusterMetadata metadata) {
-    if (BATCH.equals(text) && !metadata.features().contains(Feature.WORKLOADS)) {
-      throw RequestException.invalid(
-          "A role can be batch work only when the upgrade of all nodes is finalized");
-    }
+      @Nullable String text, boolean otherwise) {
     return switch (text) {
       case null -> otherwise;
       case BATCH -> true;

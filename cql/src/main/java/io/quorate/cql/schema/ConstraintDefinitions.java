@@ -9,8 +9,6 @@ import io.quorate.cql.parser.Relation.Operator;
 import io.quorate.cql.parser.Term;
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Work;
-import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.schema.ColumnConstraint;
 import io.quorate.metadata.schema.ColumnConstraint.Compared;
 import io.quorate.metadata.schema.ColumnConstraint.Matched;
@@ -78,7 +76,7 @@ final class ConstraintDefinitions {
   }
 
   /** Checks the constraints of a new or changed table together, and compiles their patterns. */
-  static void check(TableMetadata table, ClusterMetadata cluster, Work work) {
+  static void check(TableMetadata table, Work work) {
     int patterns = 0;
     long patternBytes = 0;
     for (ColumnMetadata column : table.columns()) {
@@ -86,12 +84,6 @@ final class ConstraintDefinitions {
         if (constraint instanceof Matched matched) {
           if (++patterns > MAX_PATTERNS_PER_TABLE) {
             throw invalid("A table can have at most %d REGEXP constraints", MAX_PATTERNS_PER_TABLE);
-          }
-          if (!cluster.features().contains(Feature.JAVA_PATTERNS)
-              && matched.regexp().hasJavaEscapes()) {
-            throw invalid(
-                "The pattern %s can be used when the upgrade is finalized: run 'nodetool upgrade finalize'",
-                matched.regexp());
           }
           patternBytes += SchemaSize.of(matched.regexp());
           if (patternBytes > MAX_PATTERN_BYTES) {

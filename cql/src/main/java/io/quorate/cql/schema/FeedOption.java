@@ -2,7 +2,6 @@ package io.quorate.cql.schema;
 
 import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
@@ -18,10 +17,10 @@ final class FeedOption {
   static void check(MetadataChange change, ClusterMetadata metadata, OptionWarnings warnings) {
     switch (change) {
       case MetadataChange.CreateTable create when create.table().options().cdc() ->
-          checkSwitchOn(create.table(), metadata, warnings);
+          checkSwitchOn(create.table(), metadata);
       case MetadataChange.AlterTable alter -> {
         if (alter.after().options().cdc() && !alter.before().options().cdc()) {
-          checkSwitchOn(alter.after(), metadata, warnings);
+          checkSwitchOn(alter.after(), metadata);
         }
         for (TableMetadata view : alter.after().views()) {
           TableMetadata before = alter.before().view(view.name());
@@ -43,13 +42,10 @@ final class FeedOption {
   }
 
   private static void checkSwitchOn(
-      TableMetadata table, ClusterMetadata metadata, OptionWarnings warnings) {
+      TableMetadata table, ClusterMetadata metadata) {
     KeyspaceMetadata keyspace = metadata.keyspace(table.keyspace());
     if (keyspace != null && !keyspace.durableWrites()) {
       throw needsDurableWrites(table);
-    }
-    if (!metadata.features().contains(Feature.CHANGE_FEED)) {
-      warnings.add("cdc", "takes effect with 'nodetool upgrade finalize'");
     }
   }
 

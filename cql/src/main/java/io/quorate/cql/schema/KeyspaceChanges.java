@@ -6,7 +6,6 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
@@ -77,9 +76,7 @@ final class KeyspaceChanges {
             replication == null ? old.replication() : replication,
             options.durableWrites() == null ? old.durableWrites() : options.durableWrites(),
             Objects.requireNonNullElse(options.commitLogSync(), old.commitLogSync()),
-            schema.metadata().features().contains(Feature.REPLICATION_CHECKS)
-                ? old.onlyOptions()
-                : null);
+            old.onlyOptions());
     change = schema.metadata().withoutDeadDatacenters(change, node -> !cluster.isAlive(node));
     checkNodes(schema.metadata(), change);
     warnOfSync(options, change.durableWrites(), warnings);

@@ -10,7 +10,6 @@ import io.quorate.cql.request.Work;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.steps.IrreversibleStep;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.Annotations;
 import io.quorate.metadata.schema.ColumnMetadata;
@@ -55,12 +54,10 @@ final class TableChanges {
     TableOptions options =
         withGrace(
             TableProperties.ofNewTable(create.properties(), warnings),
-            create.properties(),
-            schema,
-            warnings);
+            create.properties());
     List<ColumnMetadata> columns = TableColumns.of(create, keyspace, schema.userTypes(keyspace));
     TableMetadata table = newTable(keyspace, create.table(), columns, options);
-    ConstraintDefinitions.check(table, schema.metadata(), new Work(clock));
+    ConstraintDefinitions.check(table, new Work(clock));
     return creating(table, create.ifNotExists(), Annotations.NONE);
   }
 
@@ -83,9 +80,7 @@ final class TableChanges {
             TableColumns.copied(source, from, to),
             withGrace(
                 TableProperties.apply(like.properties(), source.options(), warnings),
-                like.properties(),
-                schema,
-                warnings));
+                like.properties()));
     return creating(
         like.withIndexes() ? IndexDefinitions.copied(source, to, table) : table,
         like.ifNotExists(),
@@ -157,14 +152,12 @@ final class TableChanges {
             yield before.withOptions(
                 withGrace(
                     TableProperties.apply(set.properties(), before.options(), warnings),
-                    set.properties(),
-                    schema,
-                    warnings));
+                    set.properties()));
           }
         };
     checkOptions(after);
     ViewChanges.checkOptions(after);
-    ConstraintDefinitions.check(after, schema.metadata(), new Work(clock));
+    ConstraintDefinitions.check(after, new Work(clock));
     return altering(before, after);
   }
 
@@ -262,15 +255,7 @@ final class TableChanges {
   }
 
   /** Records that a statement names {@code gc_grace_seconds}, which then protects tombstones. */
-  private static TableOptions withGrace(
-      TableOptions options, Map<String, Object> given, Schema schema, OptionWarnings warnings) {
-    TableOptions named = given.containsKey("gc_grace_seconds") ? options.withNamedGrace() : options;
-    if (named.namesDefaultGrace()
-        && !schema.metadata().features().contains(Feature.GRACE_PERIODS)) {
-      warnings.noEffect(
-          "gc_grace_seconds", "set another value, or this one after the upgrade is finalized");
-      return options;
-    }
-    return named;
+  private static TableOptions withGrace(TableOptions options, Map<String, Object> given) {
+    return given.containsKey("gc_grace_seconds") ? options.withNamedGrace() : options;
   }
 }

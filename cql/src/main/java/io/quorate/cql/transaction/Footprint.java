@@ -63,7 +63,6 @@ final class Footprint {
     private final WantedCells cells = new WantedCells();
     private boolean readsStatic;
     private boolean writesStatic;
-    private long longestLifetimeSeconds;
 
     private Partition(int index, TableMetadata table, byte[] key) {
       this.index = index;
@@ -140,7 +139,6 @@ final class Footprint {
     ExecutionContext its = trial(values, new ChangeSize());
     ModificationPlan plan = unevaluated.withEvaluatedRows(its);
     List<Slice> rows = plan.rows(its);
-    long lifetimeSeconds = plan.lifetimeSeconds(its);
     List<Change> changes = new ArrayList<>();
     for (byte[] key : restrictions.keys(plan.table().partitionKey().size(), its)) {
       Partition partition = partition(plan.table(), knownKey != null ? knownKey : key);
@@ -149,8 +147,6 @@ final class Footprint {
       partition.written.addAll(rows);
       partition.readsStatic |= plan.writesStatic() || plan.conditions().areOnStaticRow();
       partition.writesStatic |= plan.writesStatic();
-      partition.longestLifetimeSeconds =
-          Math.max(partition.longestLifetimeSeconds, lifetimeSeconds);
       plan.conditions().addCellsTo(partition.cells, its);
       plan.addCellsTo(partition.cells, partition.key, its);
       changes.add(new Change(plan, values, partition, rows));
@@ -202,8 +198,7 @@ final class Footprint {
                   each.cells.selection()),
               List.copyOf(each.scans),
               ClusteringSlices.normalized(each.written),
-              each.writesStatic,
-              each.longestLifetimeSeconds));
+              each.writesStatic));
     }
     return List.copyOf(parts);
   }

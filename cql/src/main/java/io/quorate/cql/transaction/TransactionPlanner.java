@@ -15,7 +15,6 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.write.ModificationPlan;
 import io.quorate.cql.write.ModificationPlanner;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ColumnSpec;
@@ -60,10 +59,6 @@ public final class TransactionPlanner {
   }
 
   public TransactionPlan plan(ParsedStatement.TransactionBlock block) {
-    if (!schema.metadata().features().contains(Feature.TRANSACTIONS)) {
-      throw RequestException.invalid(
-          "Transactions can be used when the upgrade is finalized: run 'nodetool upgrade finalize'");
-    }
     List<ParsedStatement> statements = block.statements();
     if (statements.isEmpty()
         || (statements.size() == block.lets().size() && block.returned().isEmpty())) {

@@ -36,29 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The change of one column in each row that a statement writes. Immutable. */
 sealed interface ColumnOperation {
-  /** Returns whether the operation may write values, and not only tombstones. */
-  default boolean writesValues() {
-    return switch (this) {
-      case Assign _,
-          Checked _,
-          Append _,
-          Increment _,
-          Compute _,
-          Prepend _,
-          SetAtIndex _,
-          PutEntry _,
-          SetField _ ->
-          true;
-      case Remove _,
-          RemoveValues _,
-          DeleteAtIndex _,
-          DeleteColumn _,
-          DeleteEntry _,
-          DeleteField _ ->
-          false;
-    };
-  }
-
   ColumnMetadata column();
 
   /** Adds the changes to {@code changes}. */

@@ -22,7 +22,6 @@ import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.KeyForms;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.FragmentWriter;
-import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Slice;
 import java.nio.ByteBuffer;
@@ -113,19 +112,6 @@ public record ModificationPlan(
   public boolean deletesRange() {
     return target == Target.DELETED_PARTITION
         || (target == Target.DELETED_ROWS && !restrictions.fixes(table.clustering().getLast()));
-  }
-
-  /** Returns the {@link Lifetime} of the values, if their timestamp is the time of the write. */
-  public long lifetimeSeconds(ExecutionContext context) {
-    boolean onlyDeletes =
-        !marksRow
-            && Stream.concat(staticOperations.stream(), rowOperations.stream())
-                .noneMatch(ColumnOperation::writesValues);
-    if (onlyDeletes) {
-      return 0;
-    }
-    int seconds = ttlSeconds(context);
-    return seconds == 0 ? Lifetime.UNLIMITED : seconds;
   }
 
   /** Returns whether a change depends on its own row, or on a row that a LET has read. */

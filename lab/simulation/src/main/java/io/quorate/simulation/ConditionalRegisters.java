@@ -27,7 +27,6 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.ElleHistory;
 import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.RecordedOperation;
-import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.ReadLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -260,11 +259,6 @@ public final class ConditionalRegisters implements Actor {
 
   /** {@code UPDATE … SET v = next WHERE k = register IF v = expected}; no row counts as 0. */
   public record Swap(int register, long expected, long next) implements SerialStatement {
-
-    @Override
-    public long longestLifetimeSeconds() {
-      return Lifetime.UNLIMITED;
-    }
 
     /** Encodes the statement as CQL, as the node of a client does. */
     @Override

@@ -53,8 +53,7 @@ final class AddressMistakes {
               Trial.ofTest(() -> new MovedNodesTest().allNodesGetNewAddresses(3)),
               new Edit(
                   "node.core.RaftNames",
-                  "metadata.features().contains(Feature.HOST_IDS)",
-                  "false")));
+                  "hostId == null", "true")));
 
   private AddressMistakes() {}
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.RestoreScope;
@@ -17,8 +17,6 @@ import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -204,10 +202,9 @@ class AutoSnapshotTest {
   @Test
   @Tag("soak")
   void otherRangesAreRefusedBeforeTheUpgradeIsFinalized() {
-    SortedSet<String> older = new TreeSet<>(Feature.KNOWN);
-    older.remove(Feature.MOVED_UNDO);
+    int older = ClusterVersion.OLDEST;
     story =
-        new StoryCluster(3, all -> all.hosts().forEach(host -> all.setKnownFeatures(host, older)))
+        new StoryCluster(3, all -> all.hosts().forEach(host -> all.setClusterVersion(host, older)))
             .withTable(1, "");
     insert(0, ROWS);
     story.run("DROP KEYSPACE k");

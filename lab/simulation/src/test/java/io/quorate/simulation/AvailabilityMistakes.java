@@ -10,18 +10,15 @@ final class AvailabilityMistakes {
   static final List<PlantedMistake> ALL =
       List.of(
           mistake(
-              "A_LONG_TTL_NEEDS_RAFT",
+              "A_WRITE_NEEDS_RAFT",
               3,
               Fault.SILENT_RAFT,
-              "WRITE.*would live longer",
+              "WRITE",
               new Edit(
-                  "metadata.SchemaRules",
-                  "!metadata.features().contains(Feature.UNLIMITED_LIFETIMES)",
-                  "true"),
-              new Edit(
-                  "metadata.ClusterMetadata",
-                  "features.contains(Feature.UNLIMITED_LIFETIMES)",
-                  "false")),
+                  "coordinator.RingCoordinator",
+                  "write(table, mutation, WriteType.SIMPLE, context, answer);",
+                  "if (ON) { ring.catchUp(context.deadlineNanos(), () -> { $ }, answer::failed); }"
+                      + " else { $ }")),
           mistake(
               "A_REPAIR_NEEDS_ALL_METADATA",
               31,

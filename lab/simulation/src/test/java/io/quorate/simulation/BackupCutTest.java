@@ -7,7 +7,6 @@ import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
@@ -24,8 +23,6 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -57,7 +54,7 @@ class BackupCutTest {
   private boolean isWorking;
   private int nextKey;
 
-  private void start(SortedSet<String> features) {
+  private void start() {
     backups =
         new BackupCluster(
             2,
@@ -68,7 +65,6 @@ class BackupCutTest {
               each.setMemtableMaxAge(1_000_000);
               each.setSnapshotInterval(10_000);
               each.setRepairInterval(3_600_000);
-              each.hosts().forEach(host -> each.setKnownFeatures(host, features));
             });
     cluster = backups.cluster;
     world = backups.world;
@@ -139,7 +135,7 @@ class BackupCutTest {
   }
 
   private long pauseBesideNewTables(int tables) {
-    start(Feature.KNOWN);
+    start();
     bank.open(first);
     for (int table = 0; table < tables; table++) {
       bank.execute(first, "CREATE TABLE bank.busy" + table + " (k int PRIMARY KEY)");
@@ -175,7 +171,7 @@ class BackupCutTest {
 
   @Test
   void repeatedTruncationsNeedNoSecondAttempt() {
-    start(Feature.KNOWN);
+    start();
     cluster.hosts().forEach(host -> host.slowSyncs(20 * MILLISECOND));
     repeat(0, then -> batches.send(first, then));
     repeat(0, then -> send("TRUNCATE ks.batches", then));
@@ -190,7 +186,7 @@ class BackupCutTest {
   @ParameterizedTest
   @ValueSource(strings = {"TRUNCATE ks.u", "DROP TABLE ks.u"})
   void aRemovalJustAfterTheCutTakesNothingFromIt(String cql) {
-    start(Feature.KNOWN);
+    start();
     last.slowSyncs(50 * MILLISECOND);
     backups.begin(first, "one");
     await(Step.DRAINING);
@@ -208,7 +204,7 @@ class BackupCutTest {
 
   @Test
   void aFlushAfterTheCutAddsNothingToIt() {
-    start(Feature.KNOWN);
+    start();
     for (SimulatedHost host : cluster.hosts()) {
       host.slowSyncs(50 * MILLISECOND);
       repeat(
@@ -233,7 +229,7 @@ class BackupCutTest {
 
   @Test
   void allNodesCutAgainIfOneLosesItsCut() {
-    start(Feature.KNOWN);
+    start();
     last.slowSyncs(200 * MILLISECOND);
     backups.begin(first, "one");
     await(Step.ENDED);
@@ -249,7 +245,7 @@ class BackupCutTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anIncompleteBatchIsRestoredUnlessItWasTruncated(boolean isTruncated) {
-    start(Feature.KNOWN);
+    start();
     sendIncompleteBatches();
     if (isTruncated) {
       bank.execute(first, "TRUNCATE ks.batches");
@@ -262,7 +258,7 @@ class BackupCutTest {
 
   @Test
   void aBatchThatEndsAfterTheCutIsWholeAndLeavesTheLog() {
-    start(Feature.KNOWN);
+    start();
     sendIncompleteBatches();
     holdAfterTheCut();
     world.runFor(40 * SECOND); // replays complete the batches, while one report is missing
@@ -276,7 +272,7 @@ class BackupCutTest {
 
   @Test
   void aBatchThatItsReplayHasLeftInHintsIsWhole() {
-    start(Feature.KNOWN);
+    start();
     last.pause(10 * SECOND); // so it gets no copy of an entry
     sendIncompleteBatches();
     last.kill();
@@ -294,7 +290,7 @@ class BackupCutTest {
 
   @Test
   void aBatchFromAfterTheCutIsNotRestored() {
-    start(Feature.KNOWN);
+    start();
     holdAfterTheCut();
     bank.execute(first, "INSERT INTO ks.u (k) VALUES (-1)");
     bank.execute(first, "BEGIN BATCH DELETE FROM ks.u WHERE k IN (0, 1); APPLY BATCH");
@@ -316,7 +312,7 @@ class BackupCutTest {
   /** The backup needs each node here, so it fails at once, and with the true reason. */
   @Test
   void aNodeThatCannotAddItsBatchesAsksForNoOtherCut() {
-    start(Feature.KNOWN);
+    start();
     holdAfterTheCut();
     cluster.node(first).engine().dropTable(InternalTable.BATCH_LOG.id(), Callback.ended(() -> {}));
     world.runFor(SECOND);
@@ -341,28 +337,5 @@ class BackupCutTest {
       batches.send(first, () -> {});
     }
     world.runFor(3 * SECOND);
-  }
-
-  /** A node of 0.2.0 takes its snapshot with the layout of the start, so the others must too. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void beforeTheUpgradeIsFinalizedAChangeNeedsAnotherAttempt(boolean hasTransactions) {
-    SortedSet<String> old = new TreeSet<>(Feature.KNOWN);
-    old.remove(Feature.BACKUP_CUTS);
-    start(old);
-    bank.open(first);
-    bank.transfer(first, hasTransactions, _ -> {});
-    world.runFor(SECOND);
-    assertThat(backups.backUp(first, "one")).isEmpty();
-
-    backups.begin(first, "two");
-    backups.await(() -> backups.state().running().step() == RunningBackup.Step.UPLOADING);
-    assertThat(cluster.metadata().transactions().pauses()).hasSize(hasTransactions ? 1 : 0);
-    last.pause(200 * MILLISECOND);
-    send("TRUNCATE ks.u", () -> {});
-
-    assertThat(awaitEnd()).isEqualTo(2);
-    assertThat(restoredKeys("one", "u")).hasSize(ROWS);
-    assertThat(restoredKeys("two", "u")).isEmpty();
   }
 }

@@ -79,10 +79,6 @@ final class BackupMistakes {
                   CUT,
                   "outcome.missed(\"it has restarted, or has skipped the entry of the cut\");",
                   "freeze(node.metadata(), () -> {}); complete();")),
-          ofCut(
-              "CUT_IGNORES_OLD_NODES",
-              test -> test.beforeTheUpgradeIsFinalizedAChangeNeedsAnotherAttempt(false),
-              new Edit(CUT, "metadata.layoutEpoch() > backup.epoch()", "false")),
           new PlantedMistake(
               "backups.TRUSTS_A_WRONG_CLOCK",
               Trial.ofTest(

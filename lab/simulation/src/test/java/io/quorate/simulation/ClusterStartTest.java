@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.raft.RaftRole;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,14 +30,13 @@ class ClusterStartTest {
 
   /** If this breaks, a new cluster refuses a statement that all of its nodes support. */
   @Test
-  void aNewNodeIsReadyOnlyWhenItsFeaturesAreEnabled() {
+  void aNewNodeIsReadyOnlyWhenItsClusterHasAVersion() {
     SimulatedCluster cluster = new SimulatedCluster(new SimulatedWorld(1), 1);
     SimulatedHost host = cluster.hosts().getFirst();
     cluster.makeAlone(host);
     host.slowDisk(100);
-    cluster.setKnownFeatures(host, new TreeSet<>(List.of("a", "b")));
     cluster.startAll();
-    assertThat(cluster.node(host).coordinator().metadata().features()).containsExactly("a", "b");
+    assertThat(cluster.node(host).coordinator().metadata().version()).isEqualTo(ClusterVersion.LATEST);
   }
 
   /** If this breaks, a container for a test is ready some seconds later than it could be. */

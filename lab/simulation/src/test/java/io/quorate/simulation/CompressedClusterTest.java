@@ -7,8 +7,6 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.Feature;
-import io.quorate.metadata.MetadataChange;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
@@ -20,8 +18,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -93,24 +89,9 @@ class CompressedClusterTest {
   }
 
   @Test
-  void strongCompressionBeginsWhenTheUpgradeIsFinalized() throws IOException {
-    SortedSet<String> old = new TreeSet<>(Feature.KNOWN);
-    old.remove(Feature.STRONG_COMPRESSION);
-    cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, old));
+  void lastingSSTablesGetStrongCompression() throws IOException {
     load();
-    for (SimulatedHost host : cluster.hosts()) {
-      cluster.setKnownFeatures(host, Feature.KNOWN);
-      restart(host);
-    }
     compact();
-    world.runFor(SECONDS.toNanos(10));
-    assertThat(sstables()).noneMatch(SSTable::isStrong);
-
-    cluster.propose(
-        first,
-        new MetadataChange.EnableFeatures(Feature.KNOWN),
-        SECONDS.toNanos(5),
-        Callback.ended(() -> {}));
     world.runFor(SECONDS.toNanos(10));
 
     assertThat(sstables()).allMatch(SSTable::isStrong);

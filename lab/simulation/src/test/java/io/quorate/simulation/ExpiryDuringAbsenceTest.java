@@ -6,29 +6,24 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
-import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedCluster;
-import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.table.TableUse;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, a time series fills the disks while one node is down, or a value that was
@@ -67,13 +62,6 @@ class ExpiryDuringAbsenceTest {
     assertThat(ask(first, ConsistencyLevel.QUORUM, cql)).isNotInstanceOf(Response.Failure.class);
   }
 
-  private void createBeforeTheUpgrade(String options) {
-    SortedSet<String> old = new TreeSet<>(Feature.KNOWN);
-    old.remove(Feature.UNLIMITED_LIFETIMES);
-    cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, old));
-    create(options);
-  }
-
   private void create(String options) {
     start();
     run("CREATE TABLE k.t (k int, c int, v blob, PRIMARY KEY (k, c)) WITH " + options);
@@ -103,10 +91,6 @@ class ExpiryDuringAbsenceTest {
 
   private TableMetadata table() {
     return Objects.requireNonNull(metadata().table("k", "t"));
-  }
-
-  private long limitSeconds() {
-    return metadata().lifetimeLimitSeconds(table());
   }
 
   private long diskBytes() {
@@ -171,51 +155,10 @@ class ExpiryDuringAbsenceTest {
     assertThat(found.rowCount()).isZero();
   }
 
-  @Test
-  void eachKindOfWriteRaisesTheLimitForOldNodes() {
-    createBeforeTheUpgrade("default_time_to_live = 160");
-    assertThat(limitSeconds()).isEqualTo(172);
-    run("DELETE v FROM k.t WHERE k = 1 AND c = 1 IF EXISTS");
-    run("DELETE FROM k.t USING TIMESTAMP 1 WHERE k = 1");
-    assertThat(limitSeconds()).as("deletions have no lifetime").isEqualTo(172);
-
-    run("INSERT INTO k.t (k, c) VALUES (1, 1) USING TTL 200");
-    assertThat(limitSeconds()).isBetween(200L, 220L);
-    run("UPDATE k.t USING TTL 300 SET v = 0x01 WHERE k = 2 AND c = 1 IF v = null");
-    assertThat(limitSeconds()).isBetween(300L, 330L);
-    run(
-        "BEGIN BATCH INSERT INTO k.t (k, c) VALUES (1, 1) INSERT INTO k.t (k, c) VALUES (2, 1) USING TTL 400 APPLY BATCH");
-    assertThat(limitSeconds()).isBetween(400L, 440L);
-    long past = TimeUnit.SECONDS.toMicros(cluster.wallSeconds(first) - 340);
-    run("INSERT INTO k.t (k, c) VALUES (1, 1) USING TIMESTAMP " + past);
-    assertThat(limitSeconds()).isBetween(500L, 550L);
-    run("ALTER TABLE k.t WITH default_time_to_live = 600");
-    assertThat(limitSeconds()).isBetween(600L, 660L);
-    run("INSERT INTO k.t (k, c) VALUES (1, 1) USING TTL 0");
-    assertThat(limitSeconds()).isEqualTo(Lifetime.UNLIMITED);
-  }
-
   @ParameterizedTest
-  @CsvSource({"false, false", "true, false", "false, true"})
-  void noWriteNeedsTheMetadataRing(boolean hasWindows, boolean isUpgraded) {
-    String options = hasWindows ? WINDOWS : "default_time_to_live = 60";
-    if (isUpgraded) {
-      createBeforeTheUpgrade(options);
-      for (SimulatedHost host : cluster.hosts()) {
-        cluster.setKnownFeatures(host, Feature.KNOWN);
-        host.kill();
-        cluster.start(host);
-        runFor(10);
-      }
-      cluster.propose(
-          first,
-          new MetadataChange.EnableFeatures(Feature.KNOWN),
-          TimeUnit.SECONDS.toNanos(5),
-          Callback.ended(() -> {}));
-      runFor(5);
-    } else {
-      create(options);
-    }
+  @ValueSource(strings = {WINDOWS, "default_time_to_live = 60"})
+  void noWriteNeedsTheMetadataRing(String options) {
+    create(options);
     cluster.hosts().subList(0, 2).forEach(SimulatedHost::kill);
     runFor(15);
 
@@ -227,23 +170,5 @@ class ExpiryDuringAbsenceTest {
                   "INSERT INTO k.t (k, c) VALUES (1, 1) USING " + using))
           .isNotInstanceOf(Response.Failure.class);
     }
-  }
-
-  @Test
-  void besideOldNodesOnlyValuesWithinTheLimitNeedNoRing() {
-    createBeforeTheUpgrade("default_time_to_live = 60");
-    cluster.hosts().subList(0, 2).forEach(SimulatedHost::kill);
-    runFor(15);
-
-    String insert = "INSERT INTO k.t (k, c) VALUES (1, 1)";
-    assertThat(ask(absent, ConsistencyLevel.ONE, insert)).isEqualTo(Response.VoidResult.INSTANCE);
-    assertThat(ask(absent, ConsistencyLevel.ONE, insert + " USING TTL 0"))
-        .isInstanceOfSatisfying(
-            Response.Failure.class,
-            failure -> {
-              assertThat(failure.code()).isEqualTo(ErrorCode.UNAVAILABLE);
-              assertThat(failure.message())
-                  .startsWith("A value would live longer than all earlier values of k.t");
-            });
   }
 }

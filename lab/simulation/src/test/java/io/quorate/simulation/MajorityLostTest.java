@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.config.VoterPolicy;
@@ -18,8 +17,6 @@ import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Outcome;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -122,32 +119,6 @@ class MajorityLostTest {
     for (int register = 0; register < 20; register++) {
       assertThat(read(restarted, register)).isEqualTo(Outcome.OK);
     }
-  }
-
-  @Test
-  void duringAnUpgradeANewRingStartsFromSurvivorsWithNewAddresses() {
-    SortedSet<String> old = new TreeSet<>(Feature.KNOWN);
-    old.remove(Feature.HOST_IDS);
-    cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, old));
-    cluster.startAll();
-    registers.create(3);
-    world.runFor(TimeUnit.SECONDS.toNanos(5));
-    List<SimulatedHost> moved = cluster.hosts().subList(1, 3);
-    moved.forEach(SimulatedHost::kill);
-    moved.forEach(host -> cluster.setInternodePort(host, 7001));
-    moved.forEach(cluster::start);
-    world.runFor(TimeUnit.SECONDS.toNanos(10));
-    cluster.hosts().getFirst().crash();
-    world.runFor(TimeUnit.SECONDS.toNanos(30));
-
-    MetadataRecovery recovery = cluster.node(moved.getLast()).parts().metadataRing().recovery();
-    List<MetadataRecovery.Findings> found = new ArrayList<>();
-    cluster.shard(moved.getLast(), 0).execute(() -> recovery.collect(found::add));
-    await("the findings", () -> !found.isEmpty());
-    assertThat(found.getFirst().plan().lost()).singleElement().hasToString("10.0.0.1:7000");
-    assertThat(recoverAt(moved.getLast())).isEqualTo("done");
-    world.runFor(TimeUnit.SECONDS.toNanos(30));
-    moved.forEach(host -> assertThat(change(host, anything())).isEqualTo(Outcome.OK));
   }
 
   @Test

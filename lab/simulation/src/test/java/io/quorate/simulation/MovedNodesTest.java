@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.NodeIdentity;
 import io.quorate.node.state.NodeState;
@@ -16,8 +15,6 @@ import io.quorate.raft.PeerId;
 import io.quorate.simulation.cluster.MessageTap;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,14 +26,6 @@ class MovedNodesTest {
 
   private static StoryCluster start(int count) {
     return new StoryCluster(count, _ -> {}).withTable(Math.min(3, count), "");
-  }
-
-  private static StoryCluster startDuringUpgrade(int count) {
-    SortedSet<String> old = new TreeSet<>(Feature.KNOWN);
-    old.remove(Feature.HOST_IDS);
-    return new StoryCluster(
-            count, cluster -> cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, old)))
-        .withTable(count, "");
   }
 
   private static void move(StoryCluster nodes, SimulatedHost host, String address) {
@@ -70,19 +59,16 @@ class MovedNodesTest {
                 .toList());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void twoNodesSwapTheirAddresses(boolean isDuringUpgrade) {
-    StoryCluster nodes = isDuringUpgrade ? startDuringUpgrade(3) : start(3);
+  @Test
+  void twoNodesSwapTheirAddresses() {
+    StoryCluster nodes = start(3);
     SimulatedHost second = nodes.cluster.hosts().get(1);
     move(nodes, second, nodes.last.name());
     move(nodes, nodes.last, second.name());
     startAll(nodes);
 
     assertReadsSeeWrites(nodes, second, nodes.last);
-    if (!isDuringUpgrade) {
-      assertAllAreRegistered(nodes);
-    }
+    assertAllAreRegistered(nodes);
   }
 
   @ParameterizedTest
@@ -161,22 +147,6 @@ class MovedNodesTest {
     assertThat(nodes.cluster.metadata().members())
         .extracting(NodeInfo::raftName)
         .doesNotHaveDuplicates();
-  }
-
-  @Test
-  void duringAnUpgradeAVoterThatTheRingCannotSpareNamesItsOldAddress() {
-    StoryCluster nodes = startDuringUpgrade(1);
-    move(nodes, nodes.first, nodes.cluster.freshAddress());
-    startAll(nodes);
-    nodes.runFor(10);
-    assertThat(nodes.cluster.node(nodes.first).problems())
-        .singleElement()
-        .asString()
-        .contains("start it at " + nodes.first.name() + ":7000");
-
-    move(nodes, nodes.first, nodes.first.name());
-    startAll(nodes);
-    assertAllAreRegistered(nodes);
   }
 
   /** Without the refusal, both sides have a quorum, and the metadata log forks. */
@@ -295,9 +265,10 @@ class MovedNodesTest {
   }
 
   @Test
-  void onlyDuringAnUpgradeAReplacementSharesARaftName() {
-    assertThat(stallReplacement(startDuringUpgrade(3)).hasSharedRaftName()).isTrue();
-    assertThat(stallReplacement(start(3)).hasSharedRaftName()).isFalse();
+  void aReplacementHasItsOwnRaftName() {
+    assertThat(stallReplacement(start(3)).members())
+        .extracting(NodeInfo::raftName)
+        .doesNotHaveDuplicates();
   }
 
   @Test

@@ -18,8 +18,8 @@ final class QueryMistakes {
               "LISTS_SHARE_IDENTIFIERS",
               1,
               "cql.request.ElementIds",
-              "!cluster.features().contains(Feature.DISTINCT_LISTS)",
-              "true"),
+              "int number =",
+              "if (ON) { return () -> TimeUuids.at(0, newListCount++); } $"),
           mistake(
               Scenario.WRITERS,
               "A_RETRY_DOUBLES_A_LIST",

@@ -6,17 +6,14 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.Transition;
-import io.quorate.metadata.schema.Replication;
 import io.quorate.node.ownership.NextChange;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
-import io.quorate.sstable.commitlog.SyncMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -41,50 +38,6 @@ class ReplicationFactorTest {
     assertThat(nodes.values()).isOne();
     nodes.run("DROP TABLE k.t");
     nodes.run(alter);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"1", "3"})
-  @Tag("soak")
-  void rowsThatAnOldReleaseLeftWithoutAReplicaAreFoundAgain(int factor) {
-    StoryCluster nodes =
-        new StoryCluster(
-            3,
-            cluster -> {
-              cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, new TreeSet<>()));
-              cluster.setDatacenter(cluster.hosts().getLast(), "west");
-            });
-    nodes.withTable(1, "");
-    for (int k = 0; k < 30; k++) {
-      nodes.run("INSERT INTO k.t (k, v) VALUES (" + k + ", 1)");
-    }
-    change(
-        nodes,
-        new MetadataChange.AlterKeyspace("k", new Replication.Simple(0), true, SyncMode.DEFAULT));
-    String alter =
-        "ALTER KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'west': 1,"
-            + " 'datacenter1': %d}".formatted(factor - 1);
-    assertThat(nodes.failure(ConsistencyLevel.ONE, alter).message()).contains("upgrade finalize");
-    for (SimulatedHost host : nodes.cluster.hosts()) {
-      host.kill();
-      nodes.cluster.setKnownFeatures(host, Feature.KNOWN);
-      nodes.start(host);
-      nodes.runFor(5);
-    }
-    change(nodes, new MetadataChange.EnableFeatures(Feature.KNOWN));
-
-    SimulatedHost owner = nodes.cluster.hosts().get(1);
-    owner.kill();
-    nodes.runFor(15);
-    assertThat(nodes.failure(ConsistencyLevel.ONE, alter).message()).contains("which is down");
-    nodes.start(owner);
-    nodes.runFor(5);
-    nodes.run(alter);
-    nodes.await(() -> !nodes.cluster.metadata(nodes.first).isChanging());
-    nodes.runFor(30); // the cleanup
-
-    Response rows = nodes.run(nodes.last, ConsistencyLevel.LOCAL_ONE, "SELECT k FROM k.t");
-    assertThat(((Response.Rows) rows).rowCount()).isEqualTo(30);
   }
 
   /** Makes a change without the checks of CQL, and waits for its end. */

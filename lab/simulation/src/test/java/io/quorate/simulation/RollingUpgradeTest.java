@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.gossip.Member;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.Registers;
@@ -17,21 +16,17 @@ import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Outcome;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A cluster is upgraded node by node. If this breaks, a node with the old build receives data that
  * it cannot read, or such a node joins an upgraded cluster.
  */
 class RollingUpgradeTest {
-  private static final SortedSet<String> OLD = new TreeSet<>(List.of("first"));
-  private static final SortedSet<String> NEW = new TreeSet<>(List.of("first", "second"));
+  private static final int OLD = ClusterVersion.OLDEST;
+  private static final int NEW = ClusterVersion.LATEST;
 
   private final SimulatedWorld world = new SimulatedWorld(11);
   private final SimulatedCluster cluster = new SimulatedCluster(world, 3);
@@ -55,30 +50,30 @@ class RollingUpgradeTest {
 
   @Test
   void aFeatureStaysOffAndNodesCanGoBackUntilTheUpgradeIsFinalized() {
-    cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, OLD));
+    cluster.hosts().forEach(host -> cluster.setClusterVersion(host, OLD));
     cluster.startAll();
     registers.create(3);
-    for (SortedSet<String> build : List.of(NEW, OLD, NEW)) {
+    for (int build : List.of(NEW, OLD, NEW)) {
       for (SimulatedHost host : cluster.hosts()) {
-        if (build.equals(NEW)) {
+        if (build == NEW) {
           assertThat(finalizeUpgrade())
               .as("while one is old")
               .isInstanceOf(ChangeOutcome.Invalid.class);
         }
         host.crash();
-        cluster.setKnownFeatures(host, build);
+        cluster.setClusterVersion(host, build);
         cluster.start(host);
         await("it is back", () -> cluster.serves(host));
         world.runFor(TimeUnit.SECONDS.toNanos(10));
         assertThat(write(host, 1)).isEqualTo(Outcome.OK);
-        assertThat(metadata(host).features()).isEqualTo(OLD);
+        assertThat(metadata(host).version()).isEqualTo(OLD);
       }
     }
 
     assertThat(finalizeUpgrade()).isInstanceOf(ChangeOutcome.Applied.class);
     await(
         "all know it",
-        () -> cluster.hosts().stream().allMatch(host -> metadata(host).features().equals(NEW)));
+        () -> cluster.hosts().stream().allMatch(host -> metadata(host).version() == NEW));
   }
 
   private ChangeOutcome finalizeUpgrade() {
@@ -93,7 +88,7 @@ class RollingUpgradeTest {
                 .core()
                 .ring()
                 .change(
-                    new MetadataChange.EnableFeatures(NEW),
+                    new MetadataChange.RaiseVersion(NEW),
                     deadline,
                     Callback.of(heard::add, failure -> {})));
     await("an answer", () -> !heard.isEmpty());
@@ -102,12 +97,12 @@ class RollingUpgradeTest {
 
   @Test
   void aNodeWithAnOlderBuildIsRefused() {
-    cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, NEW));
+    cluster.hosts().forEach(host -> cluster.setClusterVersion(host, NEW));
     cluster.startAll();
     registers.create(3);
-    await("the features are on", () -> metadata(cluster.hosts().getFirst()).features().equals(NEW));
+    await("the features are on", () -> metadata(cluster.hosts().getFirst()).version() == NEW);
     SimulatedHost late = cluster.addHost();
-    cluster.setKnownFeatures(late, OLD);
+    cluster.setClusterVersion(late, OLD);
     cluster.mayFail(late);
     cluster.start(late);
     world.runFor(TimeUnit.SECONDS.toNanos(20));
@@ -117,7 +112,7 @@ class RollingUpgradeTest {
     // A node cannot return to the old build, either.
     SimulatedHost back = cluster.hosts().get(2);
     back.crash();
-    cluster.setKnownFeatures(back, OLD);
+    cluster.setClusterVersion(back, OLD);
     cluster.mayFail(back);
     cluster.start(back);
     world.runFor(TimeUnit.SECONDS.toNanos(20));
@@ -125,44 +120,14 @@ class RollingUpgradeTest {
     assertThat(write(cluster.hosts().getFirst(), 1)).isEqualTo(Outcome.OK);
   }
 
-  @ParameterizedTest
-  @CsvSource({"0.1.0, false", "0.2.0, false", "0.3.0, false", "0.3.0, true"})
-  void aRollingUpgradeBeginsOnlyFromTheLastReleaseWithItsFeatures(String version, boolean isFinal) {
-    cluster.hosts().forEach(host -> cluster.setKnownFeatures(host, isFinal ? Feature.KNOWN : OLD));
-    cluster.startAll();
-    SimulatedHost old = cluster.hosts().getFirst();
-    cluster
-        .node(old)
-        .core()
-        .membership()
-        .updateSelf(self ->
-            new Member(
-                self.hostId(),
-                self.endpoint(),
-                self.cqlAddress(),
-                self.datacenter(),
-                self.rack(),
-                version,
-                0,
-                0,
-                self.schemaVersion(),
-                self.builtViews(),
-                self.health(),
-                self.storage(),
-                self.status()));
-    world.runFor(TimeUnit.SECONDS.toNanos(2));
-    SimulatedHost upgraded = cluster.hosts().getLast();
-    upgraded.kill();
-    cluster.mayFail(upgraded);
-    cluster.start(upgraded);
-    if (!isFinal) {
-      await("it is refused", () -> !upgraded.isUp());
-      assertThat(cluster.failure(upgraded)).contains(old.name(), version, "run 0.3.0 on all nodes");
-
-      old.kill();
-      world.runFor(TimeUnit.SECONDS.toNanos(5));
-      cluster.start(upgraded);
-    }
-    await("it serves", () -> cluster.serves(upgraded));
+  /** This build would give the old changes in the log of that cluster other results. */
+  @Test
+  void aNodeTakesNoPartInAClusterFromBeforeTheLastRelease() {
+    SimulatedHost host = cluster.hosts().getFirst();
+    cluster.hosts().forEach(each -> cluster.setClusterVersion(each, ClusterVersion.UNSUPPORTED));
+    cluster.hosts().forEach(cluster::mayFail);
+    cluster.hosts().forEach(cluster::start);
+    await("it is refused", () -> !host.isUp());
+    assertThat(cluster.failure(host)).contains("before 0.4.0", "restore");
   }
 }

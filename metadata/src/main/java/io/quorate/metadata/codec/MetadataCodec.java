@@ -5,7 +5,7 @@ import io.quorate.metadata.BackupState;
 import io.quorate.metadata.ChangeFeeds;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterSettings;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MissedRanges;
 import io.quorate.metadata.Newcomer;
@@ -45,9 +45,9 @@ import java.util.function.Function;
  *   schema     := version u8 (1) | [1] list of keyspace ({@link SchemaCodec}) | 0 u8
  *   snapshot   := version u8 (1) | epoch i64 | schema epoch i64 | ownership epoch i64
  *               | [1] list of keyspace | [2] list of node | [3] list of removed host ids
- *               | [4] list of transition | [5] list of features | [6] map of table id to the epoch
+ *               | [4] list of transition | [5] {@link VersionCodec version} | [6] map of table id to the epoch
  *                 of its truncation | [7] {@link RoundsCodec repair rounds} | [8] {@link RolesCodec roles}
- *               | [9] map of table id to its lifetime limit | [10] list of newcomer
+ *               | [9] only of tables from 0.3.0 | [10] list of newcomer
  *               | [11] list of missed | [12] map of key to (text | epoch i64) of a setting
  *               | [13] {@link BackupCodec backups} | [14] {@link TransactionStateCodec transactions}
  *               | [15] {@link RestoreCodec restore}
@@ -65,7 +65,7 @@ import java.util.function.Function;
  * <p><b>An addition needs no new version.</b> A new table option, for example, is a new section of
  * the options, and a view is a new section of its keyspace. A section is absent while its value is
  * empty, or is the one that earlier releases imply. So the bytes stay the same until the addition
- * is used, and a {@link Feature} delays that until all nodes can read it. A new kind of change gets
+ * is used, and a {@link ClusterVersion} delays that until all nodes can read it. A new kind of change gets
  * a new code. Tags and codes are never reused.
  *
  * <p>Equal values have equal bytes, so replicas can compare their states by comparing snapshots.
@@ -77,7 +77,7 @@ public final class MetadataCodec {
   private static final int NODES = 2;
   private static final int REMOVED = 3;
   private static final int TRANSITIONS = 4;
-  private static final int FEATURES = 5;
+  private static final int CLUSTER_VERSION = 5;
   private static final int TRUNCATIONS = 6;
   private static final int ROUNDS = 7;
   private static final int ROLES = 8;
@@ -119,7 +119,7 @@ public final class MetadataCodec {
       case MetadataChange.AcknowledgeStep c -> 12;
       case MetadataChange.FinishStreaming c -> 13;
       case MetadataChange.CancelTransition c -> 14;
-      case MetadataChange.EnableFeatures c -> 15;
+      case MetadataChange.RaiseVersion c -> 15;
       case MetadataChange.TruncateTable c -> 16;
       case MetadataChange.ExpectImport c -> 41;
       case MetadataChange.BeginRound c -> 17;
@@ -129,7 +129,6 @@ public final class MetadataCodec {
       case MetadataChange.RewindRounds c -> 45;
       case MetadataChange.CreateAs c -> 22;
       case MetadataChange.ChangeRoles c -> 23;
-      case MetadataChange.RaiseLifetimeLimit c -> 24;
       case MetadataChange.ChangeSetting c -> 25;
       case MetadataChange.AddNewcomer c -> 27;
       case MetadataChange.DropNewcomer c -> 28;
@@ -229,13 +228,9 @@ public final class MetadataCodec {
         out.writeInt(c.knownMembers());
       }
       case MetadataChange.DropNewcomer c -> out.writeUuid(c.hostId());
-      case MetadataChange.EnableFeatures c -> out.writeTexts(c.names());
+      case MetadataChange.RaiseVersion c -> out.writeTexts(VersionCodec.encode(c.version()));
       case MetadataChange.TruncateTable c -> out.writeUuid(c.table());
       case MetadataChange.ExpectImport c -> out.writeUuids(c.tables());
-      case MetadataChange.RaiseLifetimeLimit c -> {
-        out.writeUuid(c.table());
-        out.writeLong(c.seconds());
-      }
       case MetadataChange.BeginRound c -> RoundsCodec.writeBeginning(out, c);
       case MetadataChange.CloseRound c -> RoundsCodec.writeReport(out, c);
       case MetadataChange.LeaveOutOfRound c -> {
@@ -308,7 +303,7 @@ public final class MetadataCodec {
               in.readLong(), in.readEnum(Transition.Step.values()), in.readUuid());
       case 13 -> new MetadataChange.FinishStreaming(in.readLong(), in.readUuid(), in.readInt());
       case 14 -> new MetadataChange.CancelTransition(in.readLong(), in.readBoolean());
-      case 15 -> new MetadataChange.EnableFeatures(in.readTexts());
+      case 15 -> new MetadataChange.RaiseVersion(VersionCodec.decode(in.readTexts()));
       case 16 -> new MetadataChange.TruncateTable(in.readUuid());
       case 41 -> new MetadataChange.ExpectImport(in.readUuids());
       case 17 -> RoundsCodec.readBeginning(in);
@@ -319,7 +314,11 @@ public final class MetadataCodec {
       case 23 ->
           new MetadataChange.ChangeRoles(
               in.readLong(), in.readList(RolesCodec::readRole), in.readTexts());
-      case 24 -> new MetadataChange.RaiseLifetimeLimit(in.readUuid(), in.readLong());
+      case 24 -> { // a lifetime limit in the archived log of 0.3.0, which changes nothing now
+        in.readUuid();
+        in.readLong();
+        yield new MetadataChange.RaiseVersion(ClusterVersion.UNSUPPORTED);
+      }
       case 25 ->
           new MetadataChange.ChangeSetting(in.readText(), in.readBoolean() ? in.readText() : null);
       case 27 -> new MetadataChange.AddNewcomer(readNewcomer(in), in.readInt());
@@ -375,7 +374,7 @@ public final class MetadataCodec {
     out.writeSection(NODES, metadata.topology().nodes().values(), MetadataCodec::writeNode);
     out.writeSection(REMOVED, metadata.removed(), MetadataOutput::writeUuid);
     out.writeSection(TRANSITIONS, metadata.transitions(), MetadataCodec::writeTransition);
-    out.writeSection(FEATURES, metadata.features(), MetadataOutput::writeUTF);
+    out.writeSection(CLUSTER_VERSION, VersionCodec.encode(metadata.version()), MetadataOutput::writeUTF);
     writeByTable(out, TRUNCATIONS, metadata, KeyspaceMetadata::truncations);
     if (!metadata.repairRounds().equals(RepairRounds.NONE)) {
       out.beginSection(ROUNDS);
@@ -385,7 +384,6 @@ public final class MetadataCodec {
       out.beginSection(ROLES);
       RolesCodec.write(out, metadata.roles());
     }
-    writeByTable(out, LIFETIME_LIMITS, metadata, KeyspaceMetadata::lifetimeLimits);
     out.writeSection(NEWCOMERS, metadata.newcomers().values(), MetadataCodec::writeNewcomer);
     out.writeSection(MISSED, metadata.missed().all(), MetadataCodec::writeMissed);
     if (!metadata.settings().equals(ClusterSettings.NONE)) {
@@ -506,7 +504,7 @@ public final class MetadataCodec {
     in.readSection(NODES, MetadataCodec::readNode).forEach(node -> nodes.put(node.hostId(), node));
     SortedSet<UUID> removed = new TreeSet<>(in.readSection(REMOVED, MetadataInput::readUuid));
     List<Transition> transitions = in.readSection(TRANSITIONS, MetadataCodec::readTransition);
-    SortedSet<String> features = new TreeSet<>(in.readSection(FEATURES, MetadataInput::readText));
+    int version = VersionCodec.decode(in.readSection(CLUSTER_VERSION, MetadataInput::readText));
     if (in.beginSection(TRUNCATIONS)) {
       Map<UUID, Long> all = in.readMap(MetadataInput::readUuid, MetadataInput::readLong);
       keyspaces.replaceAll((name, keyspace) -> keyspace.withTruncations(ofTables(keyspace, all)));
@@ -514,9 +512,8 @@ public final class MetadataCodec {
     RepairRounds rounds = in.beginSection(ROUNDS) ? RoundsCodec.read(in) : RepairRounds.NONE;
     Roles roles = in.beginSection(ROLES) ? RolesCodec.read(in) : Roles.NONE;
     if (in.beginSection(LIFETIME_LIMITS)) {
-      Map<UUID, Long> all = in.readMap(MetadataInput::readUuid, MetadataInput::readLong);
-      keyspaces.replaceAll(
-          (name, keyspace) -> keyspace.withLifetimeLimits(ofTables(keyspace, all)));
+      in.readMap(MetadataInput::readUuid, MetadataInput::readLong);
+      version = ClusterVersion.UNSUPPORTED; // without them, the bytes differ from those of 0.4.0
     }
     SortedMap<UUID, Newcomer> newcomers = new TreeMap<>();
     in.readSection(NEWCOMERS, MetadataCodec::readNewcomer)
@@ -536,7 +533,7 @@ public final class MetadataCodec {
             schemaEpoch,
             keyspaces,
             new Topology(nodes, transitions, newcomers, missed, ownershipEpoch, removed),
-            features,
+            version,
             rounds,
             roles,
             settings,
@@ -662,7 +659,7 @@ public final class MetadataCodec {
     out.writeUTF(node.rack());
     out.writeUTF(node.releaseVersion());
     out.writeList(node.tokens(), MetadataOutput::writeLong);
-    out.writeTexts(node.features());
+    out.writeTexts(VersionCodec.encode(node.clusterVersion()));
     if (!node.name().isEmpty()) {
       out.beginSection(NAME);
       out.writeUTF(node.name());
@@ -684,7 +681,7 @@ public final class MetadataCodec {
             in.readText(),
             in.readText(),
             in.readList(MetadataInput::readLong),
-            in.readTexts(),
+            VersionCodec.decode(in.readTexts()),
             in.beginSection(NAME) ? in.readText() : "");
     return in.endRecord(in.beginSection(RAFT_NAME) ? node.withRaftName(in.readText()) : node);
   }

@@ -107,7 +107,6 @@ final class SchemaCodec {
             types,
             new TreeMap<>(),
             typeEpochs,
-            new TreeMap<>(),
             readAnnotations(in)));
   }
 

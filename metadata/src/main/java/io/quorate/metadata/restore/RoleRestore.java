@@ -1,7 +1,6 @@
 package io.quorate.metadata.restore;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.roles.Credentials;
 import io.quorate.metadata.roles.Permission;
@@ -51,7 +50,7 @@ public final class RoleRestore {
     for (Role role : saved.all()) {
       if (!kept.contains(role.name())) {
         plan.store(
-            plan.withUnusedProofs(plan.withExistingResources(plan.withKnownOptions(role)), stays));
+            plan.withUnusedProofs(plan.withExistingResources(role), stays));
       } else if (!role.equals(cluster.roles().named(role.name()))) {
         plan.differences.add("role " + role.name() + " stays as it is here, because you use it");
       }
@@ -84,15 +83,6 @@ public final class RoleRestore {
     if (!role.equals(cluster.roles().named(role.name()))) {
       changed.add(role);
     }
-  }
-
-  private Role withKnownOptions(Role saved) {
-    if (!saved.limits().isBatch() || cluster.features().contains(Feature.WORKLOADS)) {
-      return saved;
-    }
-    differences.add(
-        "role " + saved.name() + " is not batch work, because the upgrade is not finalized");
-    return saved.with(saved.limits().withBatch(false));
   }
 
   /** A permission on a missing table would hold for the next table with its name. */

@@ -2,12 +2,10 @@ package io.quorate.metadata.restore;
 
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MissingReplicas;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Annotations;
-import io.quorate.metadata.schema.ColumnConstraint;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.IndexMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -178,13 +176,6 @@ public final class SchemaRestore {
     }
   }
 
-  /** A node of the previous release could not read a change that uses a new feature. */
-  private void requireFeature(String feature, String use) {
-    if (!cluster.features().contains(feature)) {
-      conflicts.add(use + ": finalize the upgrade first");
-    }
-  }
-
   private void createKeyspace(KeyspaceMetadata saved) {
     Replication replication = saved.replication();
     List<String> notes = new ArrayList<>();
@@ -260,11 +251,6 @@ public final class SchemaRestore {
   /** Returns a column of the backup with the present user types, which must be able to read it. */
   private ColumnMetadata current(TableMetadata table, ColumnMetadata saved) {
     ColumnMetadata column = saved.withType(current(saved.type()));
-    for (ColumnConstraint constraint : saved.constraints()) {
-      if (constraint instanceof ColumnConstraint.Matched it && it.regexp().hasJavaEscapes()) {
-        requireFeature(Feature.JAVA_PATTERNS, table + " has the pattern " + it.regexp());
-      }
-    }
     if (!RestoredTable.reads(column, saved)) {
       conflicts.add(
           "column %s of %s needs %s, but here it would be %s: alter or drop the user type"
@@ -278,9 +264,6 @@ public final class SchemaRestore {
   }
 
   private void createTable(TableMetadata saved, Annotations annotations) {
-    if (saved.options().namesDefaultGrace()) {
-      requireFeature(Feature.GRACE_PERIODS, saved + " names gc_grace_seconds");
-    }
     TableMetadata table =
         new TableMetadata(
             tableIds.get(),

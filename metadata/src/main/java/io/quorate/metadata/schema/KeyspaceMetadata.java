@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param truncations epoch of the last truncation by table ID
  * @param typeEpochs epoch of the creation by the name of a type. It tells a type that was altered
  *     from one that was created again
- * @param lifetimeLimits the {@link LifetimeLimits} by table ID; tables without a limit are missing
  */
 public record KeyspaceMetadata(
     String name,
@@ -30,7 +29,6 @@ public record KeyspaceMetadata(
     SortedMap<String, UserType> types,
     SortedMap<UUID, Long> truncations,
     SortedMap<String, Long> typeEpochs,
-    SortedMap<UUID, Long> lifetimeLimits,
     Annotations annotations) {
 
   public KeyspaceMetadata {
@@ -38,7 +36,6 @@ public record KeyspaceMetadata(
     types = PersistentMap.copyOf(types);
     truncations = PersistentMap.copyOf(truncations);
     typeEpochs = PersistentMap.copyOf(typeEpochs);
-    lifetimeLimits = PersistentMap.copyOf(lifetimeLimits);
   }
 
   public KeyspaceMetadata(String name, Replication replication, boolean durableWrites) {
@@ -52,7 +49,6 @@ public record KeyspaceMetadata(
         replication,
         durableWrites,
         commitLogSync,
-        new TreeMap<>(),
         new TreeMap<>(),
         new TreeMap<>(),
         new TreeMap<>(),
@@ -121,8 +117,7 @@ public record KeyspaceMetadata(
       return this;
     }
     return with(PersistentMap.copyOf(tables).without(tableName), types)
-        .withTruncations(PersistentMap.copyOf(truncations).without(gone.id()))
-        .withLifetimeLimits(PersistentMap.copyOf(lifetimeLimits).without(gone.id()));
+        .withTruncations(PersistentMap.copyOf(truncations).without(gone.id()));
   }
 
   public KeyspaceMetadata withNewType(UserType type, long epoch) {
@@ -135,7 +130,6 @@ public record KeyspaceMetadata(
         PersistentMap.copyOf(types).with(type.name(), type),
         truncations,
         PersistentMap.copyOf(typeEpochs).with(type.name(), epoch),
-        lifetimeLimits,
         annotations);
   }
 
@@ -149,7 +143,6 @@ public record KeyspaceMetadata(
         PersistentMap.copyOf(types).without(typeName),
         truncations,
         PersistentMap.copyOf(typeEpochs).without(typeName),
-        lifetimeLimits,
         annotations);
   }
 
@@ -163,21 +156,6 @@ public record KeyspaceMetadata(
         types,
         others,
         typeEpochs,
-        lifetimeLimits,
-        annotations);
-  }
-
-  public KeyspaceMetadata withLifetimeLimits(SortedMap<UUID, Long> others) {
-    return new KeyspaceMetadata(
-        name,
-        replication,
-        durableWrites,
-        commitLogSync,
-        tables,
-        types,
-        truncations,
-        typeEpochs,
-        others,
         annotations);
   }
 
@@ -191,7 +169,6 @@ public record KeyspaceMetadata(
         types,
         truncations,
         typeEpochs,
-        lifetimeLimits,
         annotations);
   }
 
@@ -205,7 +182,6 @@ public record KeyspaceMetadata(
         types,
         truncations,
         typeEpochs,
-        lifetimeLimits,
         others);
   }
 
@@ -225,7 +201,6 @@ public record KeyspaceMetadata(
         newTypes,
         truncations,
         typeEpochs,
-        lifetimeLimits,
         annotations);
   }
 

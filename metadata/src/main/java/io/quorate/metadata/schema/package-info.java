@@ -14,7 +14,6 @@
  *   <li>{@link SchemaSize}: the memory that the schema needs.
  *   <li>{@link UserTypes}: finds and replaces user types inside other types.
  *   <li>{@link Renaming}: gives a schema other names.
- *   <li>{@link LifetimeLimits}: a bound on TTLs, on which only nodes of 0.3.0 rely.
  *   <li>{@link InternalTable}: the tables that a node keeps for itself.
  * </ul>
  *

@@ -6,7 +6,6 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupSchedule;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
@@ -141,9 +140,7 @@ final class BackupControlApi {
 
   private BackupSchedule changed(BackupSchedule old, Request request) {
     if (request.number("every_seconds", -1) == 0) {
-      return node.metadata().features().contains(Feature.PAUSED_SCHEDULES)
-          ? old.every(0)
-          : BackupSchedule.NONE;
+      return old.every(0);
     }
     BackupSchedule next =
         new BackupSchedule(

@@ -46,14 +46,13 @@ final class EntryText {
       case MetadataChange.AlterTable it -> new Words("ALTER TABLE", it.after().name());
       case MetadataChange.DropTable it -> new Words("DROP TABLE", it.name());
       case MetadataChange.TruncateTable _ -> new Words("TRUNCATE");
-      case MetadataChange.RaiseLifetimeLimit _ -> new Words("longer TTL limit");
       case MetadataChange.ExpectImport _ -> new Words("import");
       case MetadataChange.CreateType _ -> new Words("CREATE TYPE");
       case MetadataChange.AlterType _ -> new Words("ALTER TYPE");
       case MetadataChange.DropType _ -> new Words("DROP TYPE");
       case MetadataChange.RegisterNode _ -> new Words("node registers");
       case MetadataChange.OwnershipChange _ -> new Words("change of ownership");
-      case MetadataChange.EnableFeatures _ -> new Words("features enabled");
+      case MetadataChange.RaiseVersion _ -> new Words("features enabled");
       case MetadataChange.ChangeRoles _ -> new Words("change of roles");
       case MetadataChange.ChangeSetting _ -> new Words("change of a setting");
       case MetadataChange.RoundChange _ -> new Words("repair round");

@@ -3,7 +3,6 @@ package io.quorate.node.admin;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterSettings;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange.ChangeSetting;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.admin.AdminServer.Reply;
@@ -72,9 +71,7 @@ final class InitScriptsApi {
       if (!isDue && !metadata.keyspaces().isEmpty()) {
         return notBegun(InitState.SKIPPED, "do not run, because the cluster has keyspaces already");
       }
-      return metadata.features().contains(Feature.INIT_SCRIPTS)
-          ? notBegun(InitState.DUE, "have not begun")
-          : notBegun(InitState.SKIPPED, "do not run, because an upgrade is not finalized");
+      return notBegun(InitState.DUE, "have not begun");
     }
     String[] words = value.text().split(" ", 5);
     InitState state = InitState.valueOf(words[1]);
@@ -101,10 +98,6 @@ final class InitScriptsApi {
     String state = request.required("state");
     if (!state.matches("RUNNING|STOPPED|DONE")) {
       throw new IllegalArgumentException("'state' must be RUNNING, STOPPED or DONE");
-    }
-    if (!node.metadata().features().contains(Feature.INIT_SCRIPTS)) {
-      reply.accept(Reply.error(409, progress(true).description()));
-      return;
     }
     String text =
         "%d %s %s %s %s"

@@ -6,6 +6,7 @@ import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintStats;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TokenRing;
 import io.quorate.node.admin.AdminServer.Reply;
@@ -304,7 +305,7 @@ final class StatusApi {
         metadata.transitions().stream().map(each -> each.describe() + ", " + each.step()).toList(),
         metadata.schemaVersion(),
         schemaVersions(metadata),
-        List.copyOf(metadata.features()),
+        ClusterVersion.namesBetween(0, metadata.version()),
         keyspaces);
   }
 

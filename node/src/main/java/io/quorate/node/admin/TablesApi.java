@@ -23,7 +23,6 @@ import io.quorate.protocol.types.CompositeKey;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.protocol.types.Literals;
-import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.table.TableHistograms;
 import io.quorate.sstable.table.TableStats;
 import io.quorate.sstable.table.TableUse;
@@ -84,7 +83,6 @@ final class TablesApi {
     for (int i = 0; i < infos.length; i++) {
       int index = i;
       TableMetadata table = wanted.get(i);
-      long limit = node.metadata().lifetimeLimitSeconds(table);
       TableActivity activity =
           activity(uses.get(table.id()), node.engine().status().tableHistograms(table.id()));
       node.engine()
@@ -97,7 +95,6 @@ final class TablesApi {
                         table.keyspace(),
                         table.name(),
                         table.id(),
-                        limit == Lifetime.UNLIMITED ? null : limit,
                         size(stats),
                         activity);
                 if (open.decrementAndGet() == 0) {

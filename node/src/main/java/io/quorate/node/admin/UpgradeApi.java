@@ -6,6 +6,7 @@ import static io.quorate.node.core.Procedure.fail;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.admin.AdminServer.Reply;
@@ -15,13 +16,11 @@ import io.quorate.node.core.Procedure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Rolling upgrades. Each node registers its version and its features when it starts. New features
+ * Rolling upgrades. Each node registers its release and its {@link ClusterVersion} when it starts. New features
  * stay off until the operator finalizes the upgrade, so nodes can go back until then.
  *
  * <pre>
@@ -43,20 +42,30 @@ final class UpgradeApi {
 
   static Upgrade describe(ClusterMetadata metadata) {
     Map<String, List<Endpoint>> versions = new TreeMap<>();
-    SortedSet<String> pending = new TreeSet<>();
     for (NodeInfo member : metadata.members()) {
       versions
           .computeIfAbsent(member.releaseVersion(), absent -> new ArrayList<>())
           .add(member.internode());
-      pending.addAll(member.features());
     }
     versions.values().forEach(nodes -> nodes.sort(null));
-    pending.removeAll(metadata.features());
+    int highest = highestVersion(metadata);
     boolean isSupported =
-        metadata.members().stream().allMatch(member -> member.features().containsAll(pending));
+        metadata.members().stream().allMatch(member -> member.clusterVersion() == highest);
     String state =
-        versions.size() > 1 || !isSupported ? "MIXED" : pending.isEmpty() ? "FINAL" : "UPGRADED";
-    return new Upgrade(state, versions, List.copyOf(metadata.features()), List.copyOf(pending));
+        versions.size() > 1 || !isSupported
+            ? "MIXED"
+            : highest == metadata.version() ? "FINAL" : "UPGRADED";
+    return new Upgrade(
+        state,
+        versions,
+        ClusterVersion.namesBetween(0, metadata.version()),
+        ClusterVersion.namesBetween(metadata.version(), highest));
+  }
+
+  private static int highestVersion(ClusterMetadata metadata) {
+    return metadata.members().stream()
+        .mapToInt(NodeInfo::clusterVersion)
+        .reduce(metadata.version(), Math::max);
   }
 
   /** Outdated metadata could show a finished upgrade where there is none. */
@@ -78,12 +87,9 @@ final class UpgradeApi {
                   + String.join(", ", before.versions().keySet())
                   + "): upgrade the others first, or remove those that are lost"));
       return NOTHING;
-    } else if (node.metadata().hasSharedRaftName()) { // both could vote from other addresses
-      reply.accept(Reply.error(409, "a node is being replaced: wait until that has ended"));
-      return NOTHING;
     }
     return node.propose(
-        new MetadataChange.EnableFeatures(new TreeSet<>(before.pendingFeatures())),
+        new MetadataChange.RaiseVersion(highestVersion(node.metadata())),
         outcome -> {
           reply.accept(
               outcome instanceof ChangeOutcome.Invalid invalid

@@ -13,16 +13,13 @@ public interface TableAnswers {
   /**
    * An element of {@code /v1/tables}.
    *
-   * @param lifetimeLimitSeconds all values expire within this time after their timestamps; null if
-   *     this is not known
    * @param size null while the table is being created
-   * @param activity also null from a node of 0.3.0
+   * @param activity likewise
    */
   record TableInfo(
       String keyspace,
       String table,
       UUID id,
-      @Nullable Long lifetimeLimitSeconds,
       @Inline @Nullable TableSize size,
       @Inline @Nullable TableActivity activity) {}
 

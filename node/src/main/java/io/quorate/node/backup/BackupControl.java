@@ -10,7 +10,6 @@ import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup;
@@ -220,9 +219,7 @@ public final class BackupControl {
         state -> {
           long millis = node.checkedClock().wallMillis();
           String refusal =
-              schedule.isSupportedBy(node.metadata())
-                  ? schedule.refusal(node.metadata())
-                  : "weekly and monthly retention needs 'nodetool upgrade finalize'";
+              schedule.refusal();
           if (refusal == null && !isConfirmed) {
             refusal = lossOf(schedule.givenUp(state.schedule(), state.kept(), millis));
             if (refusal == null
@@ -232,9 +229,8 @@ public final class BackupControl {
             }
           }
           if (refusal == null) {
-            boolean isChecked = node.metadata().features().contains(Feature.PAUSED_SCHEDULES);
             propose(
-                new BackupChange.Schedule(schedule, millis / 1_000, isChecked ? before : null),
+                new BackupChange.Schedule(schedule, millis / 1_000, before),
                 answer);
           } else {
             answer.failed(refusal);

@@ -11,7 +11,6 @@ import io.quorate.environment.FileFailure;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.TransactionPause;
 import io.quorate.metadata.TransactionPause.Step;
@@ -48,9 +47,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only a process that has seen the first step cuts. A node that restarts applies old entries
  * again, while its tables have later rows.
- *
- * <p>Before {@link Feature#BACKUP_CUTS}, a backup without transactions has no pause, so the node
- * cuts at once. The layout must then be that of the backup's start, as on a node of 0.2.0.
  *
  * <p>Owned by the first shard.
  */
@@ -108,23 +104,15 @@ final class BackupCut implements RaftMetadataRing.Cut {
     this.outcome = outcome;
   }
 
-  /** Returns false for a backup that a node of 0.2.0 may take part in. */
-  static boolean completesBatches(ClusterMetadata metadata, RunningBackup backup) {
-    return metadata.features().contains(Feature.BACKUP_CUTS)
-        && metadata.transactions().pauseOf(backup) != null;
-  }
-
   /** Takes the step that the published metadata ask for. */
   void follow() {
     TransactionPause pause = node.metadata().transactions().pauseOf(backup);
-    Step before = step;
-    step = pause == null ? Step.WAIVED : pause.step();
-    if (step == before) {
+    if (pause == null || pause.step() == step) {
       return;
     }
-    if (pause == null) {
-      cutWithoutPause();
-    } else if (step == Step.PREPARING) {
+    Step before = step;
+    step = pause.step();
+    if (step == Step.PREPARING) {
       prepare(pause);
     } else if (step == Step.DRAINING && before != null) {
       keepBatches(); // PauseMember reports only after it has passed all shards
@@ -132,13 +120,11 @@ final class BackupCut implements RaftMetadataRing.Cut {
       outcome.missed("it has restarted, or has skipped the entry of the cut");
     } else if (step == Step.DRAINED) {
       pauses.report(pause);
-    } else if (completesBatches(at, backup)) {
+    } else {
       start(
           addBatches(RangePosition.startOf(Long.MIN_VALUE))
               .run(this::complete)
               .ifFailed(why -> outcome.broken(new BackupFolder.Refusal(why))));
-    } else {
-      complete();
     }
   }
 
@@ -155,19 +141,11 @@ final class BackupCut implements RaftMetadataRing.Cut {
     start(checkLayout(node.metadata()).then(report));
   }
 
-  private void cutWithoutPause() {
-    start(
-        checkLayout(node.ring().ordered())
-            .await(frozen -> freeze(node.metadata(), frozen))
-            .then(() -> checkLayout(node.ring().ordered()))
-            .run(this::complete));
-  }
-
   /** Fails if the chosen nodes cannot make a backup with some metadata. */
   private Procedure checkLayout(ClusterMetadata metadata) {
     RunningBackup now = metadata.backups().running();
-    if (now == null || !completesBatches(metadata, backup)) {
-      return metadata.layoutEpoch() > backup.epoch() ? fail("the layout has changed") : NOTHING;
+    if (now == null) {
+      return fail("the backup has ended");
     }
     Set<UUID> lacking = metadata.readingNodes();
     lacking.removeAll(now.awaited());
@@ -270,14 +248,13 @@ final class BackupCut implements RaftMetadataRing.Cut {
 
   private void complete() {
     releaseBatches();
-    boolean hasPause = at.transactions().pauseOf(backup) != null;
     Callback<SnapshotManifest, IOException> answer =
         Callback.of(
             _ -> outcome.made(),
             // Another attempt would need another pause of all nodes.
             failure ->
                 outcome.broken(
-                    hasPause ? new BackupFolder.Refusal(FileFailure.describe(failure)) : failure));
+                    new BackupFolder.Refusal(FileFailure.describe(failure))));
     node.engine().snapshots().complete(Objects.requireNonNull(cut), answer.on(node.shard()));
     cut = null;
   }

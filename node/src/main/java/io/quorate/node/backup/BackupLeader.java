@@ -2,7 +2,6 @@ package io.quorate.node.backup;
 
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.RunningBackup.Step;
@@ -107,8 +106,7 @@ public final class BackupLeader implements NodeService {
       } else if (dueSeconds > DUE_SECONDS) {
         // The further attempts of a period fail at once, until a complete backup is possible.
         boolean isPartial =
-            metadata.features().contains(Feature.PARTIAL_SCHEDULES)
-                && !metadata.backups().hasPartialOfPeriod(begin.wallMillis() / 1_000);
+            !metadata.backups().hasPartialOfPeriod(begin.wallMillis() / 1_000);
         propose(begin(node, begin.request().acceptingGaps(isPartial)));
       }
     }

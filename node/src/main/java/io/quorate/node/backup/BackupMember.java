@@ -1,14 +1,9 @@
 package io.quorate.node.backup;
 
-import static io.quorate.node.core.Procedure.NOTHING;
-import static io.quorate.node.core.Procedure.steps;
-
-import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.CorruptFileException;
-import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Throttle;
@@ -220,23 +215,9 @@ public final class BackupMember implements NodeService {
       worker.start(
           node.catchUp()
               .retry(backoff::nextNanos, _ -> {})
-              .then(this::logBatches)
               .run(this::work)
               .ifFailed(why -> failed(new IOException(why), false))
               .onlyWhile(() -> isWanted() && !isReported));
-    }
-
-    private Procedure logBatches() {
-      if (backup.step() != RunningBackup.Step.UPLOADING
-          || node.engine().archive().position() == null
-          || BackupCut.completesBatches(node.metadata(), backup)) {
-        return NOTHING;
-      }
-      return steps()
-          .<Done, ReplicaRefusal>ask(
-              batches::logAgain,
-              refusal -> "cannot archive the batch log: " + refusal.why(),
-              _ -> NOTHING);
     }
 
     private void work() {

@@ -2,10 +2,7 @@ package io.quorate.node.backup;
 
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.BackupRequest;
-import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
-import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.restore.SchemaRestore;
@@ -89,11 +86,8 @@ final class BackupSeal {
       // A keyspace can name a data centre that is gone. The operator then chooses its replication.
       keyspaces.add(keyspace.withReplication(new Replication.Simple(1)));
     }
-    ChangeOutcome finalized =
-        ClusterMetadata.EMPTY.apply(new MetadataChange.EnableFeatures(Feature.KNOWN));
-    ClusterMetadata empty = ((ChangeOutcome.Applied) finalized).metadata();
     List<String> problems =
-        new ArrayList<>(new SchemaRestore(keyspaces, empty, random::nextUuid).conflicts());
+        new ArrayList<>(new SchemaRestore(keyspaces, ClusterMetadata.EMPTY, random::nextUuid).conflicts());
     for (SavedTable table : export.tables()) {
       if (schema.table(table.name()) == null) {
         problems.add("it is missing the schema of " + table.name());

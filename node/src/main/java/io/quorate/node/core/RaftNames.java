@@ -5,7 +5,6 @@ import io.quorate.environment.NodeAddress;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftCore;
@@ -21,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * vote when it moves, and the next node at its address does not inherit it.
  *
  * <p>A node is named by its host ID. But the voters that form the ring are configured by address.
- * They keep that first address as their name, as do nodes that joined with release 0.3.0. Until
- * {@link Feature#HOST_IDS}, a node that moves gets a new name, because 0.3.0 gives it one.
+ * They keep that first address as their name.
  *
  * <p>Owned by the first shard, except for the labels.
  */
@@ -66,9 +64,8 @@ public final class RaftNames {
     if (hostId == null) {
       return ofAddress(node.endpoint());
     }
-    boolean keepsNames = metadata.features().contains(Feature.HOST_IDS);
     NodeInfo member = metadata.member(hostId);
-    if (member != null && (keepsNames || member.internode().equals(node.endpoint()))) {
+    if (member != null) {
       return RaftMetadataRing.peer(member);
     }
     PeerId last = lastNames.get(node);
@@ -76,8 +73,9 @@ public final class RaftNames {
       return last; // it may still have to hand over its vote
     }
     PeerId address = ofAddress(node.endpoint());
-    boolean isFounder = metadata.removed().isEmpty() && isVoter(address);
-    return !members.containsKey(address) && (isFounder || !keepsNames)
+    boolean isFounder =
+        metadata.members().isEmpty() || (metadata.removed().isEmpty() && isVoter(address));
+    return !members.containsKey(address) && isFounder
         ? address
         : new PeerId(hostId.toString());
   }

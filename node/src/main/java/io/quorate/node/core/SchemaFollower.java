@@ -10,7 +10,6 @@ import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
@@ -183,9 +182,8 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
             ready.run();
           }
         };
-    boolean hasNewFormat = usesStrongCompression(next) != usesStrongCompression(known);
     for (KeyspaceMetadata keyspace : next.keyspaces()) {
-      if (hasNewFormat || !isKnown(keyspace)) {
+      if (!isKnown(keyspace)) {
         for (TableMetadata table : keyspace.tables().values()) {
           follow(next, keyspace, table, open, oneReady);
         }
@@ -209,7 +207,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
     for (KeyspaceMetadata keyspace : known.keyspaces()) {
       for (TableMetadata table : keyspace.tables().values()) {
         UUID id = table.id();
-        engine.alterTable(id, settings(known, keyspace, table), logging("altering", id, () -> {}));
+        engine.alterTable(id, settings(keyspace, table), logging("altering", id, () -> {}));
       }
     }
   }
@@ -236,7 +234,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
       open.incrementAndGet();
       engine.createTable(
           id,
-          settings(next, keyspace, table),
+          settings(keyspace, table),
           truncatedAt,
           Callback.of(
               // The table may exist since an earlier start that missed the truncation.
@@ -262,12 +260,11 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
         keyspace.durableWrites() == keyspaceBefore.durableWrites()
             && keyspace.commitLogSync() == keyspaceBefore.commitLogSync();
     if (table.equals(before)
-        && sameLog
-        && usesStrongCompression(next) == usesStrongCompression(known)) {
+        && sameLog) {
       return;
     }
-    TableSettings wanted = settings(next, keyspace, table);
-    if (!wanted.equals(settings(known, keyspaceBefore, before))) {
+    TableSettings wanted = settings(keyspace, table);
+    if (!wanted.equals(settings(keyspaceBefore, before))) {
       engine.alterTable(id, wanted, logging("altering", id, () -> {}));
     }
   }
@@ -290,7 +287,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
     // Requests can use the table at once, so it must not be truncated after its creation.
     engine.createTable(
         id,
-        settings(known, keyspace, table),
+        settings(keyspace, table),
         known.truncatedAt(table),
         Callback.of(
             created -> shard.execute(() -> createdLate(id)), again -> createLater(id, again)));
@@ -353,17 +350,13 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
         });
   }
 
-  private static boolean usesStrongCompression(ClusterMetadata metadata) {
-    return metadata.features().contains(Feature.STRONG_COMPRESSION);
-  }
-
   private static TableSettings settings(
-      ClusterMetadata metadata, KeyspaceMetadata keyspace, TableMetadata table) {
+      KeyspaceMetadata keyspace, TableMetadata table) {
     CompressionSettings compression = CompressionSettings.of(table.options().compression());
     return new TableSettings(
         table.options().bloomFilterFpChance(),
         compression.compression(),
-        compression.allowsStrong() && usesStrongCompression(metadata),
+        compression.allowsStrong(),
         compression.blockBytes(),
         table.options().gcGraceSeconds(),
         keyspace.durableWrites(),

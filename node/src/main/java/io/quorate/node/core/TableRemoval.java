@@ -1,7 +1,6 @@
 package io.quorate.node.core;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.RestoreRequest;
@@ -63,7 +62,7 @@ record TableRemoval(
           if (changed != null && changed != table) {
             views.changed(table, changed, after.epoch());
             List<ColumnMetadata> lost = new RestoredTable(table, changed).dropped();
-            if (before.features().contains(Feature.SAFE_UNDO) && !lost.isEmpty()) {
+            if (!lost.isEmpty()) {
               found.add(of(Kind.COLUMNS, old, withOnly(lost, table), before, after.epoch()));
             }
           }
@@ -112,7 +111,7 @@ record TableRemoval(
     tables.values().removeIf(table -> !table.options().allowAutoSnapshot());
     // A node that joins replays old drops of columns, whose values may have been erased since.
     boolean isOfOthers = kind == Kind.COLUMNS && before.member(hostId) == null;
-    if (tables.isEmpty() || isOfOthers || !before.features().contains(Feature.AUTO_SNAPSHOTS)) {
+    if (tables.isEmpty() || isOfOthers) {
       return null;
     }
     String name = kind.prefix + epoch + "-" + subject;

@@ -11,7 +11,7 @@ import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
@@ -153,7 +153,7 @@ public final class ColumnErasure implements NodeService {
   /** Returns the tables with drops that are not known to be final. */
   private List<TableMetadata> waiting(ClusterMetadata metadata) {
     List<TableMetadata> tables = new ArrayList<>();
-    if (metadata.features().contains(Feature.ERASED_COLUMNS)) {
+    if (metadata.has(ClusterVersion.ERASED_COLUMNS)) {
       for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
         for (TableMetadata table : keyspace.tables().values()) {
           if (!table.dropped().isEmpty() && !isFinal(table)) {

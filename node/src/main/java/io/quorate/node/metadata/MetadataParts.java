@@ -7,7 +7,6 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.NodeAddress;
 import io.quorate.gossip.Member;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.node.core.DiskReport;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
@@ -130,7 +129,7 @@ public record MetadataParts(
   /** Returns the live nodes that gossip a later epoch, first those of this data centre. */
   private static List<PeerId> membersAhead(NodeCore node) {
     ClusterMetadata own = node.ring().ordered();
-    if (!own.features().contains(Feature.PEER_CATCH_UP)) {
+    if (own.members().isEmpty()) {
       return List.of();
     }
     return node.membership().members().stream()

@@ -5,7 +5,6 @@ import io.quorate.environment.Callback;
 import io.quorate.gossip.Member;
 import io.quorate.hintedhandoff.HintStats.Target;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.InternalTable;
@@ -317,18 +316,6 @@ public final class ProblemWatch {
       problems.add(
           Alert.NODE_NOT_READY.because(
               "the port for clients is closed; 'nodetool enablebinary' opens it"));
-    }
-    NodeInfo registered = node.metadata().node(node.hostId());
-    if (registered != null
-        && !registered.internode().equals(node.self().internode())
-        && !node.metadata().features().contains(Feature.HOST_IDS)
-        && wasLeaderless
-        && isLeaderless()) {
-      problems.add(
-          Alert.NO_METADATA_LEADER.because(
-              "during an upgrade, this node cannot vote until a majority of the voters has"
-                  + " registered its new address; if the others are too few, start it at "
-                  + registered.internode()));
     }
     String wrongClock = parts.data().clock().problem();
     if (wrongClock != null) {

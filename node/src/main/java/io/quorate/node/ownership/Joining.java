@@ -6,10 +6,9 @@ import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.NodeAddress;
 import io.quorate.environment.RetryTimeout;
-import io.quorate.gossip.Member;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
@@ -20,8 +19,6 @@ import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.metadata.NodeLookup;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -191,14 +188,13 @@ public final class Joining {
       }
       return false;
     }
-    SortedSet<String> missing = new TreeSet<>(metadata.features());
-    missing.removeAll(self.features());
-    if (!missing.isEmpty()) {
-      // Also stops a node that is serving: it could not decode the messages of others.
-      listener.refused(ClusterMetadata.lacking("this node", missing));
+    if (metadata.isUnsupported()) {
+      listener.refused("this cluster " + ClusterVersion.WAY_OVER);
       return false;
     }
-    if (!isJoined && refusesOldNode(metadata)) {
+    if (self.clusterVersion() < metadata.version()) {
+      // Also stops a node that is serving: it could not decode the messages of others.
+      listener.refused(metadata.tooOld("this node", self));
       return false;
     }
     NodeInfo registered = metadata.node(self.hostId());
@@ -211,30 +207,6 @@ public final class Joining {
       return false;
     }
     return true;
-  }
-
-  /**
-   * Ends the start if a live node has an earlier release, unless the upgrade to 0.3.0 is finalized.
-   * Until then, a node may have or go back to a release whose messages this one no longer speaks.
-   */
-  private boolean refusesOldNode(ClusterMetadata metadata) {
-    if (metadata.features().contains(Feature.WORKLOADS)) { // a feature of 0.3.0
-      return false;
-    }
-    for (Member member : core.membership().members()) {
-      if (member.releaseVersion().matches("0\\.[123]\\..*")
-          && metadata.member(member.hostId()) != null
-          && core.isAlive(member.hostId())) {
-        listener.refused(
-            member.endpoint()
-                + " runs version "
-                + member.releaseVersion()
-                + ", and the upgrade to 0.3.0 is not finalized; run 0.3.0 on all nodes and then"
-                + " 'nodetool upgrade finalize', or stop all nodes before you upgrade them");
-        return true;
-      }
-    }
-    return false;
   }
 
   private boolean isWitness() {
@@ -314,12 +286,7 @@ public final class Joining {
   }
 
   private NodeInfo withTokens(List<Long> tokens) {
-    NodeInfo placed = self.movedTo(self.rack(), tokens);
-    return hasHostIds() ? placed.withRaftName(core.raftNames().own().name()) : placed;
-  }
-
-  private boolean hasHostIds() {
-    return ring.metadata().features().contains(Feature.HOST_IDS);
+    return self.movedTo(self.rack(), tokens).withRaftName(core.raftNames().own().name());
   }
 
   private List<Long> chooseTokens(ClusterMetadata metadata) {
@@ -401,8 +368,7 @@ public final class Joining {
             && newcomer.acceptsLoss() != acceptsLoss()
             && !isBegun
             && metadata.transitionOf(self.hostId()) == null;
-    boolean hasOtherName = !hasHostIds() && !newcomer.node().internode().equals(self.internode());
-    if (hasOtherConsent || hasOtherName) {
+    if (hasOtherConsent) {
       change(new MetadataChange.DropNewcomer(self.hostId())); // and ask again as configured now
       return;
     }
@@ -468,22 +434,14 @@ public final class Joining {
     }
   }
 
-  /**
-   * Handles another address of this node in the metadata. A late change may have brought an old one
-   * back. But release 0.3.0 accepts a process with a copy of this node's disk, so during an upgrade
-   * this node stops: the two would count as one replica, and each would miss writes.
-   */
+  /** Corrects the address of this node in the metadata. A late change may bring an old one back. */
   private void checkAddress() {
     NodeInfo registered = ring.metadata().node(self.hostId());
     if (isCorrecting || registered == null || registered.internode().equals(self.internode())) {
       return;
     }
     isCorrecting = true;
-    if (hasHostIds()) {
-      retry();
-    } else {
-      rivals.giveWay("at " + registered.internode());
-    }
+    retry();
   }
 
   /**
@@ -532,8 +490,6 @@ public final class Joining {
   private void serveWhenOthersKnown() {
     if (ring.ordered().isRemoved(self.hostId())) {
       return; // Transitions records that on disk, and stops this node
-    } else if (refusesOldNode(ring.ordered())) {
-      return;
     }
     boolean heard =
         ring.metadata().members().stream().map(NodeInfo::hostId).allMatch(core::isAlive);

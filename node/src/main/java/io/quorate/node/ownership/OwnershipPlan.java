@@ -126,7 +126,7 @@ public final class OwnershipPlan {
         like.rack(),
         like.releaseVersion(),
         tokens,
-        now.features(),
+        now.version(),
         "");
   }
 

@@ -43,7 +43,7 @@ public final class RivalProcesses implements Messaging.Refusals {
   /**
    * Stops this node. It must not answer any more, or it would take over when its rival restarts.
    */
-  void giveWay(String where) {
+  private void giveWay(String where) {
     if (!isStopping) {
       isStopping = true;
       node.ring().raft().stop();

@@ -6,7 +6,6 @@ import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.environment.Backoff;
 import io.quorate.environment.FileFailure;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.schema.TableMetadata;
@@ -15,7 +14,6 @@ import io.quorate.node.core.Procedure;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -23,9 +21,7 @@ import java.util.UUID;
 
 /**
  * Prepares the metadata for an import. Its tombstones may be older than the purge horizon, although
- * other replicas lack them. So its tables purge nothing until the replicas have been compared. It
- * also raises their lifetime limits for nodes of 0.3.0, as a coordinator does for the writes of
- * clients.
+ * other replicas lack them. So its tables purge nothing until the replicas have been compared.
  */
 public final class ImportAdmission {
   private ImportAdmission() {}
@@ -36,13 +32,10 @@ public final class ImportAdmission {
       return NOTHING;
     }
     return steps()
-        .<Map<UUID, Long>, IOException>ask(
-            answer -> node.engine().snapshots().lifetimesOf(request, answer),
+        .<SortedSet<UUID>, IOException>ask(
+            answer -> node.engine().snapshots().tablesOf(request, answer),
             FileFailure::describe,
-            lifetimes ->
-                holdPurge(node, new TreeSet<>(lifetimes.keySet()))
-                    .forEach(
-                        lifetimes.entrySet(), each -> raise(node, each.getKey(), each.getValue())));
+            tables -> holdPurge(node, tables));
   }
 
   /**
@@ -69,7 +62,7 @@ public final class ImportAdmission {
   }
 
   private static Procedure holdPurge(NodeCore node, SortedSet<UUID> tables) {
-    if (tables.isEmpty() || !node.metadata().features().contains(Feature.SAFE_UNDO)) {
+    if (tables.isEmpty()) {
       return NOTHING;
     }
     Procedure record = node.propose(new MetadataChange.ExpectImport(tables), _ -> node.settle());
@@ -80,19 +73,5 @@ public final class ImportAdmission {
     }
     return record.orElse(
         why -> fail("the metadata ring must record the import, and has failed: " + why));
-  }
-
-  private static Procedure raise(NodeCore node, UUID tableId, long seconds) {
-    TableMetadata table = node.metadata().table(tableId);
-    if (table == null || seconds <= node.metadata().lifetimeLimitSeconds(table)) {
-      return NOTHING;
-    }
-    return node.propose(new MetadataChange.RaiseLifetimeLimit(tableId, seconds), _ -> NOTHING)
-        .orElse(why ->
-            fail(
-                "the metadata ring must record how long the imported values of "
-                    + table
-                    + " live, and has failed: "
-                    + why));
   }
 }

@@ -8,7 +8,7 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
@@ -259,7 +259,6 @@ final class RoundClosing {
     // Timestamps from clocks are not much older than the last round.
     long usualMicros =
         TimeUnit.SECONDS.toMicros(earlier.equalSeconds() - earlier.newest().marginSeconds());
-    int mostNamed = metadata.features().contains(Feature.BACKDATED_TABLES) ? MAX_NAMED_TABLES : 0;
     List<Map.Entry<UUID, Long>> oldestFirst =
         unrepaired.entrySet().stream()
             .filter(arrival -> metadata.table(arrival.getKey()) != null)
@@ -268,7 +267,7 @@ final class RoundClosing {
     SortedMap<UUID, Long> backdated = new TreeMap<>();
     long least = Long.MAX_VALUE;
     for (Map.Entry<UUID, Long> arrival : oldestFirst) {
-      if (arrival.getValue() < usualMicros && backdated.size() < mostNamed) {
+      if (arrival.getValue() < usualMicros && backdated.size() < MAX_NAMED_TABLES) {
         backdated.put(arrival.getKey(), arrival.getValue());
         least = usualMicros;
       } else {
@@ -284,7 +283,7 @@ final class RoundClosing {
       lacking.retainAll(Set.of(node.hostId()));
     }
     boolean hasUndelivered =
-        metadata.features().contains(Feature.HINT_GRACE)
+        metadata.has(ClusterVersion.HINT_GRACE)
             && (hasOldHints(metadata) || hasBatches || data.batches().hasIncomplete());
     closed.accept(
         new CloseRound(

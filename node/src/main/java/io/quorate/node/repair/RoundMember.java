@@ -7,7 +7,7 @@ import io.quorate.coordinator.replica.FutureHorizon;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.EndComparison;
@@ -357,7 +357,7 @@ public final class RoundMember implements NodeService {
     if (!metadata.hasTables()) {
       tablesSinceNanos = now;
     }
-    if (isDoubted && proposals.isIdle() && metadata.features().contains(Feature.CLOCK_REWINDS)) {
+    if (isDoubted && proposals.isIdle()) {
       future.rewindSeconds().ifPresent(this::rewind);
     }
     if (!metadata.hasTables() || !proposals.isIdle()) {
@@ -429,7 +429,7 @@ public final class RoundMember implements NodeService {
   }
 
   private long hintGraceSeconds(ClusterMetadata metadata) {
-    return metadata.features().contains(Feature.HINT_GRACE)
+    return metadata.has(ClusterVersion.HINT_GRACE)
         ? TimeUnit.MILLISECONDS.toSeconds(node.config().hints().graceMillis())
         : 0;
   }
@@ -472,7 +472,7 @@ public final class RoundMember implements NodeService {
     // If no node is left, the round ends, and this node begins the next one.
     boolean mayAbandon =
         newest.absent().contains(node.hostId())
-            && metadata.features().contains(Feature.ABANDONED_ROUNDS);
+            && metadata.has(ClusterVersion.ABANDONED_ROUNDS);
     if (!late.isEmpty() && (late.size() < present.size() || mayAbandon)) {
       log.warn("repair round {} continues without {}", newest.number(), late);
       proposals.start(node.offer(new LeaveOutOfRound(newest.number(), late)));

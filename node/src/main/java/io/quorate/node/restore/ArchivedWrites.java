@@ -60,8 +60,7 @@ final class ArchivedWrites implements LaterWrites {
           new Written(
               table.id(),
               name,
-              targets.of(source.origin(), name),
-              history.metadata().lifetimeLimitSeconds(table)));
+              targets.of(source.origin(), name)));
     }
     return tables;
   }

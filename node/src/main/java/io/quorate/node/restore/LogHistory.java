@@ -4,6 +4,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.MissingKeyException;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.RunningBackup;
@@ -274,12 +275,20 @@ final class LogHistory {
   /** Returns the metadata of the next epoch; null if its change is missing or cannot be applied. */
   private @Nullable ClusterMetadata next(ClusterMetadata before) {
     Change change = changesByEpoch.get(before.epoch() + 1);
+    if (change == null) {
+      return null;
+    }
     try {
-      return change != null
-              && before.apply(MetadataCodec.decodeChange(change.bytes()))
-                  instanceof ChangeOutcome.Applied applied
-          ? applied.metadata()
-          : null;
+      MetadataChange decoded = MetadataCodec.decodeChange(change.bytes());
+      if (before.apply(decoded) instanceof ChangeOutcome.Applied applied) {
+        return applied.metadata();
+      }
+      // Releases before 0.4.0 had other rules for these, which concern no table and no owner.
+      boolean isOutdated =
+          decoded instanceof MetadataChange.RaiseVersion
+              || decoded instanceof MetadataChange.BackupChange
+              || decoded instanceof MetadataChange.TransactionChange;
+      return isOutdated && before.isUnsupported() ? before.atNextEpoch() : null;
     } catch (IllegalArgumentException ofLaterVersion) {
       return null;
     }

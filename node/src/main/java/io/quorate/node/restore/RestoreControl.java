@@ -7,7 +7,6 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.Restore.Step;
@@ -57,10 +56,6 @@ public final class RestoreControl {
               && last.request().equals(request)
               && (!request.isLocal() || last.nodes().contains(node.hostId()))) {
             return NOTHING;
-          }
-          if (request.isOfAutoSnapshot()
-              && !node.metadata().features().contains(Feature.AUTO_SNAPSHOTS)) {
-            return fail("there are no auto snapshots before 'nodetool upgrade finalize'");
           }
           SortedSet<UUID> down = node.metadata().readingNodes();
           // A restore that needs all nodes tries a full disk too, and reports its error.
@@ -152,7 +147,7 @@ public final class RestoreControl {
       if (restore.step().compareTo(Step.IMPORTING) >= 0) {
         lines.add("importing the rows at " + nodes);
       }
-      if (restore.step().compareTo(Step.REPAIRING) >= 0 && restore.request().repairsIn(metadata)) {
+      if (restore.step().compareTo(Step.REPAIRING) >= 0 && restore.request().repairs()) {
         lines.add("comparing the replicas");
       }
     }

@@ -10,7 +10,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange.CreateKeyspace;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.Restore;
@@ -287,7 +287,7 @@ final class RestoreTurn {
 
   /** Returns whether each node of this restore sends its {@link MovedRows}. */
   private boolean sendsMovedRows() {
-    return !request.isLocal() && node.metadata().features().contains(Feature.MOVED_UNDO);
+    return !request.isLocal() && node.metadata().has(ClusterVersion.MOVED_UNDO);
   }
 
   /** A gap in the auto snapshots may have had the only copy of a write. */
@@ -295,7 +295,7 @@ final class RestoreTurn {
     if (!request.isPartial()) {
       throw new IOException(gap + "; use --partial to take the rows from the other replicas");
     }
-    notes.add(gap + (request.repairsIn(node.metadata()) ? "" : ": run 'nodetool repair'"));
+    notes.add(gap + (request.repairs() ? "" : ": run 'nodetool repair'"));
   }
 
   /**

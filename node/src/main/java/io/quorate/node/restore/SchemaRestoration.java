@@ -203,9 +203,7 @@ final class SchemaRestoration {
     if (!schedule.isOn()) {
       return;
     }
-    if (!schedule.isSupportedBy(cluster)) {
-      differences.add(NO_SCHEDULE.formatted("the upgrade is not finalized"));
-    } else if (cluster.backups().kept().stream().anyMatch(each -> each.request().isScheduled())) {
+    if (cluster.backups().kept().stream().anyMatch(each -> each.request().isScheduled())) {
       differences.add(
           NO_SCHEDULE.formatted("it could delete backups before you have checked the rows"));
     } else {

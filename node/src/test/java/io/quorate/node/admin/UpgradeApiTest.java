@@ -8,7 +8,6 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +20,7 @@ class UpgradeApiTest {
     return UpgradeApi.describe(metadata).state();
   }
 
-  private String stateAfterStart(int number, String version, String... features) {
+  private String stateAfterStart(int number, String version, int clusterVersion) {
     Endpoint address = new Endpoint("n" + number, 1);
     return stateAfter(
         new MetadataChange.RegisterNode(
@@ -33,20 +32,20 @@ class UpgradeApiTest {
                 "rack",
                 version,
                 List.of((long) number),
-                new TreeSet<>(List.of(features)),
+                clusterVersion,
                 "")));
   }
 
   @Test
   void theStateFollowsAnUpgrade() {
-    assertThat(stateAfterStart(1, "1.0.0", "old")).isEqualTo("FINAL");
-    assertThat(stateAfterStart(2, "1.0.0", "old")).isEqualTo("FINAL");
-    assertThat(stateAfterStart(1, "1.0.1", "old")).isEqualTo("MIXED");
-    assertThat(stateAfterStart(2, "1.0.1", "old")).as("without new features").isEqualTo("FINAL");
-    assertThat(stateAfterStart(1, "2.0.0", "old", "new")).isEqualTo("MIXED");
-    assertThat(stateAfterStart(2, "2.0.0", "old", "new")).isEqualTo("UPGRADED");
-    assertThat(UpgradeApi.describe(metadata).pendingFeatures()).containsExactly("new");
-    assertThat(stateAfter(new MetadataChange.EnableFeatures(new TreeSet<>(List.of("new")))))
+    assertThat(stateAfterStart(1, "1.0.0", 400)).isEqualTo("FINAL");
+    assertThat(stateAfterStart(2, "1.0.0", 400)).isEqualTo("FINAL");
+    assertThat(stateAfterStart(1, "1.0.1", 400)).isEqualTo("MIXED");
+    assertThat(stateAfterStart(2, "1.0.1", 400)).as("without new features").isEqualTo("FINAL");
+    assertThat(stateAfterStart(1, "2.0.0", 501)).isEqualTo("MIXED");
+    assertThat(stateAfterStart(2, "2.0.0", 501)).isEqualTo("UPGRADED");
+    assertThat(UpgradeApi.describe(metadata).pendingFeatures()).containsExactly("moved-undo");
+    assertThat(stateAfter(new MetadataChange.RaiseVersion(501)))
         .isEqualTo("FINAL");
   }
 }

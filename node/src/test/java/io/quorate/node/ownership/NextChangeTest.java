@@ -236,7 +236,7 @@ class NextChangeTest {
     assertThat(afterMinutes(5, 4)).isEmpty();
     assertThat(afterMinutes(6, 5)).contains(drop);
     assertThat(afterMinutes(119, 59)).isEmpty();
-    assertThat(afterMinutes(120, 60)).as("before the upgrade is finalized").contains(drop);
+    assertThat(afterMinutes(120, 60)).containsInstanceOf(MetadataChange.LeaveOutOfTransition.class);
     down.add(id(2));
     change(afterMinutes(60, 1).orElseThrow()); // leaves out node 2
     assertThat(afterMinutes(60, 1)).contains(drop);

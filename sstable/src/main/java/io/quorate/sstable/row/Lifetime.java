@@ -1,6 +1,5 @@
 package io.quorate.sstable.row;
 
-import io.quorate.sstable.row.FragmentReader.Entry;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,39 +16,6 @@ public final class Lifetime {
 
   public static long of(long timestampMicros, long expiresAtSeconds) {
     return expiresAtSeconds - Math.floorDiv(timestampMicros, 1_000_000);
-  }
-
-  /** Returns the longest lifetime of the values in a mutation; at least 0. */
-  public static long longest(Mutation mutation) {
-    FragmentReader fragment =
-        new FragmentReader()
-            .reset(mutation.bytes(), mutation.fragmentOffset(), mutation.fragmentLength());
-    RowReader row = new RowReader();
-    long longest = 0;
-    for (Entry entry = fragment.next(); entry != Entry.END; entry = fragment.next()) {
-      if (entry == Entry.ROW) {
-        longest = Math.max(longest, longest(fragment.row(row)));
-      }
-    }
-    return longest;
-  }
-
-  private static long longest(RowReader row) {
-    long longest = 0;
-    if (row.hasLiveness()) {
-      longest =
-          row.livenessExpires()
-              ? of(row.livenessTimestampMicros(), row.livenessExpiresAtSeconds())
-              : UNLIMITED;
-    }
-    while (row.nextCell()) {
-      if (row.isExpiring()) {
-        longest = Math.max(longest, of(row.timestampMicros(), row.expiresAtSeconds()));
-      } else if (!row.isTombstone() && !row.isComplexDeletion()) {
-        return UNLIMITED;
-      }
-    }
-    return longest;
   }
 
   /**

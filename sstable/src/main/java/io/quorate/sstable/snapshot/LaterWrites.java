@@ -16,9 +16,8 @@ public interface LaterWrites {
    * A table that gets later writes. The snapshot need not have it.
    *
    * @param sourceId the id of the table in the mutations
-   * @param lifetimeSeconds no value has a longer lifetime
    */
-  record Written(UUID sourceId, String name, SnapshotImport.Target target, long lifetimeSeconds) {}
+  record Written(UUID sourceId, String name, SnapshotImport.Target target) {}
 
   /** Receives mutations, in any order and any number of times. */
   interface Sink {

@@ -12,7 +12,6 @@ import io.quorate.sstable.maintenance.Compaction;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ColumnMapping;
 import io.quorate.sstable.row.EntryCursor;
-import io.quorate.sstable.row.Lifetime;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
@@ -26,7 +25,6 @@ import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -224,21 +223,12 @@ public final class SnapshotImport {
     this.store = request.exports().store();
   }
 
-  /** Returns the longest {@link Lifetime} of the values that each table would get. */
-  Map<UUID, Long> longestLifetimes() throws IOException {
-    Map<UUID, Long> longest = new TreeMap<>();
-    for (ImportedFile piece : pieces(sources(), new TreeSet<>())) {
-      try {
-        longest.merge(
-            piece.table().id(), statistics(piece).expiries().longestLifetimeSeconds(), Math::max);
-      } catch (CorruptFileException | NoSuchFileException e) {
-        // The file is damaged or missing, so the import will refuse or skip it.
-      }
-    }
-    for (LaterWrites.Written table : laterTables()) {
-      longest.merge(table.target().id(), table.lifetimeSeconds(), Math::max);
-    }
-    return longest;
+  /** Returns the ids of the tables that would get rows. */
+  SortedSet<UUID> targetTables() throws IOException {
+    SortedSet<UUID> ids = new TreeSet<>();
+    pieces(sources(), new TreeSet<>()).forEach(piece -> ids.add(piece.table().id()));
+    laterTables().forEach(table -> ids.add(table.target().id()));
+    return ids;
   }
 
   private List<LaterWrites.Written> laterTables() throws IOException {

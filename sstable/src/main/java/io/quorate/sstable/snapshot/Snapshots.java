@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -781,18 +782,16 @@ public final class Snapshots {
     thread.execute(() -> backedUp = Map.of());
   }
 
-  /**
-   * Gives the longest lifetime of the values that an import would add, by the id of their table.
-   */
-  public void lifetimesOf(
-      SnapshotImport.Request request, Callback<Map<UUID, Long>, IOException> answer) {
+  /** Gives the ids of the tables to which an import would add rows. */
+  public void tablesOf(
+      SnapshotImport.Request request, Callback<SortedSet<UUID>, IOException> answer) {
     tableFiles.execute(() -> {
       Map<UUID, Table> known = new TreeMap<>(tableFiles.tables());
       answer(
           transfers,
           answer,
           new SnapshotImport(files, tableFiles, compaction, archive, memtableBytes, known, request)
-              ::longestLifetimes);
+              ::targetTables);
     });
   }
 

@@ -40,7 +40,7 @@ class LaterWritesTest {
 
     @Override
     public List<Written> tables() {
-      return tables.stream().map(id -> new Written(id, "ks." + id, target(id), 0)).toList();
+      return tables.stream().map(id -> new Written(id, "ks." + id, target(id))).toList();
     }
 
     @Override

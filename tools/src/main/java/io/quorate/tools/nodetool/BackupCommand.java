@@ -1,12 +1,9 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.metadata.Feature;
-import io.quorate.node.api.ClusterAnswers.Upgrade;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.api.SnapshotAnswers.BackupStatus;
 import io.quorate.node.api.SnapshotAnswers.Backups;
 import io.quorate.node.api.SnapshotAnswers.FailedBackup;
-import io.quorate.node.api.SnapshotAnswers.ScheduleStatus;
 import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.node.api.TaskAnswers.Task;
 import io.quorate.tools.cli.AdminClient;
@@ -17,7 +14,6 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -195,8 +191,6 @@ final class BackupCommand extends CommandGroup {
     }
     if (off) {
       parameters.put("every_seconds", "0");
-    } else {
-      completeForOldNode(parameters);
     }
     parameters.put("yes", Boolean.toString(isConfirmed));
     return nodetool().print(command("schedule", parameters), BackupReports::status);
@@ -206,24 +200,6 @@ final class BackupCommand extends CommandGroup {
       Map<String, String> parameters, String name, @Nullable Number value) {
     if (value != null) {
       parameters.putIfAbsent(name, value.toString());
-    }
-  }
-
-  /** A node of 0.3.0 resets the omitted values. */
-  private void completeForOldNode(Map<String, String> parameters) {
-    AdminClient node = nodetool().node();
-    Collection<String> features = node.get("/v1/upgrade", Upgrade.class).features();
-    if (features.contains(Feature.PAUSED_SCHEDULES)) {
-      return;
-    }
-    ScheduleStatus old = node.get("/v1/backup/status", BackupStatus.class).schedule();
-    if (old != null) {
-      addIfAbsent(parameters, "every_seconds", old.everySeconds());
-      addIfAbsent(parameters, "offset_seconds", old.offsetSeconds());
-      addIfAbsent(parameters, "keep", old.keep());
-      addIfAbsent(parameters, "keep_days", old.keepDays());
-      addIfAbsent(parameters, "keep_weeks", old.keepWeeks());
-      addIfAbsent(parameters, "keep_months", old.keepMonths());
     }
   }
 

@@ -270,10 +270,6 @@ final class Reports {
       if (size.quarantined() > 0) {
         remarks.add(name + ": " + size.quarantined() + " damaged files in quarantine\n");
       }
-      Long limit = table.lifetimeLimitSeconds();
-      if (limit != null) {
-        remarks.add(name + ": lifetime limit " + Amounts.duration(limit) + "\n");
-      }
     }
     return text + String.join("", remarks) + tableRequests(tables);
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TableOrderTest {
   private static TableInfo table(String name, int sstables, @Nullable TableActivity activity) {
     TableSize size = new TableSize(0, sstables, 0, 0, 0, 0, 0, 0, 0);
-    return new TableInfo("shop", name, new UUID(0, 0), null, size, activity);
+    return new TableInfo("shop", name, new UUID(0, 0), size, activity);
   }
 
   @ParameterizedTest

@@ -16,7 +16,7 @@ import io.quorate.hintedhandoff.HintConfig;
 import io.quorate.hintedhandoff.HintStats;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.Node;
@@ -45,7 +45,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +80,7 @@ public final class SimulatedCluster {
   private final TreeMap<String, String> racks = new TreeMap<>();
   private final Map<String, Integer> ports = new TreeMap<>();
   private final TreeMap<String, String> datacenters = new TreeMap<>();
-  private final TreeMap<String, SortedSet<String>> features = new TreeMap<>();
+  private final TreeMap<String, Integer> versions = new TreeMap<>();
   private final TreeMap<String, String> names = new TreeMap<>();
   private final Map<String, String> advertised = new TreeMap<>();
   private int freshAddresses;
@@ -237,9 +236,9 @@ public final class SimulatedCluster {
     world.links().place(host.name(), datacenter);
   }
 
-  /** Sets the features that a host's node knows, as for another release, from its next start on. */
-  public void setKnownFeatures(SimulatedHost host, SortedSet<String> knownFeatures) {
-    features.put(host.name(), knownFeatures);
+  /** Sets the cluster version that a host's node knows, as for another release, from its next start on. */
+  public void setClusterVersion(SimulatedHost host, int version) {
+    versions.put(host.name(), version);
   }
 
   /** Sets how the voters of the metadata ring are chosen. Call this before a node starts. */
@@ -488,7 +487,7 @@ public final class SimulatedCluster {
         new Node(
             environment,
             config(host.name(), host.shardCount()),
-            features.getOrDefault(host.name(), Feature.KNOWN),
+            versions.getOrDefault(host.name(), ClusterVersion.LATEST),
             new Lifecycle.Listener() {
               @Override
               public void ready() {

@@ -45,7 +45,6 @@ class EveryFeatureCoverageTest {
 
       assertThat(missing(keyspaces))
           .containsExactlyInAnyOrder(
-              "KeyspaceMetadata.lifetimeLimits", // only the tables of 0.3.0
               "Replication$Local", // only system keyspaces
               "SyncMode.GROUP", // these two differ from BATCH only in the commit log
               "SyncMode.PERIODIC",

@@ -3,6 +3,7 @@ package io.quorate.system.upgrade;
 import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static io.quorate.system.upgrade.GoldenFiles.ENCRYPTED;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +24,7 @@ import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, a user who upgrades from a release cannot start the nodes or restore a backup, or
@@ -64,9 +67,34 @@ class GoldenFilesTest {
   }
 
   @ParameterizedTest
-  @MethodSource("releases")
-  void nodesStartOnTheFilesOfARelease(Path zip) throws Exception {
-    unpack(zip);
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0"})
+  void theFilesOfAnEarlierReleaseAreRefusedAndLeftAsTheyAre(String release) throws Exception {
+    unpack(GoldenFiles.FOLDER.resolve(release + ".zip"));
+    Subnet subnet = Subnet.await(GoldenFiles.ADDRESSES);
+    Path data = directory.resolve(subnet.address(1)).resolve("data");
+    Map<Path, Integer> before = hashes(data);
+    try (TestCluster cluster = new TestCluster(directory, subnet).with(ENCRYPTED)) {
+      assertThatThrownBy(() -> cluster.startNodes(1))
+          .hasStackTraceContaining("was created by a release before 0.4.0: back the cluster up");
+    } finally {
+      subnet.release();
+    }
+    assertThat(hashes(data)).isEqualTo(before);
+  }
+
+  private static Map<Path, Integer> hashes(Path data) throws IOException {
+    Map<Path, Integer> hashes = new HashMap<>();
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        hashes.put(file, Arrays.hashCode(Files.readAllBytes(file)));
+      }
+    }
+    return hashes;
+  }
+
+  @Test
+  void nodesStartOnTheFilesOfTheLastRelease() throws Exception {
+    unpack(GoldenFiles.FOLDER.resolve("0.4.0.zip"));
     Subnet subnet = Subnet.await(GoldenFiles.ADDRESSES);
     try (TestCluster cluster =
         new TestCluster(directory, subnet)
@@ -86,7 +114,7 @@ class GoldenFilesTest {
       assertThat(cluster.tool(0, "events", "shop.address"))
           .contains("type shop.address is created");
       assertThat(cluster.tool(0, "backup", "status"))
-          .contains(isSince("0.4.0") ? "Schedule  none" : "every 30d", "3 backups");
+          .contains("Schedule  none", "3 backups");
       cluster.tool(0, "backup", "verify", "encrypted");
 
       // A compaction merges the old files with those of this build.
@@ -99,33 +127,22 @@ class GoldenFilesTest {
       }
       assertThat(cluster.shell("UPDATE shop.locks SET version = 3 WHERE k = 6 IF version = 2"))
           .contains("true");
-      if (golden.cursor() != null) {
-        assertTransactionsAndTheFeedGoOn(cluster.session(), golden.cursor());
-      }
-      if (isSince("0.3.0")) {
+      assertTransactionsAndTheFeedGoOn(cluster.session(), requireNonNull(golden.cursor()));
         assertThat(cluster.shell("LIST ROLES OF reader")).contains("batch");
         cluster.tool(0, "autosnapshot", "restore", GoldenFiles.DROPPED);
         assertThat(cluster.session().execute("SELECT k FROM " + GoldenFiles.DROPPED)).hasSize(1);
-      }
-      if (isSince("0.4.0")) {
         assertThat(Clients.admin(cluster.address(1)).ask("GET", "/health/init", Map.of()).body())
             .contains("the init scripts have run");
         assertThePatternHoldsAndTheColumnReturns(cluster);
-      }
       cluster.tool(0, "backup", "unfinalized", "shop.locks");
-      if (golden.version().equals("0.1.0")) {
-        cluster.tool(0, "upgrade", "finalize"); // a restore needs the features of 0.2.0
-      }
       assertThat(cluster.tool(0, "restore", "unfinalized", "--replace")).contains(": 1 table");
       assertThat(cluster.tool(0, "restore", "--status")).contains("restored unfinalized");
       assertThat(cluster.shell("UPDATE shop.locks SET version = 4 WHERE k = 6 IF version = 3"))
           .contains("true");
       cluster.tool(0, "upgrade", "finalize");
-      if (isSince("0.3.0")) {
         // This comes last, because a schedule that was off begins a backup at once.
         assertThat(cluster.tool(0, "backup", "schedule", "--every", "30d"))
             .contains("4 weekly, 6 monthly");
-      }
     } finally {
       subnet.release();
     }

@@ -3,7 +3,7 @@ package io.quorate.tools.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.lab.AllCommands;
-import io.quorate.metadata.Feature;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.node.access.AuditEvent;
 import io.quorate.node.history.EventKind;
 import io.quorate.system.Clients;
@@ -44,7 +44,7 @@ class GuideTablesTest {
 
   @Test
   void theFeaturesOfAnUpgrade() throws IOException {
-    assertThat(column("upgrade.md", "| feature |", 0)).containsExactlyElementsOf(Feature.KNOWN);
+    assertThat(column("upgrade.md", "| feature |", 0)).containsExactlyElementsOf(ClusterVersion.namesBetween(0, ClusterVersion.LATEST));
   }
 
   @Test
