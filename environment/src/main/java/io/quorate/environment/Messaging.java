@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * duplicate never reach two processes, such as a node before and after a restart. A sender that
  * needs an answer sets a timeout.
  *
- * <p>A message for a host ID reaches that node or none, whichever node has the address. Only nodes
- * of release 0.3.0 do not check this. Safe for use from every shard.
+ * <p>A message for a host ID reaches that node or none, whichever node has the address.
+ *
+ * <p>Safe for use from every shard.
  */
 public interface Messaging {
 

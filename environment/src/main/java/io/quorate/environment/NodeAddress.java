@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The sender or the addressee of a message. The host ID names the node. The endpoint is only a hint
  * for finding it, because addresses change hands.
  *
- * @param hostId null for a sender of release 0.3.0, and for an addressee that may be any node
+ * @param hostId null for an addressee that may be any node
  */
 public record NodeAddress(@Nullable UUID hostId, Endpoint endpoint) {
   /** Returns the address of whichever node listens at an endpoint, such as a seed. */

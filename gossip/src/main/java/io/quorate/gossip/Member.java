@@ -214,7 +214,7 @@ public record Member(
         Status.valueOf(required(attributes, STATUS)));
   }
 
-  /** Release 0.3.0 sends no state, and a later release may send an unknown one. */
+  /** A later release may send an unknown state. */
   private static Storage storage(@Nullable String name) {
     return Stream.of(Storage.values())
         .filter(each -> each.name().equals(name))

@@ -315,18 +315,9 @@ public final class ClusterMetadata {
     return members.get(hostId);
   }
 
-  /** Returns the member that has sent a message; null for none. Release 0.3.0 names no host ID. */
+  /** Returns the member that has sent a message; null for none. */
   public @Nullable NodeInfo memberAt(NodeAddress sender) {
-    if (sender.hostId() != null) {
-      return member(sender.hostId());
-    }
-    NodeInfo owner = ring().nodeAt(sender.endpoint());
-    return owner != null
-        ? owner
-        : members().stream()
-            .filter(node -> node.internode().equals(sender.endpoint()))
-            .findFirst()
-            .orElse(null);
+    return sender.hostId() == null ? null : member(sender.hostId());
   }
 
   /** Returns the random ID of this cluster; null before its first node. */

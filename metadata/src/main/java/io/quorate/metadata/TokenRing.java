@@ -1,6 +1,5 @@
 package io.quorate.metadata;
 
-import io.quorate.environment.Endpoint;
 import io.quorate.metadata.schema.Replication;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,7 +32,6 @@ public final class TokenRing {
 
   private final int nodeCount;
   private final Map<String, Datacenter> datacenters = new HashMap<>();
-  private final Map<Endpoint, NodeInfo> nodesByAddress = new HashMap<>();
 
   private static final class Datacenter {
     final int index;
@@ -71,7 +69,6 @@ public final class TokenRing {
         datacenters.computeIfAbsent(node.datacenter(), name -> new Datacenter(datacenters.size()));
     datacenter.racks.add(node.rack());
     datacenter.nodeCount++;
-    nodesByAddress.put(node.internode(), node);
     for (long token : node.tokens()) {
       int range = Arrays.binarySearch(tokens, token);
       // If nodes have the same token, the one with the lowest host ID comes first.
@@ -103,11 +100,6 @@ public final class TokenRing {
   /** Returns the node whose token ends a range. */
   public NodeInfo owner(int range) {
     return owners[range];
-  }
-
-  /** Returns the node with an address for other nodes; null if there is none. */
-  @Nullable NodeInfo nodeAt(Endpoint internode) {
-    return nodesByAddress.get(internode);
   }
 
   /** Returns the share of all tokens that is in a range. */

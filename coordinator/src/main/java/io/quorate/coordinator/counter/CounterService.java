@@ -17,8 +17,6 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Randomness;
-import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.Mutation;
@@ -45,7 +43,6 @@ public final class CounterService {
   private final CounterTerms terms;
   private final AtomicLong increments = new AtomicLong();
   private final Map<NodeAddress, SeenNumbers> senders = new ConcurrentHashMap<>();
-  private volatile ClusterMetadata known = ClusterMetadata.EMPTY;
 
   /**
    * Registers a message handler, so it must be created before the messaging starts.
@@ -64,7 +61,6 @@ public final class CounterService {
     this.generation = generation;
     this.terms = new CounterTerms(replicas.localHostId(), newTerm());
     replicas.ring().onMetadata(terms::metadataChanged);
-    replicas.ring().onMetadata(this::forgetRemoved);
     this.leader =
         new CounterLeader(
             environment.shards(), new CounterLeader.Writer(terms, timestamps, replicas, batches));
@@ -106,27 +102,6 @@ public final class CounterService {
   /** Random, because a copy of the disk may repeat a generation. Those of 0.3.0 are positive. */
   private long newTerm() {
     return random.nextLong() | Long.MIN_VALUE;
-  }
-
-  /**
-   * Release 0.3.0 names only its address, and the next node at that address may have a lower
-   * generation.
-   */
-  private void forgetRemoved(ClusterMetadata metadata) {
-    if (metadata.ownershipEpoch() == known.ownershipEpoch()) {
-      known = metadata;
-      return;
-    }
-    for (NodeInfo node : known.nodes()) {
-      NodeAddress sender = NodeAddress.anyAt(node.internode());
-      SeenNumbers seen = senders.get(sender);
-      if (seen != null
-          && metadata.isRemoved(node.hostId())
-          && replicas.clock().isFarAhead(seen.generation())) {
-        senders.remove(sender);
-      }
-    }
-    known = metadata;
   }
 
   private boolean isFirst(NodeAddress from, ForwardedIncrement request) {

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * position := stamp i64 | series i64 | place bytes32
  * </pre>
  *
- * <p>Release 0.3.0 neither writes nor reads the last entries.
+ * <p>A cursor that a client has kept from release 0.3.0 lacks the last entries.
  *
  * @param epoch the epoch of the table's last change, as of the last page
  * @param covered the ownership at the last covering page

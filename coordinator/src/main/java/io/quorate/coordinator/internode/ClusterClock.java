@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *          | is only an echo u8 | sent i64 | echo i64 | held i64 | is new u8     see LinkProbe
  *          | sync u32 | nearest u32                                              see LinkWatch
  *          | surplus u32 | unused u32, or neither                                see ClockLead
- *   sample := 0 (no) | 1 (yes) | 2 (yes, of a steady clock; release 0.3.0 reads this as 1)
+ *   sample := 0 (no) | 1 (yes) | 2 (yes, of a steady clock)
  * </pre>
  *
  * <p>The exchange runs on one shard; timestamps can be taken on every shard.
@@ -103,7 +103,7 @@ public final class ClusterClock {
       int nearestMicros = in.readInt();
       boolean hasMore = in.isReadable();
       Clocks offering = hasMore ? clocks.offering(in.readInt()) : clocks;
-      in.skipBytes(hasMore ? Integer.BYTES : 0); // the speed of merges, in release 0.3.0
+      in.skipBytes(hasMore ? Integer.BYTES : 0); // unused
       Condition condition = new Condition(syncMicros, nearestMicros);
       return new Message(offering, isOnlyEcho, stamp, condition);
     }

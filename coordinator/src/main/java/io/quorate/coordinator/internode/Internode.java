@@ -988,19 +988,11 @@ public final class Internode {
 
   /**
    * Returns whether an answer comes from another node than the one that was asked. That happens
-   * when an address has changed hands, and the request has passed a node of release 0.3.0.
-   *
-   * <p>Example: a write at QUORUM asks A and B, and B has the old address of A. Then B stores the
-   * row twice and answers twice, which must not count as two replicas.
-   *
-   * <p>Release 0.3.0 names only its address. If no member has that address, the answer counts,
-   * because the node may have moved.
+   * only if a relay or the messaging is at fault, and must not count as a second replica.
    */
-  private boolean isFromAnother(NodeAddress from, Pending pending) {
-    NodeAddress asked = Objects.requireNonNull(pending.to);
-    return from.hostId() != null
-        ? !from.hostId().equals(asked.hostId())
-        : !from.endpoint().equals(asked.endpoint()) && nodes.test(from);
+  private static boolean isFromAnother(NodeAddress from, Pending pending) {
+    UUID asked = Objects.requireNonNull(pending.to).hostId();
+    return !Objects.equals(from.hostId(), asked);
   }
 
   /** Sends the response to a request. Can be used once, from any shard. */

@@ -61,12 +61,12 @@ public record ReplicaRefusal(Kind kind, String why, long neededEpoch) {
     };
   }
 
-  /** Decodes a response. Version 0.3.0 sends the status 4 for tokens that it does not own. */
+  /** Decodes a response. */
   static ReplicaRefusal read(int status, long epoch, ByteBuf payload) {
     String why = Internode.text(payload);
     return switch (status) {
       case 2 -> overloaded(why);
-      case 3, 4 -> new ReplicaRefusal(Kind.STALE, why, epoch);
+      case 3 -> new ReplicaRefusal(Kind.STALE, why, epoch);
       default -> new ReplicaRefusal(why);
     };
   }

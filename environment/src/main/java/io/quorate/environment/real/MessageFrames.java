@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  *   the other direction := outcome u8 | ids | crc32c u32 | (acknowledgement u8)*
  * </pre>
  *
- * <p>Release 0.3.0 sends no hello and no answer. It ignores the hello, as a message with an unknown
- * verb. Heartbeats begin after the answer. So neither side has to know the release of the other.
- *
  * <p>All integers are big-endian. A connection is closed at the first malformed byte.
  */
 final class MessageFrames {
@@ -119,7 +116,7 @@ final class MessageFrames {
     return id.equals(NO_ID) ? null : id;
   }
 
-  static ByteBuf preamble(Identity self) {
+  private static ByteBuf preamble(Identity self) {
     ByteBuf out = Unpooled.buffer(64);
     out.writeInt(MAGIC).writeByte(VERSION);
     writeText(out, self.cluster());
@@ -171,10 +168,9 @@ final class MessageFrames {
   /** Decides on a connection before its first message. */
   interface Admission {
     /**
-     * @param hello null for release 0.3.0
      * @param ip see {@link #hello}
      */
-    boolean accepts(Endpoint advertised, @Nullable Hello hello, String ip);
+    boolean accepts(Endpoint advertised, Hello hello, String ip);
   }
 
   /** Splits a received stream into messages. Each connection has its own decoder. */
@@ -287,22 +283,18 @@ final class MessageFrames {
     }
 
     private void readFirst(Endpoint sender, ByteBuf frame) {
-      Hello hello = null;
-      String ip = "";
-      if (frame.readableBytes() > Integer.BYTES + IDS_BYTES && frame.getInt(0) == HELLO_MAGIC) {
-        hello = readIds(frame.skipBytes(Integer.BYTES));
-        int length = frame.readUnsignedByte();
-        if (length > frame.readableBytes()) {
-          throw new CorruptedFrameException("the hello is truncated");
-        }
-        ip = frame.readSlice(length).toString(StandardCharsets.UTF_8);
+      if (frame.readableBytes() <= Integer.BYTES + IDS_BYTES || frame.getInt(0) != HELLO_MAGIC) {
+        throw new CorruptedFrameException("the peer sends no hello: it runs 0.3.0 or older");
       }
+      Hello hello = readIds(frame.skipBytes(Integer.BYTES));
+      int length = frame.readUnsignedByte();
+      if (length > frame.readableBytes()) {
+        throw new CorruptedFrameException("the hello is truncated");
+      }
+      String ip = frame.readSlice(length).toString(StandardCharsets.UTF_8);
       isRefused = !admission.accepts(sender, hello, ip);
       if (!isRefused) {
-        from = new NodeAddress(hello == null ? null : hello.sender(), sender);
-        if (hello == null) {
-          receiver.receive(from, frame);
-        }
+        from = new NodeAddress(hello.sender(), sender);
       }
     }
 

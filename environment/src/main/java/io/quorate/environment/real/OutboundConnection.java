@@ -499,9 +499,6 @@ final class OutboundConnection {
     }
 
     void tick(Channel open) {
-      if (peer == null && probeEnded == null && identity.clusterId().get() == null) {
-        return; // release 0.3.0 never answers
-      }
       Heartbeats.Action action = heartbeats.tick();
       if (action == Heartbeats.Action.CLOSE) {
         broken(

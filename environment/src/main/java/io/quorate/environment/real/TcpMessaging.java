@@ -85,14 +85,14 @@ final class TcpMessaging implements Messaging {
 
   /**
    * The time after which the kernel gives up a control connection whose bytes are not acknowledged.
-   * It is sooner than {@link Heartbeats}, and also works with peers of release 0.3.0.
+   * It is sooner than {@link Heartbeats}.
    */
   private static final int UNACKNOWLEDGED_LIMIT_MILLIS = 3_000;
 
   /** The same for connections with rows, which a congested link may stall for seconds. */
   private static final int STALLED_LIMIT_MILLIS = 30_000;
 
-  /** The value of {@link #shardPorts} in version 0.2.0. */
+  /** Nodes with up to this many shards agree on {@link #shardPorts}. */
   private static final int LEAST_SHARD_PORTS = 64;
 
   /** The ports from 32,768 to 60,927: those that Linux, too, uses for outgoing connections. */
@@ -407,7 +407,7 @@ final class TcpMessaging implements Messaging {
     private final StallCheck stalls = new StallCheck();
     private @Nullable TlsHandshake handshake;
 
-    /** The IDs of the peer once it is accepted; null for release 0.3.0. */
+    /** The IDs of the peer once it is accepted. */
     private @Nullable Hello peer;
 
     /** True if any bytes have arrived since the last acknowledgement. */
@@ -522,8 +522,7 @@ final class TcpMessaging implements Messaging {
     }
 
     /** A refused peer closes the connection itself. A reset could destroy the answer. */
-    private boolean accepts(Endpoint advertised, @Nullable Hello hello, String ip) {
-      if (hello != null) {
+    private boolean accepts(Endpoint advertised, Hello hello, String ip) {
         String source = HostNames.ipOf(channel.remoteAddress());
         // Behind NAT, the peer's own IP address leads elsewhere.
         boolean isDirect = !ip.isEmpty() && ip.equals(source);
@@ -533,10 +532,6 @@ final class TcpMessaging implements Messaging {
         if (outcome != Hello.Outcome.ACCEPTED) {
           return false;
         }
-      } else if (identity.clusterId().get() != null) {
-        refuse(advertised + " runs version 0.3.0 or older, which is too old for this cluster");
-        return false;
-      }
       peer = hello;
       retry(advertised, usesTls());
       if (!usesTls()) {

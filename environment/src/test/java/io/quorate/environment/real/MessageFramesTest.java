@@ -38,7 +38,7 @@ class MessageFramesTest {
                 (_, _, _) -> true,
                 (from, message) -> receivedBytes.add(message.readableBytes())));
     channel.writeInbound(
-        MessageFrames.preamble(new Identity("c", UUID.randomUUID(), peer, TlsMode.OFF)));
+        MessageFrames.hello(new Identity("c", UUID.randomUUID(), peer, TlsMode.OFF), null, ""));
     ByteBuf message = Unpooled.wrappedBuffer(new byte[2 * PART_BYTES]);
     channel.writeInbound(MessageFrames.header(channel.alloc(), message));
     channel.writeInbound(message.readRetainedSlice(PART_BYTES));

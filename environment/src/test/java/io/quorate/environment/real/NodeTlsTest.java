@@ -218,7 +218,7 @@ class NodeTlsTest {
   private static byte[] stream(String message) {
     Endpoint from = new Endpoint("127.0.0.1", 1);
     ByteBuf stream =
-        MessageFrames.preamble(new Identity("c", UUID.randomUUID(), from, TlsMode.OFF));
+        MessageFrames.hello(new Identity("c", UUID.randomUUID(), from, TlsMode.OFF), null, "");
     MessageFrames.writeFrame(stream, Unpooled.copiedBuffer(message, ISO_8859_1));
     return ByteBufUtil.getBytes(stream);
   }

@@ -20,15 +20,12 @@ import io.quorate.environment.NodeAddress;
 import io.quorate.environment.ProcessLimits;
 import io.quorate.environment.Shards;
 import io.quorate.environment.TlsMode;
-import io.quorate.environment.connections.Heartbeats;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -40,7 +37,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -319,24 +315,6 @@ class TcpMessagingTest {
     assertThat(arrived.poll(30, TimeUnit.SECONDS)).isEqualTo(pattern(5));
   }
 
-  /** Release 0.3.0 never answers, and would close a connection at its first heartbeat. */
-  @Test
-  @Tag("soak")
-  void aPeerOfTheLastReleaseKeepsItsConnectionWithoutHeartbeats() throws Exception {
-    Environment sender = start("c", freeEndpoint(), new LinkedBlockingQueue<>());
-    try (ServerSocket old = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      send(sender, 0, here(old.getLocalPort()), Unpooled.wrappedBuffer(pattern(5)));
-      try (Socket accepted = old.accept()) {
-        accepted.setSoTimeout((Heartbeats.IDLE_TICKS + 3) * 1_000);
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-
-        assertThatThrownBy(() -> accepted.getInputStream().transferTo(bytes))
-            .isInstanceOf(SocketTimeoutException.class);
-        assertThat(bytes.toByteArray()).endsWith(pattern(5));
-      }
-    }
-  }
-
   @Test
   void garbageClosesOnlyItsConnection() throws Exception {
     BlockingQueue<byte[]> arrived = new LinkedBlockingQueue<>();
@@ -435,7 +413,7 @@ class TcpMessagingTest {
 
   private static void sendEmptyMessage(Socket peer) throws IOException {
     ByteBuf out =
-        MessageFrames.preamble(new Identity("c", UUID.randomUUID(), here(1), TlsMode.OFF));
+        MessageFrames.hello(new Identity("c", UUID.randomUUID(), here(1), TlsMode.OFF), null, "");
     out.writeZero(MessageFrames.HEADER_BYTES);
     peer.getOutputStream().write(ByteBufUtil.getBytes(out));
   }
@@ -472,7 +450,7 @@ class TcpMessagingTest {
 
   private static byte[] hugeFrameAfterHello() {
     ByteBuf out =
-        MessageFrames.preamble(new Identity("c", UUID.randomUUID(), here(1), TlsMode.OFF));
+        MessageFrames.hello(new Identity("c", UUID.randomUUID(), here(1), TlsMode.OFF), null, "");
     out.writeInt(Integer.MAX_VALUE).writeInt(0).writeLong(0);
     return ByteBufUtil.getBytes(out);
   }

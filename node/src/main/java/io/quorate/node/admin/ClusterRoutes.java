@@ -275,8 +275,8 @@ final class ClusterRoutes {
     }
   }
 
-  /** Returns the refusal of a node that lacks a route. All releases use this text. */
-  static String unknown(String route) {
+  /** Returns the refusal of a node that lacks a route. */
+  private static String unknown(String route) {
     return "route " + route + " is unknown to this version";
   }
 

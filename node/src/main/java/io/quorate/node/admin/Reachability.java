@@ -129,12 +129,7 @@ final class Reachability {
                 confirm(other);
               }
             },
-            // Release 0.3.0 lacks the route, but its refusal has made the round trip.
-            refusal -> {
-              if (refusal.endsWith(ClusterRoutes.unknown(ROUTE))) {
-                confirm(other);
-              }
-            }));
+            _ -> {})); // the next check asks again
   }
 
   private void confirm(NodeInfo other) {

@@ -29,9 +29,6 @@ final class KnownAddresses implements Predicate<NodeAddress> {
   private final Set<Endpoint> configured;
   private volatile Set<UUID> hostIds = Set.of();
 
-  /** For senders of release 0.3.0, which name no host ID. */
-  private volatile Set<Endpoint> nodes = Set.of();
-
   /** The {@linkplain #key keys} of nodes known by gossip, oldest first. Guarded by itself. */
   private final Set<Object> introduced = new LinkedHashSet<>();
 
@@ -44,14 +41,11 @@ final class KnownAddresses implements Predicate<NodeAddress> {
 
   void metadataChanged(ClusterMetadata metadata) {
     hostIds = metadata.members().stream().map(NodeInfo::hostId).collect(Collectors.toSet());
-    nodes = metadata.members().stream().map(NodeInfo::internode).collect(Collectors.toSet());
   }
 
   /** Returns whether a sender is a node in the metadata. */
   boolean isNode(NodeAddress sender) {
-    return sender.hostId() == null
-        ? nodes.contains(sender.endpoint())
-        : hostIds.contains(sender.hostId());
+    return sender.hostId() != null && hostIds.contains(sender.hostId());
   }
 
   /**

@@ -51,7 +51,7 @@ record RoundServices(NodeCore node, DataParts data) {
     Set<UUID> absent = metadata.repairRounds().newest().absent();
     boolean hasUnreported =
         node.internode().senders().take().stream()
-            .map(metadata::memberAt) // null for a node of release 0.3.0 at a new address
+            .map(metadata::memberAt)
             .anyMatch(sender -> sender == null || absent.contains(sender.hostId()));
     if (!absent.isEmpty() && hasUnreported) {
       data.lacking().suspect(metadata.sharingRowsWith(node.hostId()), metadata.epoch());
