@@ -716,6 +716,16 @@ public final class ClusterMetadata {
     return topology.removed().contains(hostId);
   }
 
+  /** Returns whether a node is a member, and no change of ownership takes it out of the cluster. */
+  public boolean isStaying(UUID hostId) {
+    for (Transition transition : transitions()) {
+      if (transition.leaving().contains(hostId)) {
+        return false;
+      }
+    }
+    return member(hostId) != null;
+  }
+
   /** Returns the host IDs of removed nodes, which can never rejoin. */
   public Collection<UUID> removed() {
     return topology.removed();

@@ -40,7 +40,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -126,7 +125,10 @@ public final class BatchLog {
     /** The nodes that were last asked for a copy. */
     volatile List<NodeInfo> asked = List.of();
 
-    /** True once another node has the entry. Asking again would postpone its own replay. */
+    /**
+     * True while another node has the entry, and stays in the cluster. Asking that node again would
+     * postpone its own replay.
+     */
     volatile boolean isCopied;
 
     /** True once each mutation is at least in hints. */
@@ -258,12 +260,10 @@ public final class BatchLog {
 
   /** Selects the other nodes of this data centre, except those that are leaving. */
   private static Predicate<NodeInfo> mayStoreCopy(ClusterMetadata metadata, NodeInfo self) {
-    SortedSet<UUID> leaving = new TreeSet<>();
-    metadata.transitions().forEach(transition -> leaving.addAll(transition.leaving()));
     return node ->
         node.datacenter().equals(self.datacenter())
             && !node.hostId().equals(self.hostId())
-            && !leaving.contains(node.hostId());
+            && metadata.isStaying(node.hostId());
   }
 
   /**
@@ -759,6 +759,8 @@ public final class BatchLog {
         replays.put(entry.id(), progress);
       }
       open++;
+      progress.isCopied &=
+          progress.asked.stream().map(NodeInfo::hostId).allMatch(ring.metadata()::isStaying);
       if (!progress.isCopied) {
         replayed.copyAndSend();
       } else {

@@ -440,7 +440,7 @@ public final class HintDelivery {
     owners.putAll(byId(metadata.otherReplicas(table.keyspace(), token)));
     NodeInfo keeper =
         Stream.concat(owners.values().stream(), metadata.nodes().stream())
-            .filter(owner -> !owner.hostId().equals(hostId) && !isLeaving(metadata, owner))
+            .filter(owner -> !owner.hostId().equals(hostId) && metadata.isStaying(owner.hostId()))
             .filter(owner -> !owner.hostId().equals(target) && alive.test(owner.hostId()))
             .findFirst()
             .orElse(null);
@@ -455,10 +455,6 @@ public final class HintDelivery {
         };
     int bytes = hint.mutation().sizeBytes();
     ask(keeper, Verb.HINT, payload, bytes, metadata.epoch(), new AllOf(1, answer));
-  }
-
-  private static boolean isLeaving(ClusterMetadata metadata, NodeInfo node) {
-    return metadata.transitions().stream().anyMatch(each -> each.leaving().contains(node.hostId()));
   }
 
   /** Acknowledges when all nodes have acknowledged. */

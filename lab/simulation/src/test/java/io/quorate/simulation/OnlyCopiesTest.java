@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.quorate.coordinator.quorum.HintedMutation;
+import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
@@ -24,6 +25,7 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -268,8 +270,44 @@ class OnlyCopiesTest {
     assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
   }
 
+  /** No hint can be stored, and the nodes with the batch leave one after the other. */
+  @Test
+  @Tag("soak")
+  void aBatchOutlastsTheNodesThatHaveLoggedIt() {
+    begin(
+        7,
+        "",
+        cluster -> {
+          cluster.setHintWindow(0);
+          cluster.setTokensPerNode(1);
+        });
+    String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
+    story.last.kill();
+    story.runFor(10);
+    story.ask(holder, QueryParameters.of(ANY), "BEGIN BATCH " + both + "; APPLY BATCH");
+    story.runFor(60);
+    List<SimulatedHost> logs = story.cluster.serving().stream().filter(this::hasBatch).toList();
+    assertThat(logs).hasSize(2).allMatch(this::canLeaveAlone).doesNotContain(story.first);
+    logs.forEach(this::leave);
+    story.runFor(90);
+    story.start(story.last);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(2);
+  }
+
+  private boolean hasBatch(SimulatedHost host) {
+    List<Boolean> answers = new ArrayList<>();
+    BatchLog batches = story.cluster.node(host).parts().data().batches();
+    story.cluster.shard(host, 0).execute(() -> batches.hasBefore(Long.MAX_VALUE, answers::add));
+    story.await(() -> !answers.isEmpty());
+    return answers.getFirst();
+  }
+
   private NodeInfo nodeOf(SimulatedHost host) {
-    return metadata().node(story.cluster.node(host).coordinator().localHostId());
+    return metadata().nodes().stream()
+        .filter(node -> node.internode().host().equals(host.name()))
+        .findAny()
+        .orElseThrow();
   }
 
   /** Returns whether the last node gains no range from a node that leaves. */

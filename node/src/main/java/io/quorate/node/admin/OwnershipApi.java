@@ -254,10 +254,8 @@ final class OwnershipApi {
   /** The rules of the metadata count only the replicas of keyspaces, and none with "force". */
   private static boolean anotherNodeStays(ClusterMetadata metadata, NodeInfo self) {
     return metadata.nodes().stream()
-        .filter(other -> !other.isWitness() && !other.hostId().equals(self.hostId()))
-        .anyMatch(other ->
-            metadata.transitions().stream()
-                .noneMatch(each -> each.leaving().contains(other.hostId())));
+        .anyMatch(
+            other -> !other.hostId().equals(self.hostId()) && metadata.isStaying(other.hostId()));
   }
 
   private void rebuild(Request request, Consumer<Reply> reply) {
