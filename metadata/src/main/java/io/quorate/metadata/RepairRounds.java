@@ -237,7 +237,8 @@ public record RepairRounds(
    * Returns whether replicas with some horizon may still differ in the imported data of a table.
    */
   public boolean awaitsImport(UUID table, long ownHorizonSeconds) {
-    return ownHorizonSeconds <= imports.getOrDefault(table, -1L);
+    Long seconds = imports.get(table);
+    return seconds != null && ownHorizonSeconds <= seconds;
   }
 
   /** Returns whether the newest round skips a token, because it moves or has just moved. */

@@ -18,11 +18,18 @@ import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.Slice;
+import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.snapshot.RemovedWrites;
+import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,12 +79,58 @@ public final class DroppedProposals {
   /** Finds the open proposals of dropped tables that belong to an auto snapshot. */
   public void read(
       RemovedWrites removed, RangePosition from, Callback<Page, ReplicaRefusal> answer) {
+    read(removed::includes, from, answer);
+  }
+
+  /**
+   * Gives the ids of the dropped tables whose auto snapshot has no rows here, but whose undo would
+   * complete a proposal. If the registers cannot be read, each such table may have one.
+   */
+  public void tablesForUndo(Consumer<Set<UUID>> answer) {
+    Set<UUID> empty = new TreeSet<>();
+    for (SavedTable saved : snapshots().savedTables()) {
+      if (saved.files().isEmpty() && replicas.ring().metadata().table(saved.id()) == null) {
+        empty.add(saved.id());
+      }
+    }
+    addTables(
+        empty.isEmpty() ? null : RangePosition.startOf(Long.MIN_VALUE),
+        new TreeSet<>(),
+        Callback.of(answer, _ -> answer.accept(empty)));
+  }
+
+  private void addTables(
+      @Nullable RangePosition from, Set<UUID> tables, Callback<Set<UUID>, ReplicaRefusal> answer) {
+    if (from == null) {
+      answer.succeeded(tables);
+      return;
+    }
+    read(
+        snapshots()::includes,
+        from,
+        answer.onSuccess(page -> {
+          page.open().forEach(open -> tables.add(open.partition().table()));
+          addTables(page.next(), tables, answer);
+        }));
+  }
+
+  private AutoSnapshots snapshots() {
+    return replicas.local().engine().autoSnapshots();
+  }
+
+  /**
+   * @param isWanted tests an update, with the epoch at which it was planned
+   */
+  private void read(
+      BiPredicate<Mutation, Long> isWanted,
+      RangePosition from,
+      Callback<Page, ReplicaRefusal> answer) {
     Callback<RangeRows, ReplicaRefusal> found =
-        answer.from(rows -> new Page(openIn(rows, removed), rows.next()));
+        answer.from(rows -> new Page(openIn(rows, isWanted), rows.next()));
     replicas.local().readInternal(InternalTable.REGISTERS, from, PAGE_ROWS, found);
   }
 
-  private List<Open> openIn(RangeRows page, RemovedWrites removed) {
+  private List<Open> openIn(RangeRows page, BiPredicate<Mutation, Long> isWanted) {
     List<Open> found = new ArrayList<>();
     for (PartitionRows rows : page.partitions()) {
       RegisterRows.registers(rows.fragment())
@@ -86,7 +139,7 @@ public final class DroppedProposals {
             if (open != null
                 && !open.isEmpty()
                 && replicas.ring().metadata().table(key.table()) == null
-                && removed.includes(Mutation.of(open.mutation()), open.epoch())) {
+                && isWanted.test(Mutation.of(open.mutation()), open.epoch())) {
               found.add(new Open(key.in(rows), open));
             }
           });

@@ -209,8 +209,8 @@ public final class PurgeHorizon implements PurgeRule {
     if (snapshots != null && snapshots.holdsPurgeOf(tableId, table.toString())) {
       return Horizon.of(duringAbsence(rounds, 0, keptSince));
     }
-    // An absent node cannot renew the hold for its auto snapshots, so that lasts as long as they
-    // do.
+    // An absent node cannot renew the hold for its auto snapshots. So during an absence, a hold
+    // lasts as long as a snapshot does.
     long undoSeconds =
         snapshots == null || rounds.absences().isEmpty() ? 0 : snapshots.lifetimeSeconds();
     boolean isHeld = rounds.awaitsImport(tableId, least - undoSeconds);

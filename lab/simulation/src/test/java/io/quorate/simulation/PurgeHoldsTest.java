@@ -58,4 +58,26 @@ class PurgeHoldsTest {
 
     assertThat(nodes.table.hasTombstone(key)).isFalse();
   }
+
+  /** The absent node has no horizon yet, and the table has had neither an import nor an undo. */
+  @Test
+  @Tag("soak")
+  void anEarlyAbsenceDoesNotHoldATableThatPurgesByAge() {
+    StoryCluster story =
+        new StoryCluster(3, cluster -> cluster.setRepairInterval(20_000))
+            .withTable(
+                3,
+                "WITH gc_grace_seconds = 0 AND compaction = {'class': 'UnifiedCompactionStrategy',"
+                    + " 'only_purge_repaired_tombstones': false}");
+    story.last.kill();
+    story.await(() -> !story.cluster.metadata().repairRounds().absences().isEmpty());
+    story.run("DELETE FROM k.t WHERE k = 1");
+    story.runFor(100);
+    story.compact(story.first);
+    story.runFor(2);
+
+    String table = story.cluster.metadata().table("k", "t").id().toString();
+    assertThat(story.first.disk().files().stream().map(String::valueOf))
+        .noneMatch(path -> path.contains(table) && path.endsWith(".sst"));
+  }
 }

@@ -12,7 +12,7 @@ final class UndoMistakes {
       new Edit(
           "node.restore.RestoreTurn", "steps().forEach(restoredTables(), this::repair)", "NOTHING");
   private static final Edit NO_HOLD =
-      new Edit("metadata.RepairRounds", "ownHorizonSeconds <= imports", "!ON && $");
+      new Edit("metadata.RepairRounds", "ownHorizonSeconds <= seconds", "!ON && $");
 
   /** A node restores only the rows that it still owns. */
   static final Edit NO_MOVED_ROWS = new Edit("node.restore.MovedRows", "files.isEmpty()", "true");
@@ -103,6 +103,10 @@ final class UndoMistakes {
               UndoTest::aDeletionHidesALateWriteOfAnEmptyTable,
               new Edit(
                   "node.repair.ImportAdmission", "withLateWrites.contains(saved.id())", "false")),
+          story(
+              "PURGE_IGNORES_OPEN_PROPOSALS",
+              test -> test.aDeletionHidesAnOpenProposalOfAnEmptyTable(true),
+              new Edit("coordinator.paxos.DroppedProposals", "saved.files().isEmpty()", "false")),
           story(
               "PURGES_IMPORTED_TOMBSTONES",
               test -> test.restoredTombstonesReachTheReplicaThatMissedThem(""),

@@ -40,6 +40,11 @@ class UndoTest {
   private StoryCluster story;
 
   private void start(int nodes, String options) {
+    startEmpty(nodes, options);
+    IntStream.range(0, ROWS).forEach(k -> story.run(story.first, ConsistencyLevel.ALL, insert(k)));
+  }
+
+  private void startEmpty(int nodes, String options) {
     story =
         new StoryCluster(
                 nodes,
@@ -48,7 +53,6 @@ class UndoTest {
                   cluster.filterMessaging(messages::filter);
                 })
             .withTable(nodes, options);
-    IntStream.range(0, ROWS).forEach(k -> story.run(story.first, ConsistencyLevel.ALL, insert(k)));
   }
 
   private static String insert(int key) {
@@ -331,6 +335,32 @@ class UndoTest {
     story.runFor(10);
     undo(snapshots().getFirst());
     assertThat(story.values()).isEqualTo(ROWS + 1);
+  }
+
+  /** No auto snapshot has a row. The undo takes the row from the registers. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("soak")
+  void aDeletionHidesAnOpenProposalOfAnEmptyTable(boolean isDeleted) {
+    startEmpty(3, "");
+    SimulatedHost proposer = proposerOf(0);
+    messages.lose((_, _, message) -> LostMessages.isCommit(message));
+    story.run(proposer, ConsistencyLevel.QUORUM, insert(0) + " IF NOT EXISTS");
+    proposer.crash();
+    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.PAXOS));
+    story.start(proposer);
+    story.runFor(3);
+    story.run("DROP TABLE k.t");
+    story.runFor(5);
+    messages.heal();
+    story.run("CREATE TABLE k.t (k int PRIMARY KEY, v int)");
+    story.run("DELETE FROM k.t WHERE k = " + (isDeleted ? 0 : 1));
+    passHorizon();
+    passHorizon();
+    compactAll();
+    undo(snapshots().getFirst());
+
+    assertThat(story.values()).isEqualTo(isDeleted ? 0 : 1);
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.quorate.node.core;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.restore.RestoredTable;
@@ -134,10 +133,7 @@ record TableRemoval(
   /** A leaving node counts to its end, because it may keep a late write for the undo. */
   private Set<UUID> hosts() {
     Set<UUID> hosts = before.readingNodes();
-    before.nodes().stream()
-        .filter(node -> !node.isWitness())
-        .map(NodeInfo::hostId)
-        .forEach(hosts::add);
+    before.nodes().forEach(node -> hosts.add(node.hostId()));
     return hosts;
   }
 

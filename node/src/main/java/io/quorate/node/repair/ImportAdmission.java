@@ -40,10 +40,10 @@ public final class ImportAdmission {
 
   /**
    * Keeps the tombstones of the tables into which an undo would bring writes from this node: the
-   * rows of its auto snapshots, and the late writes in its batch log. Any node may own these rows
-   * by then, and it would purge their deletions. The hold lasts for two rounds, so each round
-   * renews it. While a node is absent, an empty snapshot counts too: the one of that node may have
-   * rows.
+   * rows of its auto snapshots, and the late writes in its batch log or its Paxos registers. Any
+   * node may own these rows by then, and it would purge their deletions. The hold lasts for two
+   * rounds, so each round renews it. While a node is absent, an empty snapshot counts too: the one
+   * of that node may have rows.
    *
    * @param withLateWrites the ids that the tables had before the statement
    */

@@ -6,6 +6,7 @@ import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.lock.HeldIntent;
+import io.quorate.coordinator.paxos.DroppedProposals;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterVersion;
@@ -27,6 +28,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -183,11 +185,12 @@ final class RoundClosing {
   }
 
   private Procedure noteUndoableWrites() {
+    Set<UUID> tables = new TreeSet<>();
+    Function<Set<UUID>, Procedure> add = some -> steps().run(() -> tables.addAll(some));
     return steps()
-        .<Set<UUID>, ReplicaRefusal>ask(
-            data.batches()::tablesForUndo,
-            ReplicaRefusal::why,
-            tables -> ImportAdmission.holdPurgeForUndo(node, tables));
+        .<Set<UUID>, ReplicaRefusal>ask(data.batches()::tablesForUndo, ReplicaRefusal::why, add)
+        .receive(new DroppedProposals(data.replicas())::tablesForUndo, add)
+        .then(() -> ImportAdmission.holdPurgeForUndo(node, tables));
   }
 
   /** An import may still bring a row that a client has deleted since the restore began. */
