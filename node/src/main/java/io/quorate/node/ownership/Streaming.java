@@ -57,6 +57,9 @@ import org.slf4j.LoggerFactory;
  * flushed once a minute, and its pieces are recorded after the flush. At the end all tables are
  * flushed.
  *
+ * <p>A small table has only a few rows in each of its pieces. Each piece waits for a sync of the
+ * commit log, and then pauses for the clients. So many of them run concurrently, and share both.
+ *
  * <p>The registers of conditional updates are fetched before the rows. A register tells which
  * updates its node has applied; so the rows that are fetched later have these updates. In the other
  * order, this node could take an update for applied that its rows do not have.
@@ -69,8 +72,11 @@ public final class Streaming {
   /** The least number of fetches that run concurrently. */
   static final int CONCURRENCY = 2;
 
-  /** The most fetches from distant sources. Each has one page of rows in memory. */
-  private static final int MAX_DISTANT = 24;
+  /** The most fetches of small tables, or from distant sources. Each has one page in memory. */
+  static final int MAX_CONCURRENCY = 24;
+
+  /** A table counts as small while no page of it was larger. All such pages fit into one chunk. */
+  static final int SMALL_PAGE_BYTES = 32 << 10;
 
   /** The most of these that fetch files. Each has a window of chunks in memory. */
   private static final int MAX_DISTANT_FILES = 4;
@@ -217,6 +223,9 @@ public final class Streaming {
 
   /** The pieces that have brought at least one register. */
   private final Set<Piece> withRegisters = new HashSet<>();
+
+  /** Tells for each {@link Piece#content} that has sent pages whether all of them were small. */
+  private final Map<String, Boolean> hasSmallPages = new HashMap<>();
 
   private final int pieces;
 
@@ -398,7 +407,9 @@ public final class Streaming {
                 && other.left.stream().anyMatch(its -> its.table().equals(piece.table()));
     if (piece.onlyMissing() && countRunning(bringsItsFiles) > 0) {
       return false;
-    } else if (running.size() < next.leastConcurrency()) {
+    } else if (next.isSmall()) {
+      return running.size() < MAX_CONCURRENCY;
+    } else if (countRunning(other -> !other.isSmall()) < next.leastConcurrency()) {
       return true;
     }
     return running.size() < window.size()
@@ -441,6 +452,18 @@ public final class Streaming {
 
     boolean takesFiles() {
       return lastRowToken == null || lastRowToken < Long.MAX_VALUE;
+    }
+
+    boolean takesNearRows() {
+      return !takesFiles() && fetches.distantNanos(source) == 0;
+    }
+
+    boolean isSmall() {
+      return takesNearRows() && hasSmallPages.getOrDefault(left.getFirst().content(), false);
+    }
+
+    boolean isLarge() {
+      return takesNearRows() && !isSmall();
     }
 
     int leastConcurrency() {
@@ -529,7 +552,7 @@ public final class Streaming {
       publish(bytes);
       long usualNanos = fetches.distantNanos(source);
       if (usualNanos > 0) {
-        window.answered(1, clock.nanos() - heardNanos, usualNanos, MAX_DISTANT);
+        window.answered(1, clock.nanos() - heardNanos, usualNanos, MAX_CONCURRENCY);
         heardNanos = clock.nanos();
         startNext();
       }
@@ -548,12 +571,13 @@ public final class Streaming {
     @Override
     public void needsRows(long lastToken) {
       lastRowToken = lastToken;
-      // One after the other, small pieces would each wait for a round trip.
-      while (fetches.distantNanos(source) > 0
-          && !left.isEmpty()
-          && left.getFirst().lastToken() <= lastToken) {
-        newFetching(source, false).left.add(left.removeFirst());
+      // One after the other, small pieces would each wait for a round trip and a sync.
+      ArrayDeque<Fetching> ofRows = new ArrayDeque<>();
+      while (!left.isEmpty() && left.getFirst().lastToken() <= lastToken) {
+        ofRows.add(new Fetching(source, false));
+        ofRows.getLast().left.add(left.removeFirst());
       }
+      ofRows.reversed().forEach(waiting::addFirst);
       resume();
     }
 
@@ -561,7 +585,13 @@ public final class Streaming {
     public void reached(RangePosition position, long bytes) {
       reached = position;
       trouble = null;
+      hasSmallPages.merge(
+          left.getFirst().content(), bytes <= SMALL_PAGE_BYTES, Boolean::logicalAnd);
       received(bytes);
+      if (isLarge() && countRunning(Fetching::isLarge) > CONCURRENCY) { // it had seemed small
+        stop.run();
+        awaitTurn();
+      }
     }
 
     @Override
@@ -582,17 +612,22 @@ public final class Streaming {
       publish(0);
       long longerNanos = Math.min(failures * PAUSE_STEP_NANOS, MAX_LONGER_PAUSE_NANOS);
       window.restart();
+      hasSmallPages.remove(left.getFirst().content(), true);
       shard.schedule(backoff.nextNanos() + longerNanos, this::retry);
     }
 
     /** Waits for its turn if the window has shrunk. Otherwise the retries would fill the link. */
     private void retry() {
       if (running.size() > Math.max(window.size(), leastConcurrency())) {
-        running.remove(this);
-        waiting.addFirst(this);
+        awaitTurn();
       } else {
         resume();
       }
+    }
+
+    private void awaitTurn() {
+      running.remove(this);
+      waiting.addFirst(this);
     }
   }
 

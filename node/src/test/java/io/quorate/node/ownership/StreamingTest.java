@@ -93,7 +93,7 @@ class StreamingTest {
     @Override
     public Runnable rows(Piece piece, RangePosition from, RangeFetch.Listener listener) {
       running.put(piece, listener);
-      return () -> {};
+      return () -> running.remove(piece);
     }
 
     @Override
@@ -193,6 +193,49 @@ class StreamingTest {
     assertThat(ofFiles).containsExactly(piece.within(41, 100));
     fileListeners.getLast().installed(100);
     assertThat(ended).containsExactly("all");
+  }
+
+  /**
+   * Starts the fetch of a table with many ranges, and completes the first one with a small page.
+   */
+  private void startSmallTable() throws IOException {
+    start(
+        IntStream.range(0, 100)
+            .mapToObj(range -> piece(1, false).within(10 * range, 10 * range + 5))
+            .toArray(Piece[]::new));
+    assertThat(running).hasSize(Streaming.CONCURRENCY);
+    Piece first = running.keySet().iterator().next();
+    running.get(first).reached(RangePosition.startOf(5), Streaming.SMALL_PAGE_BYTES);
+    complete(first);
+    assertThat(running).hasSize(Streaming.MAX_CONCURRENCY);
+  }
+
+  @Test
+  void aTableThatSeemedSmallReturnsToFewFetches() throws IOException {
+    startSmallTable();
+    new LinkedHashMap<>(running)
+        .forEach((piece, fetch) ->
+            fetch.reached(
+                RangePosition.startOf(piece.firstToken() + 1), Streaming.SMALL_PAGE_BYTES + 1));
+
+    while (!running.isEmpty()) {
+      assertThat(running).hasSizeLessThanOrEqualTo(Streaming.CONCURRENCY);
+      Piece piece = running.keySet().iterator().next();
+      running.get(piece).reached(RangePosition.startOf(piece.lastToken()), 1);
+      complete(piece);
+    }
+    assertThat(ended).containsExactly("all");
+  }
+
+  @Test
+  void fewFetchesOfASmallTableAreRepeatedAfterAFailure() throws IOException {
+    startSmallTable();
+    List<RangeFetch.Listener> failing = List.copyOf(running.values());
+    running.clear();
+    failing.forEach(fetch -> fetch.failed("the source is down"));
+    world.runFor(TimeUnit.SECONDS.toNanos(10));
+
+    assertThat(running).hasSize(Streaming.CONCURRENCY);
   }
 
   /** A receiver with a full disk once made its source write an SSTable each second. */
