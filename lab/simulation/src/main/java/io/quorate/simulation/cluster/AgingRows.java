@@ -59,6 +59,9 @@ public final class AgingRows {
 
   private static final long LONG_REST_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+  /** The age of a timestamp that a client has chosen. It is beyond every grace period. */
+  private static final long BACKDATED_MICROS = TimeUnit.DAYS.toMicros(30);
+
   public final RowLives lives = new RowLives();
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
@@ -117,25 +120,32 @@ public final class AgingRows {
     int kind = random.nextInt(8);
     boolean isConditional = kind == 0;
     boolean isBatch = kind == 1 || kind == 2;
+    // Only the first operation of a row can have an old timestamp, and still be the newest one.
+    boolean isBackdated = !isConditional && random.nextInt(8) == 0;
+    long micros =
+        SimulatedWorld.EPOCH_MICROS
+            + world.elapsedNanos() / 1_000
+            - (isBackdated ? BACKDATED_MICROS : 0);
     List<Integer> written = isConditional ? conditionalRows : plainRows;
     String description =
         String.format(
             Locale.ROOT,
-            "%sat %s via %s (%.1f s)",
+            "%s%sat %s via %s (%.1f s)",
+            isBackdated ? "backdated " : "",
             isConditional ? "with IF " : isBatch ? "in a batch " : "",
             level,
             via.name(),
             world.elapsedNanos() / 1e9);
     List<Operation> operations = new ArrayList<>();
     while (operations.size() < (isBatch ? 3 : 1)) {
-      boolean isNew = written.isEmpty() || random.nextInt(2) == 0;
+      boolean isNew = isBackdated || written.isEmpty() || random.nextInt(2) == 0;
       int key = isNew ? lives.addRow() : written.remove(/* index */ random.nextInt(written.size()));
       operations.add(lives.begin(key, !isNew && random.nextInt(5) > 0, description));
     }
     lives.join(operations);
     String cql =
         operations.stream()
-            .map(each -> statement(each, isConditional))
+            .map(each -> statement(each, isConditional, isBackdated ? " USING TIMESTAMP " + micros : ""))
             .collect(Collectors.joining("; "));
     requests.add(
         new Request(
@@ -144,7 +154,7 @@ public final class AgingRows {
             cluster.node(via).core().hostId(),
             Objects.requireNonNull(cluster.metadata(via).table(KEYSPACE, "t")).id(),
             world.elapsedNanos(),
-            SimulatedWorld.EPOCH_MICROS + world.elapsedNanos() / 1_000));
+            micros));
     unanswered++;
     client.send(
         via,
@@ -157,11 +167,11 @@ public final class AgingRows {
         });
   }
 
-  private static String statement(Operation operation, boolean isConditional) {
+  private static String statement(Operation operation, boolean isConditional, String using) {
     // The conditions hold whether the row exists or not.
     return (operation.isDelete
-            ? "DELETE FROM " + TABLE
-            : "UPDATE " + TABLE + " SET v = " + operation.number)
+            ? "DELETE FROM " + TABLE + using
+            : "UPDATE " + TABLE + using + " SET v = " + operation.number)
         + " WHERE k = "
         + operation.key
         + (isConditional ? " IF v != " + operation.number : "");
