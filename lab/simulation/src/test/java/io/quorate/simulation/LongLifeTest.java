@@ -39,10 +39,15 @@ class LongLifeTest {
         new PlantedMistake(
             "life.A_HINT_IS_GIVEN_UP_AND_REPORTED_AT_ONCE",
             Trial.of(
-                23,
+                1,
                 1,
                 100,
-                seed -> Scenario.LONG_LIFE.recipe(seed).with(Setting.SHORT_HINTS),
+                seed ->
+                    Scenario.LONG_LIFE
+                        .recipe(seed)
+                        .without(Setting.TWO_REPLICAS)
+                        .with(Setting.ONE_REPLICA)
+                        .with(Setting.SHORT_HINTS),
                 "a write at ANY is lost[^;]* given up after an outage"),
             new Edit(
                 "coordinator.write.HintDelivery",
