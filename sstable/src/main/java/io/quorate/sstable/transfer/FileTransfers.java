@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain #offer offers} the first of them, up to a certain size.
  *
  * <p>A part is fetched as rows if it is small, or if the source cannot make files of it: its disk
- * is too full for a flush, one of the SSTables is set aside, or there are too many of them.
+ * is too full for a flush, one of the SSTables is set aside, or there are too many of them. It is
+ * also fetched as rows if its files would be tiny.
  *
  * <p>One thread chooses the parts. Each part is then read or written by one of several workers.
  *
@@ -222,6 +223,7 @@ public final class FileTransfers {
     long bytes = bytesIn(sstables, part);
     if (!isFlushed
         || sstables.size() > sizes.partFiles()
+        || bytes < sstables.size() * sizes.leastFileBytes()
         || sstables.stream().anyMatch(this::isSetAside)) {
       return new Offer(Offer.ROWS, lastToken, bytes);
     }

@@ -20,4 +20,12 @@ public record TransferSizes(long leastBytes, long partBytes, int partFiles, int 
   long rangeBytes() {
     return partBytes / 64;
   }
+
+  /**
+   * Returns the least average size of the files of a part. Each file takes a request, a sync and a
+   * pause on both nodes, and adds to the compaction backlog of the receiver. Rows arrive merged.
+   */
+  long leastFileBytes() {
+    return leastBytes / 8;
+  }
 }

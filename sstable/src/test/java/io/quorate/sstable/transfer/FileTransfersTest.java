@@ -242,6 +242,24 @@ class FileTransfersTest {
     assertThat(offer(ALL).value().hasFiles()).as("such a part is fetched as rows").isFalse();
   }
 
+  /** A source that is behind with its compaction must not pass its backlog on. */
+  @Test
+  void aPartOfManyTinyFilesIsFetchedAsRows() {
+    CompactionSettings none =
+        new CompactionSettings(Map.of("class", "SizeTieredCompactionStrategy", "enabled", "false"));
+    source.createTable(TABLE, TableSettings.DEFAULT.withCompaction(none));
+    long bytes = offer(ALL).value().bytes();
+    source.engine.transfers().configure(new TransferSizes(bytes, 1 << 30, 100, 1 << 10));
+    assertThat(offer(ALL).value().hasFiles()).isTrue();
+
+    for (int i = 0; i < 20; i++) {
+      source.put("further" + i, "value");
+      source.succeed(source.engine::flushAll);
+    }
+
+    assertThat(offer(ALL).value().hasFiles()).isFalse();
+  }
+
   @Test
   void aFileWithOtherTokensIsNotInstalled() {
     Part part = new Part(ALL, new TokenRange(0, Long.MAX_VALUE));

@@ -145,7 +145,8 @@ public final class AgingRows {
     lives.join(operations);
     String cql =
         operations.stream()
-            .map(each -> statement(each, isConditional, isBackdated ? " USING TIMESTAMP " + micros : ""))
+            .map(each ->
+                statement(each, isConditional, isBackdated ? " USING TIMESTAMP " + micros : ""))
             .collect(Collectors.joining("; "));
     requests.add(
         new Request(
