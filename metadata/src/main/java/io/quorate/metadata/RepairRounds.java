@@ -195,6 +195,11 @@ public record RepairRounds(
     return Math.min(commonHorizonSeconds(), ofRange);
   }
 
+  /** Returns the least horizon of all absent nodes; {@link Long#MAX_VALUE} if there are none. */
+  public long horizonOfAbsent() {
+    return horizonOfAbsent(absences, absences.keySet());
+  }
+
   /** Returns the least horizon of the absent nodes among some; {@link Long#MAX_VALUE} if none. */
   static long horizonOfAbsent(Map<UUID, Absence> absences, Collection<UUID> nodes) {
     long horizon = Long.MAX_VALUE;

@@ -209,11 +209,9 @@ public final class PurgeHorizon implements PurgeRule {
     if (snapshots != null && snapshots.holdsPurgeOf(tableId, table.toString())) {
       return Horizon.of(duringAbsence(rounds, 0, keptSince));
     }
-    // An absent node cannot renew the hold for its auto snapshots. So during an absence, a hold
-    // lasts as long as a snapshot does.
-    long undoSeconds =
-        snapshots == null || rounds.absences().isEmpty() ? 0 : snapshots.lifetimeSeconds();
-    boolean isHeld = rounds.awaitsImport(tableId, least - undoSeconds);
+    // An absent node cannot renew the hold for its auto snapshots, so that lasts until it is back.
+    long ofAbsent = rounds.horizonOfAbsent();
+    boolean isHeld = rounds.awaitsImport(tableId, Math.min(least, ofAbsent));
     Horizon byAge =
         settings.compaction().purgesByAge()
             ? AFTER_GRACE.horizon(tableId, settings, nowSeconds)
@@ -230,7 +228,7 @@ public final class PurgeHorizon implements PurgeRule {
       public Purge at(long token) {
         long seconds =
             least == rounds.commonHorizonSeconds() ? least : horizonSeconds(now, keyspace, token);
-        if (rounds.awaitsImport(tableId, seconds - undoSeconds)) {
+        if (rounds.awaitsImport(tableId, Math.min(seconds, ofAbsent))) {
           return everywhere;
         }
         return byAge != null ? byAge.at(token) : duringAbsence(rounds, seconds, keptSince);

@@ -277,6 +277,38 @@ class UndoOwnersTest {
     purgeAndUndoWith(story.last);
   }
 
+  /** The absent node takes its snapshot when it returns, after the other snapshots have expired. */
+  @Test
+  @Tag("soak")
+  void theLaterDeletionsOutlastTheSnapshotsOfTheOtherNodes() {
+    roundMillis = 2_000;
+    graceMillis = 30_000;
+    story =
+        new StoryCluster(
+            3,
+            cluster -> {
+              configure(cluster);
+              cluster.hosts().forEach(host -> cluster.setDatacenter(host, "near"));
+              cluster.setDatacenter(cluster.hosts().getLast(), "far");
+            });
+    createIn("far");
+    fill();
+    story.last.kill();
+    story.runFor(30);
+    mistake("DROP KEYSPACE k");
+    createIn("near");
+    IntStream.range(0, ROWS).forEach(k -> story.run("DELETE FROM k.t WHERE k = " + k));
+    for (SimulatedHost host : story.cluster.serving()) {
+      story.cluster.node(host).engine().autoSnapshots().expireAfter(60_000);
+    }
+    story.runFor(240);
+    story.cluster.serving().forEach(story::compact);
+    story.start(story.last);
+    story.runFor(15);
+    undo(true);
+    assertThat(story.values()).isZero();
+  }
+
   private void createIn(String datacenter) {
     story.run(
         "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', '%s': 1}"

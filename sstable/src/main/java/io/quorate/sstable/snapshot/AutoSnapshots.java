@@ -301,11 +301,6 @@ public final class AutoSnapshots {
     lifetimeMillis = millis;
   }
 
-  /** Returns the age at which snapshots are deleted, rounded down. */
-  public long lifetimeSeconds() {
-    return TimeUnit.MILLISECONDS.toSeconds(lifetimeMillis);
-  }
-
   /**
    * Names the snapshot that a restore reads; empty for none. The name is stored, because a start
    * makes room before it knows the metadata. Called by one thread.
