@@ -392,12 +392,13 @@ public final class RunningNode {
   /**
    * Hands over the batches and hints of this node, which cannot deliver them after it has left.
    *
-   * @param lastDeadlineNanos the end of the wait for the hints of writes at ANY
+   * @param lastDeadlineNanos the end of the wait for the writes that no other node has
    */
   private Procedure handOver(long graceNanos, long lastDeadlineNanos) {
     long deadlineNanos = node.clock().nanos() + graceNanos;
     return steps()
-        .await(ended -> parts.data().batches().finish(shard, deadlineNanos, ended))
+        .await(
+            ended -> parts.data().batches().finish(shard, deadlineNanos, lastDeadlineNanos, ended))
         .await(ended -> parts.data().hints().handOver(deadlineNanos, lastDeadlineNanos, ended));
   }
 

@@ -440,7 +440,7 @@ public final class BatchLog {
           shard.schedule(REPLAY_INTERVAL_NANOS, () -> startReplay(shard));
         };
     if (replayNeed.beginsPass()) {
-      new Replay(this::isDue, Long.MAX_VALUE, planNext).readPage();
+      new Replay(false, Long.MAX_VALUE, pass -> planNext.accept(pass.found)).readPage();
     } else {
       planNext.accept(0);
     }
@@ -667,22 +667,26 @@ public final class BatchLog {
    * Replays all entries regardless of their age, because this node leaves the cluster. Mutations
    * that were sent before are applied twice, which has no effect.
    *
-   * @param deadlineNanos on the monotonic clock; entries that are left then are abandoned
-   * @param done called on the shard when the log is empty, or at the deadline
+   * @param patientUntilNanos on the monotonic clock. The entries that are left then are abandoned
+   *     if another node has them
+   * @param deadlineNanos the end of the wait for the other entries
+   * @param done called on the shard when the log is empty, or the wait is over
    */
-  public void finish(Shard shard, long deadlineNanos, Runnable done) {
-    new Replay(
-            entry -> true,
-            deadlineNanos,
-            found ->
-                shard.execute(() -> {
-                  if (found == 0 || nowNanos() >= deadlineNanos) {
-                    done.run();
-                  } else {
-                    shard.schedule(backoff.nextNanos(), () -> finish(shard, deadlineNanos, done));
-                  }
-                }))
-        .readPage();
+  public void finish(Shard shard, long patientUntilNanos, long deadlineNanos, Runnable done) {
+    Runnable again = () -> finish(shard, patientUntilNanos, deadlineNanos, done);
+    Consumer<Replay> ended =
+        pass -> {
+          if (pass.found > 0
+              && nowNanos() < (pass.hasOnlyCopy ? deadlineNanos : patientUntilNanos)) {
+            shard.schedule(backoff.nextNanos(), again);
+            return;
+          }
+          if (pass.hasOnlyCopy) {
+            log.error("logged batches could not be handed over, so they may stay incomplete");
+          }
+          done.run();
+        };
+    new Replay(true, deadlineNanos, pass -> shard.execute(() -> ended.accept(pass))).readPage();
   }
 
   /**
@@ -692,21 +696,25 @@ public final class BatchLog {
    * <p>Owned by the calling shard.
    */
   private final class Replay implements Callback<RangeRows, ReplicaRefusal> {
-
-    private final Predicate<BatchEntry> isDue;
+    private final boolean isLeaving;
     private final long deadlineNanos;
-    private final IntConsumer ended;
+    private final Consumer<Replay> ended;
     private @Nullable RangePosition next = RangePosition.startOf(Long.MIN_VALUE);
+
+    /** The number of batches that were due. */
     private int found;
+
+    /** Whether an entry stays that no other node is known to have. */
+    private boolean hasOnlyCopy;
+
     private int completed;
     private int open;
 
     /**
-     * @param ended receives the number of batches that were due
+     * @param isLeaving true to replay all entries, because this node leaves the cluster
      */
-    Replay(Predicate<BatchEntry> isDue, long deadlineNanos, IntConsumer ended) {
-
-      this.isDue = isDue;
+    Replay(boolean isLeaving, long deadlineNanos, Consumer<Replay> ended) {
+      this.isLeaving = isLeaving;
       this.deadlineNanos = deadlineNanos;
       this.ended = ended;
     }
@@ -717,7 +725,7 @@ public final class BatchLog {
         if (found > 0) {
           log.info("replayed {} incomplete batches; {} are complete now", found, completed);
         }
-        ended.accept(found);
+        ended.accept(this);
         return;
       }
       readEntries(from, this);
@@ -734,22 +742,19 @@ public final class BatchLog {
     @Override
     public void failed(ReplicaRefusal refusal) {
       log.warn("cannot read the batch log; its replay is retried later: {}", refusal.why());
-      ended.accept(found + 1); // there may be more
-    }
-
-    boolean isLeaving() {
-      return deadlineNanos != Long.MAX_VALUE;
+      found++; // there may be more
+      ended.accept(this);
     }
 
     private void replayIfDue(BatchEntry entry) {
-      if (!isDue.test(entry) || deferred.containsKey(entry.id())) {
+      if (!(isLeaving || isDue(entry)) || deferred.containsKey(entry.id())) {
         return;
       } else if (entry.isLateWrite()) {
         removeUnlessForUndo(entry);
         return;
       }
       Progress progress = replays.getOrDefault(entry.id(), new Progress(nowNanos()));
-      if (progress.pauses(nowNanos()) && !isLeaving()) {
+      if (progress.pauses(nowNanos()) && !isLeaving) {
         return;
       }
       found++;
@@ -798,6 +803,13 @@ public final class BatchLog {
       ClusterMetadata metadata = ring.metadata();
       NodeInfo self = metadata.member(hostId);
       List<NodeInfo> candidates = self == null ? new ArrayList<>() : candidates(metadata, self);
+      if (candidates.isEmpty() && replay.isLeaving) { // no client waits for another data centre
+        metadata.nodes().stream()
+            .filter(node -> !node.hostId().equals(hostId) && metadata.isStaying(node.hostId()))
+            .filter(replicas::isAlive)
+            .limit(MAX_CANDIDATES)
+            .forEach(candidates::add);
+      }
       if (self == null || candidates.isEmpty()) {
         sendAlone();
         return;
@@ -851,7 +863,7 @@ public final class BatchLog {
       if (!maySend(mutation)) {
         return;
       }
-      if (replay.isLeaving()) {
+      if (replay.isLeaving) {
         hint(mutation);
       } else {
         resend(
@@ -910,7 +922,7 @@ public final class BatchLog {
             Stream.concat(progress.asked.stream(), Stream.ofNullable(partner()))
                 .distinct()
                 .toList());
-      } else if (replay.isLeaving()) {
+      } else if (replay.isLeaving) {
         replay.completed++;
         removeHere(entry.removal()); // the other node goes on
       } else {
@@ -930,6 +942,7 @@ public final class BatchLog {
 
     void keep() {
       hasFailed = true; // the entry stays, and the next replay retries it
+      replay.hasOnlyCopy |= !progress.isCopied;
       answered();
     }
 

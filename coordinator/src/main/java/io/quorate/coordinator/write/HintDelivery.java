@@ -101,6 +101,11 @@ public final class HintDelivery {
   private final Set<UUID> silent = new TreeSet<>();
 
   /**
+   * Rises when a node has not taken a hint over, so that the next is asked. Owned by that shard.
+   */
+  private int keeperTurn;
+
+  /**
    * @param alive returns whether a node is considered alive
    * @param compare receives a node that the next repair rounds must compare with other replicas
    */
@@ -438,13 +443,12 @@ public final class HintDelivery {
     long token = hint.mutation().token();
     Map<UUID, NodeInfo> owners = byId(metadata.replicas(table.keyspace(), token));
     owners.putAll(byId(metadata.otherReplicas(table.keyspace(), token)));
-    NodeInfo keeper =
+    List<NodeInfo> keepers =
         Stream.concat(owners.values().stream(), metadata.nodes().stream())
             .filter(owner -> !owner.hostId().equals(hostId) && metadata.isStaying(owner.hostId()))
             .filter(owner -> !owner.hostId().equals(target) && alive.test(owner.hostId()))
-            .findFirst()
-            .orElse(null);
-    if (keeper == null) {
+            .toList();
+    if (keepers.isEmpty()) {
       answer.accept(Outcome.FAILED);
       return;
     }
@@ -454,7 +458,14 @@ public final class HintDelivery {
           out.writeBytes(hint.encode());
         };
     int bytes = hint.mutation().sizeBytes();
-    ask(keeper, Verb.HINT, payload, bytes, metadata.epoch(), new AllOf(1, answer));
+    int turn = keeperTurn;
+    NodeInfo keeper = keepers.get(turn % keepers.size());
+    Consumer<Outcome> noted =
+        outcome -> {
+          keeperTurn = outcome == Outcome.FAILED ? Math.max(keeperTurn, turn + 1) : keeperTurn;
+          answer.accept(outcome);
+        };
+    ask(keeper, Verb.HINT, payload, bytes, metadata.epoch(), new AllOf(1, noted));
   }
 
   /** Acknowledges when all nodes have acknowledged. */

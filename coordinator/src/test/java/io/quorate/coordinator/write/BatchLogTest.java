@@ -167,9 +167,10 @@ public class BatchLogTest {
 
   private List<String> finish(Peer leaving, long timeoutNanos) {
     List<String> ended = new ArrayList<>();
+    long deadlineNanos = nodes.world.nowNanos() + timeoutNanos;
     leaving.onShard(() ->
         leaving.batchLog.finish(
-            leaving.firstShard(), nodes.world.nowNanos() + timeoutNanos, () -> ended.add("done")));
+            leaving.firstShard(), deadlineNanos, deadlineNanos, () -> ended.add("done")));
     return ended;
   }
 

@@ -5,6 +5,7 @@ import static io.quorate.protocol.ConsistencyLevel.ANY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -41,6 +42,7 @@ class OnlyCopiesTest {
       "WITH gc_grace_seconds = 0 AND compaction = {'class': 'SizeTieredCompactionStrategy',"
           + " 'only_purge_repaired_tombstones': 'false'}";
 
+  private final LostMessages messages = new LostMessages();
   private StoryCluster story;
   private SimulatedHost holder;
 
@@ -54,6 +56,7 @@ class OnlyCopiesTest {
                 cluster -> {
                   cluster.setHintWindow(TimeUnit.HOURS.toMillis(3));
                   cluster.setRepairInterval(6_000);
+                  cluster.filterMessaging(messages::filter);
                   settings.accept(cluster);
                 })
             .withTable(1, options);
@@ -293,6 +296,59 @@ class OnlyCopiesTest {
     story.start(story.last);
 
     assertThat(rowsAfterDelivery()).isEqualTo(2);
+  }
+
+  /** The node with the batch is alone in its data centre, and no hint can be stored. */
+  @Test
+  @Tag("soak")
+  void aBatchOutlastsTheLastNodeOfADatacenter() {
+    story =
+        new StoryCluster(
+            4,
+            cluster -> {
+              cluster.hosts().forEach(host -> cluster.setDatacenter(host, "near"));
+              cluster.setDatacenter(cluster.hosts().get(1), "far");
+            });
+    story.run(
+        "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'near': 1}");
+    story.run("CREATE TABLE k.t (k int PRIMARY KEY, v int)");
+    holder = story.cluster.hosts().get(1);
+    String both =
+        insertion(keysOf(story.last).getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
+    story.last.kill();
+    story.ask(holder, QueryParameters.of(ALL), "BEGIN BATCH " + both + "; APPLY BATCH");
+    assertThat(hasBatch(holder)).isTrue();
+    leave(holder);
+    story.runFor(90);
+    story.start(story.last);
+    story.runFor(120);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(2);
+  }
+
+  /** The first choice for the hints has no room for them. */
+  @Test
+  @Tag("soak")
+  void aLeavingNodeTriesOtherNodesForItsHints() {
+    begin(5, "", cluster -> cluster.setTokensPerNode(1));
+    holder =
+        story.cluster.hosts().subList(1, 4).stream()
+            .filter(this::canLeaveAlone)
+            .findFirst()
+            .orElseThrow();
+    insertWhileTheReplicaIsDown("");
+    String firstChoice =
+        metadata().nodes().stream()
+            .map(node -> node.internode().host())
+            .filter(name -> !name.equals(holder.name()) && !name.equals(story.last.name()))
+            .findFirst()
+            .orElseThrow();
+    messages.lose(
+        (_, to, message) -> to.equals(firstChoice) && LostMessages.asks(message, Verb.HINT));
+    leave(holder);
+    story.start(story.last);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
   }
 
   private boolean hasBatch(SimulatedHost host) {
