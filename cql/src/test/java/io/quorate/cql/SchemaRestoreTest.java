@@ -46,14 +46,7 @@ class SchemaRestoreTest {
     Endpoint address = new Endpoint("127.0.0.1", 7000);
     apply(
         new MetadataChange.RegisterNode(
-            new NodeInfo(
-                new UUID(1, 1),
-                address,
-                address,
-                "here",
-                "rack1",
-                "5.0",
-                List.of(0L))));
+            new NodeInfo(new UUID(1, 1), address, address, "here", "rack1", "5.0", List.of(0L))));
   }
 
   private void run(String statements) {

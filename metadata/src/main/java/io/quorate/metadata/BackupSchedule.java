@@ -126,8 +126,7 @@ public record BackupSchedule(
    * @param all oldest first
    * @param isLeased tells the backups that stay in addition to those that the schedule asks for
    */
-  List<KeptBackup> retained(
-      List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
+  List<KeptBackup> retained(List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
     List<KeptBackup> intact = counted(all);
     if (!isOn() || intact.size() < keep) {
       return all;
@@ -169,9 +168,7 @@ public record BackupSchedule(
 
   /** Returns the number of the first backup in each of the last periods that have a backup. */
   private static List<Long> firstOfPeriods(
-      List<KeptBackup> backups,
-      int periods,
-      UnaryOperator<LocalDate> startOfPeriod) {
+      List<KeptBackup> backups, int periods, UnaryOperator<LocalDate> startOfPeriod) {
     SequencedMap<LocalDate, Long> first = new LinkedHashMap<>();
     for (KeptBackup each : backups) {
       LocalDate day = LocalDate.ofEpochDay(TimeUnit.MILLISECONDS.toDays(each.createdMillis()));

@@ -653,9 +653,7 @@ public final class ClusterMetadata {
         .allMatch(owners -> owners.allReplicas(keyspace, tokens, condition));
   }
 
-  /**
-   * Lets the change feeds follow a change of the schema, the nodes or the restore.
-   */
+  /** Lets the change feeds follow a change of the schema, the nodes or the restore. */
   @SuppressWarnings("ReferenceEquality") // an unchanged part keeps its identity
   private ChangeOutcome followedByFeeds(ChangeOutcome.Applied applied) {
     ClusterMetadata next = applied.metadata();

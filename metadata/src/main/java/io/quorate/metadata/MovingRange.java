@@ -32,9 +32,7 @@ record MovingRange(
    * later, all its writes go to the old and the new replicas.
    */
   static List<MovingRange> of(
-      Transition transition,
-      Topology topology,
-      Collection<KeyspaceMetadata> keyspaces) {
+      Transition transition, Topology topology, Collection<KeyspaceMetadata> keyspaces) {
     Transition.Alteration alteration = transition.alteration();
     List<KeyspaceMetadata> concerned =
         keyspaces.stream()

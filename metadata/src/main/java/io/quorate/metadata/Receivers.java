@@ -46,11 +46,8 @@ public final class Receivers {
     this.transition = transition;
   }
 
-  /**
-   * Returns the fetches of a change. They differ after another node was left out of it.
-   */
-  static List<Fetch> fetches(
-      Transition transition, List<MovingRange> moving, Topology topology) {
+  /** Returns the fetches of a change. They differ after another node was left out of it. */
+  static List<Fetch> fetches(Transition transition, List<MovingRange> moving, Topology topology) {
     Receivers receivers = new Receivers(transition);
     for (MovingRange range : moving) {
       switch (transition.kind()) {

@@ -99,9 +99,7 @@ public record RestoreRequest(
 
   /** Returns whether the restore has the step {@link Restore.Step#REPAIRING}. */
   public boolean repairs() {
-    return isOfAutoSnapshot()
-        && !isOfColumns()
-        && !isLocal;
+    return isOfAutoSnapshot() && !isOfColumns() && !isLocal;
   }
 
   /** Returns the name of the backup, or the time. */

@@ -135,7 +135,8 @@ final class TransitionRules {
   }
 
   private boolean isLasting(Transition transition) {
-    return transition.alteration() != null && version >= ClusterVersion.LASTING_REPLICATION.number();
+    return transition.alteration() != null
+        && version >= ClusterVersion.LASTING_REPLICATION.number();
   }
 
   private Outcome started(Transition begun) {
@@ -523,12 +524,10 @@ final class TransitionRules {
   }
 
   private List<Fetch> fetches(Transition transition, List<MovingRange> moving) {
-    return Receivers.fetches(
-        transition, moving, topology);
+    return Receivers.fetches(transition, moving, topology);
   }
 
   private List<MovingRange> moving(Transition transition) {
-    return MovingRange.of(
-        transition, topology, keyspaces);
+    return MovingRange.of(transition, topology, keyspaces);
   }
 }

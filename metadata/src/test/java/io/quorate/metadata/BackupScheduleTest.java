@@ -35,8 +35,7 @@ class BackupScheduleTest {
     for (long hour = 0; hour < 24 * 400 + 6; hour++) {
       kept =
           schedule.retained(
-              Stream.concat(kept.stream(), Stream.of(at(hour, hour != 5))).toList(),
-              any -> false);
+              Stream.concat(kept.stream(), Stream.of(at(hour, hour != 5))).toList(), any -> false);
     }
     assertThat(kept)
         .map(KeptBackup::number)
@@ -46,8 +45,7 @@ class BackupScheduleTest {
   @Test
   void aDamagedBackupDoesNotReplaceAnIntactOne() {
     List<KeptBackup> all = List.of(at(1, true), at(2, true).damaged());
-    assertThat(new BackupSchedule(3_600, 0, 1, 0).retained(all, any -> false))
-        .isEqualTo(all);
+    assertThat(new BackupSchedule(3_600, 0, 1, 0).retained(all, any -> false)).isEqualTo(all);
   }
 
   @Test

@@ -45,8 +45,7 @@ class ChangeFeedsTest {
   private static NodeInfo node(UUID host, String datacenter) {
     long number = host.getLeastSignificantBits();
     Endpoint address = new Endpoint("10.0.0." + number, 7000);
-    return new NodeInfo(
-        host, address, address, datacenter, "r", "5", List.of(number));
+    return new NodeInfo(host, address, address, datacenter, "r", "5", List.of(number));
   }
 
   private static Replication factors(int east, int west) {

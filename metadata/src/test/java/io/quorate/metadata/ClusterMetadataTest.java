@@ -191,8 +191,7 @@ class ClusterMetadataTest {
                 phone, phone.withFields(List.of("digits"), phone.fieldTypes())));
 
     for (MetadataChange use : uses) {
-      assertThat(planned.apply(use))
-          .isInstanceOf(ChangeOutcome.Applied.class);
+      assertThat(planned.apply(use)).isInstanceOf(ChangeOutcome.Applied.class);
       for (MetadataChange rival : rivals) {
         ClusterMetadata changed = applied(planned, rival);
         assertThat(changed.apply(use)).isEqualTo(new ChangeOutcome.Conflict());

@@ -50,8 +50,7 @@ class PauseRulesTest {
     Endpoint address = new Endpoint("10.0.0." + number, 7000);
     apply(
         new MetadataChange.RegisterNode(
-            new NodeInfo(
-                host, address, address, datacenter, "r", "5", List.of(number))));
+            new NodeInfo(host, address, address, datacenter, "r", "5", List.of(number))));
   }
 
   private void create(UUID id, String name) {

@@ -81,10 +81,7 @@ public final class Node {
    * @param clusterVersion the number of the highest {@link ClusterVersion} that it supports
    */
   public Node(
-      Environment environment,
-      NodeConfig config,
-      int clusterVersion,
-      Lifecycle.Listener listener) {
+      Environment environment, NodeConfig config, int clusterVersion, Lifecycle.Listener listener) {
     WatchedFiles files = new WatchedFiles(environment.files(), config.dataDirectory());
     this.inventory = files.inventory();
     this.environment = environment.withFiles(files);

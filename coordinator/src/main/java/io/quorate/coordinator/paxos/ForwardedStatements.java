@@ -175,8 +175,7 @@ public final class ForwardedStatements {
     @Override
     public void failed(RequestFailure failure) {
       release();
-      reply.send(
-          128, out -> SerialCodec.writeFailure(out, failure));
+      reply.send(128, out -> SerialCodec.writeFailure(out, failure));
     }
   }
 }

@@ -85,9 +85,7 @@ public final class ElementIds {
       return this::next;
     }
     int number =
-        cluster.has(ClusterVersion.INDEPENDENT_LISTS)
-            ? countAssignment(place)
-            : newListCount++;
+        cluster.has(ClusterVersion.INDEPENDENT_LISTS) ? countAssignment(place) : newListCount++;
     ByteSink write = new ByteSink(20);
     write.writeLong(Murmur3.token(list.bytes, list.offset, list.length));
     write.writeLong(timestampMicros);

@@ -85,8 +85,7 @@ final class RoleSettings {
         isBatch(numbers.get(WORKLOAD), old.isBatch()));
   }
 
-  private static boolean isBatch(
-      @Nullable String text, boolean otherwise) {
+  private static boolean isBatch(@Nullable String text, boolean otherwise) {
     return switch (text) {
       case null -> otherwise;
       case BATCH -> true;

@@ -41,8 +41,7 @@ final class FeedOption {
     }
   }
 
-  private static void checkSwitchOn(
-      TableMetadata table, ClusterMetadata metadata) {
+  private static void checkSwitchOn(TableMetadata table, ClusterMetadata metadata) {
     KeyspaceMetadata keyspace = metadata.keyspace(table.keyspace());
     if (keyspace != null && !keyspace.durableWrites()) {
       throw needsDurableWrites(table);

@@ -52,9 +52,7 @@ final class TableChanges {
       throw RequestException.notPlanned("COMPACT STORAGE", "Leave it out to get an ordinary table");
     }
     TableOptions options =
-        withGrace(
-            TableProperties.ofNewTable(create.properties(), warnings),
-            create.properties());
+        withGrace(TableProperties.ofNewTable(create.properties(), warnings), create.properties());
     List<ColumnMetadata> columns = TableColumns.of(create, keyspace, schema.userTypes(keyspace));
     TableMetadata table = newTable(keyspace, create.table(), columns, options);
     ConstraintDefinitions.check(table, new Work(clock));

@@ -523,15 +523,15 @@ final class TcpMessaging implements Messaging {
 
     /** A refused peer closes the connection itself. A reset could destroy the answer. */
     private boolean accepts(Endpoint advertised, Hello hello, String ip) {
-        String source = HostNames.ipOf(channel.remoteAddress());
-        // Behind NAT, the peer's own IP address leads elsewhere.
-        boolean isDirect = !ip.isEmpty() && ip.equals(source);
-        Hello.Outcome outcome =
-            book.answer(hello, isDirect ? new Endpoint(ip, advertised.port()) : advertised, source);
-        write(new MessageFrames.Answer(outcome, Hello.of(identity, hello.sender())).encode());
-        if (outcome != Hello.Outcome.ACCEPTED) {
-          return false;
-        }
+      String source = HostNames.ipOf(channel.remoteAddress());
+      // Behind NAT, the peer's own IP address leads elsewhere.
+      boolean isDirect = !ip.isEmpty() && ip.equals(source);
+      Hello.Outcome outcome =
+          book.answer(hello, isDirect ? new Endpoint(ip, advertised.port()) : advertised, source);
+      write(new MessageFrames.Answer(outcome, Hello.of(identity, hello.sender())).encode());
+      if (outcome != Hello.Outcome.ACCEPTED) {
+        return false;
+      }
       peer = hello;
       retry(advertised, usesTls());
       if (!usesTls()) {

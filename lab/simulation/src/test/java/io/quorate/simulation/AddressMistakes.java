@@ -51,9 +51,7 @@ final class AddressMistakes {
           new PlantedMistake(
               "addresses.A_VOTE_BELONGS_TO_AN_ADDRESS",
               Trial.ofTest(() -> new MovedNodesTest().allNodesGetNewAddresses(3)),
-              new Edit(
-                  "node.core.RaftNames",
-                  "hostId == null", "true")));
+              new Edit("node.core.RaftNames", "hostId == null", "true")));
 
   private AddressMistakes() {}
 

@@ -36,7 +36,8 @@ class ClusterStartTest {
     cluster.makeAlone(host);
     host.slowDisk(100);
     cluster.startAll();
-    assertThat(cluster.node(host).coordinator().metadata().version()).isEqualTo(ClusterVersion.LATEST);
+    assertThat(cluster.node(host).coordinator().metadata().version())
+        .isEqualTo(ClusterVersion.LATEST);
   }
 
   /** If this breaks, a container for a test is ready some seconds later than it could be. */

@@ -65,8 +65,8 @@ import java.util.function.Function;
  * <p><b>An addition needs no new version.</b> A new table option, for example, is a new section of
  * the options, and a view is a new section of its keyspace. A section is absent while its value is
  * empty, or is the one that earlier releases imply. So the bytes stay the same until the addition
- * is used, and a {@link ClusterVersion} delays that until all nodes can read it. A new kind of change gets
- * a new code. Tags and codes are never reused.
+ * is used, and a {@link ClusterVersion} delays that until all nodes can read it. A new kind of
+ * change gets a new code. Tags and codes are never reused.
  *
  * <p>Equal values have equal bytes, so replicas can compare their states by comparing snapshots.
  */
@@ -374,7 +374,8 @@ public final class MetadataCodec {
     out.writeSection(NODES, metadata.topology().nodes().values(), MetadataCodec::writeNode);
     out.writeSection(REMOVED, metadata.removed(), MetadataOutput::writeUuid);
     out.writeSection(TRANSITIONS, metadata.transitions(), MetadataCodec::writeTransition);
-    out.writeSection(CLUSTER_VERSION, VersionCodec.encode(metadata.version()), MetadataOutput::writeUTF);
+    out.writeSection(
+        CLUSTER_VERSION, VersionCodec.encode(metadata.version()), MetadataOutput::writeUTF);
     writeByTable(out, TRUNCATIONS, metadata, KeyspaceMetadata::truncations);
     if (!metadata.repairRounds().equals(RepairRounds.NONE)) {
       out.beginSection(ROUNDS);

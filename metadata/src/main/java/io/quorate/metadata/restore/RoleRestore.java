@@ -49,8 +49,7 @@ public final class RoleRestore {
     Predicate<Role> stays = role -> kept.contains(role.name()) || saved.named(role.name()) == null;
     for (Role role : saved.all()) {
       if (!kept.contains(role.name())) {
-        plan.store(
-            plan.withUnusedProofs(plan.withExistingResources(role), stays));
+        plan.store(plan.withUnusedProofs(plan.withExistingResources(role), stays));
       } else if (!role.equals(cluster.roles().named(role.name()))) {
         plan.differences.add("role " + role.name() + " stays as it is here, because you use it");
       }

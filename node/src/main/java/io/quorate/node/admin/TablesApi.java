@@ -92,11 +92,7 @@ final class TablesApi {
               stats -> {
                 infos[index] =
                     new TableInfo(
-                        table.keyspace(),
-                        table.name(),
-                        table.id(),
-                        size(stats),
-                        activity);
+                        table.keyspace(), table.name(), table.id(), size(stats), activity);
                 if (open.decrementAndGet() == 0) {
                   reply.accept(Reply.json(List.of(infos)));
                 }

@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Rolling upgrades. Each node registers its release and its {@link ClusterVersion} when it starts. New features
- * stay off until the operator finalizes the upgrade, so nodes can go back until then.
+ * Rolling upgrades. Each node registers its release and its {@link ClusterVersion} when it starts.
+ * New features stay off until the operator finalizes the upgrade, so nodes can go back until then.
  *
  * <pre>
  *   GET  /v1/upgrade            the versions of the nodes, and the features that are still off

@@ -218,8 +218,7 @@ public final class BackupControl {
         answer,
         state -> {
           long millis = node.checkedClock().wallMillis();
-          String refusal =
-              schedule.refusal();
+          String refusal = schedule.refusal();
           if (refusal == null && !isConfirmed) {
             refusal = lossOf(schedule.givenUp(state.schedule(), state.kept(), millis));
             if (refusal == null
@@ -229,9 +228,7 @@ public final class BackupControl {
             }
           }
           if (refusal == null) {
-            propose(
-                new BackupChange.Schedule(schedule, millis / 1_000, before),
-                answer);
+            propose(new BackupChange.Schedule(schedule, millis / 1_000, before), answer);
           } else {
             answer.failed(refusal);
           }

@@ -252,9 +252,7 @@ final class BackupCut implements RaftMetadataRing.Cut {
         Callback.of(
             _ -> outcome.made(),
             // Another attempt would need another pause of all nodes.
-            failure ->
-                outcome.broken(
-                    new BackupFolder.Refusal(FileFailure.describe(failure))));
+            failure -> outcome.broken(new BackupFolder.Refusal(FileFailure.describe(failure))));
     node.engine().snapshots().complete(Objects.requireNonNull(cut), answer.on(node.shard()));
     cut = null;
   }

@@ -105,8 +105,7 @@ public final class BackupLeader implements NodeService {
         propose(begin);
       } else if (dueSeconds > DUE_SECONDS) {
         // The further attempts of a period fail at once, until a complete backup is possible.
-        boolean isPartial =
-            !metadata.backups().hasPartialOfPeriod(begin.wallMillis() / 1_000);
+        boolean isPartial = !metadata.backups().hasPartialOfPeriod(begin.wallMillis() / 1_000);
         propose(begin(node, begin.request().acceptingGaps(isPartial)));
       }
     }

@@ -87,7 +87,8 @@ final class BackupSeal {
       keyspaces.add(keyspace.withReplication(new Replication.Simple(1)));
     }
     List<String> problems =
-        new ArrayList<>(new SchemaRestore(keyspaces, ClusterMetadata.EMPTY, random::nextUuid).conflicts());
+        new ArrayList<>(
+            new SchemaRestore(keyspaces, ClusterMetadata.EMPTY, random::nextUuid).conflicts());
     for (SavedTable table : export.tables()) {
       if (schema.table(table.name()) == null) {
         problems.add("it is missing the schema of " + table.name());

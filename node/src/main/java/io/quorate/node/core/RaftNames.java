@@ -75,9 +75,7 @@ public final class RaftNames {
     PeerId address = ofAddress(node.endpoint());
     boolean isFounder =
         metadata.members().isEmpty() || (metadata.removed().isEmpty() && isVoter(address));
-    return !members.containsKey(address) && isFounder
-        ? address
-        : new PeerId(hostId.toString());
+    return !members.containsKey(address) && isFounder ? address : new PeerId(hostId.toString());
   }
 
   private boolean isVoter(PeerId name) {

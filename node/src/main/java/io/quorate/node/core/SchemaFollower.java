@@ -259,8 +259,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
     boolean sameLog =
         keyspace.durableWrites() == keyspaceBefore.durableWrites()
             && keyspace.commitLogSync() == keyspaceBefore.commitLogSync();
-    if (table.equals(before)
-        && sameLog) {
+    if (table.equals(before) && sameLog) {
       return;
     }
     TableSettings wanted = settings(keyspace, table);
@@ -350,8 +349,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
         });
   }
 
-  private static TableSettings settings(
-      KeyspaceMetadata keyspace, TableMetadata table) {
+  private static TableSettings settings(KeyspaceMetadata keyspace, TableMetadata table) {
     CompressionSettings compression = CompressionSettings.of(table.options().compression());
     return new TableSettings(
         table.options().bloomFilterFpChance(),

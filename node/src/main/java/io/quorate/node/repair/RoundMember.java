@@ -471,8 +471,7 @@ public final class RoundMember implements NodeService {
     }
     // If no node is left, the round ends, and this node begins the next one.
     boolean mayAbandon =
-        newest.absent().contains(node.hostId())
-            && metadata.has(ClusterVersion.ABANDONED_ROUNDS);
+        newest.absent().contains(node.hostId()) && metadata.has(ClusterVersion.ABANDONED_ROUNDS);
     if (!late.isEmpty() && (late.size() < present.size() || mayAbandon)) {
       log.warn("repair round {} continues without {}", newest.number(), late);
       proposals.start(node.offer(new LeaveOutOfRound(newest.number(), late)));

@@ -56,11 +56,7 @@ final class ArchivedWrites implements LaterWrites {
     List<Written> tables = new ArrayList<>();
     for (TableMetadata table : source.tables()) {
       String name = table.toString();
-      tables.add(
-          new Written(
-              table.id(),
-              name,
-              targets.of(source.origin(), name)));
+      tables.add(new Written(table.id(), name, targets.of(source.origin(), name)));
     }
     return tables;
   }

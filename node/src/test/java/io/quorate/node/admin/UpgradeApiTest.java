@@ -45,7 +45,6 @@ class UpgradeApiTest {
     assertThat(stateAfterStart(1, "2.0.0", 501)).isEqualTo("MIXED");
     assertThat(stateAfterStart(2, "2.0.0", 501)).isEqualTo("UPGRADED");
     assertThat(UpgradeApi.describe(metadata).pendingFeatures()).containsExactly("moved-undo");
-    assertThat(stateAfter(new MetadataChange.RaiseVersion(501)))
-        .isEqualTo("FINAL");
+    assertThat(stateAfter(new MetadataChange.RaiseVersion(501))).isEqualTo("FINAL");
   }
 }

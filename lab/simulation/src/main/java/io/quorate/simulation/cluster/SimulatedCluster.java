@@ -236,7 +236,10 @@ public final class SimulatedCluster {
     world.links().place(host.name(), datacenter);
   }
 
-  /** Sets the cluster version that a host's node knows, as for another release, from its next start on. */
+  /**
+   * Sets the cluster version that a host's node knows, as for another release, from its next start
+   * on.
+   */
   public void setClusterVersion(SimulatedHost host, int version) {
     versions.put(host.name(), version);
   }

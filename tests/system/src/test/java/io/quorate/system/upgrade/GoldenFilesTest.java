@@ -113,8 +113,7 @@ class GoldenFilesTest {
       assertThat(cluster.tool(0, "listsnapshots")).contains("kept");
       assertThat(cluster.tool(0, "events", "shop.address"))
           .contains("type shop.address is created");
-      assertThat(cluster.tool(0, "backup", "status"))
-          .contains("Schedule  none", "3 backups");
+      assertThat(cluster.tool(0, "backup", "status")).contains("Schedule  none", "3 backups");
       cluster.tool(0, "backup", "verify", "encrypted");
 
       // A compaction merges the old files with those of this build.
@@ -128,21 +127,21 @@ class GoldenFilesTest {
       assertThat(cluster.shell("UPDATE shop.locks SET version = 3 WHERE k = 6 IF version = 2"))
           .contains("true");
       assertTransactionsAndTheFeedGoOn(cluster.session(), requireNonNull(golden.cursor()));
-        assertThat(cluster.shell("LIST ROLES OF reader")).contains("batch");
-        cluster.tool(0, "autosnapshot", "restore", GoldenFiles.DROPPED);
-        assertThat(cluster.session().execute("SELECT k FROM " + GoldenFiles.DROPPED)).hasSize(1);
-        assertThat(Clients.admin(cluster.address(1)).ask("GET", "/health/init", Map.of()).body())
-            .contains("the init scripts have run");
-        assertThePatternHoldsAndTheColumnReturns(cluster);
+      assertThat(cluster.shell("LIST ROLES OF reader")).contains("batch");
+      cluster.tool(0, "autosnapshot", "restore", GoldenFiles.DROPPED);
+      assertThat(cluster.session().execute("SELECT k FROM " + GoldenFiles.DROPPED)).hasSize(1);
+      assertThat(Clients.admin(cluster.address(1)).ask("GET", "/health/init", Map.of()).body())
+          .contains("the init scripts have run");
+      assertThePatternHoldsAndTheColumnReturns(cluster);
       cluster.tool(0, "backup", "unfinalized", "shop.locks");
       assertThat(cluster.tool(0, "restore", "unfinalized", "--replace")).contains(": 1 table");
       assertThat(cluster.tool(0, "restore", "--status")).contains("restored unfinalized");
       assertThat(cluster.shell("UPDATE shop.locks SET version = 4 WHERE k = 6 IF version = 3"))
           .contains("true");
       cluster.tool(0, "upgrade", "finalize");
-        // This comes last, because a schedule that was off begins a backup at once.
-        assertThat(cluster.tool(0, "backup", "schedule", "--every", "30d"))
-            .contains("4 weekly, 6 monthly");
+      // This comes last, because a schedule that was off begins a backup at once.
+      assertThat(cluster.tool(0, "backup", "schedule", "--every", "30d"))
+          .contains("4 weekly, 6 monthly");
     } finally {
       subnet.release();
     }

@@ -44,7 +44,8 @@ class GuideTablesTest {
 
   @Test
   void theFeaturesOfAnUpgrade() throws IOException {
-    assertThat(column("upgrade.md", "| feature |", 0)).containsExactlyElementsOf(ClusterVersion.namesBetween(0, ClusterVersion.LATEST));
+    assertThat(column("upgrade.md", "| feature |", 0))
+        .containsExactlyElementsOf(ClusterVersion.namesBetween(0, ClusterVersion.LATEST));
   }
 
   @Test
