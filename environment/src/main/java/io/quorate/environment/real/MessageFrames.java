@@ -116,7 +116,7 @@ final class MessageFrames {
     return id.equals(NO_ID) ? null : id;
   }
 
-  private static ByteBuf preamble(Identity self) {
+  static ByteBuf preamble(Identity self) {
     ByteBuf out = Unpooled.buffer(64);
     out.writeInt(MAGIC).writeByte(VERSION);
     writeText(out, self.cluster());

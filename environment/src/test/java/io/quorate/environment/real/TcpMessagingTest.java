@@ -323,11 +323,13 @@ class TcpMessagingTest {
         List.of(
             "GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.UTF_8),
             ByteBufUtil.decodeHexDump("5152544e09aabbccddeeff00"),
+            messageWithoutHello(),
             hugeFrameAfterHello())) {
       try (Socket socket = new Socket(b.host(), b.port())) {
         socket.getOutputStream().write(garbage);
         socket.setSoTimeout(30_000);
-        assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        assertThat(socket.getInputStream().readAllBytes())
+            .hasSizeLessThanOrEqualTo(MessageFrames.ANSWER_BYTES + 1);
       }
     }
     assertThat(arrived).isEmpty();
@@ -446,6 +448,14 @@ class TcpMessagingTest {
                     (from, message) -> {}))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("cannot listen on " + taken);
+  }
+
+  /** A node of 0.3.0 begins like this. */
+  private static byte[] messageWithoutHello() {
+    ByteBuf out =
+        MessageFrames.preamble(new Identity("c", UUID.randomUUID(), here(1), TlsMode.OFF));
+    MessageFrames.writeFrame(out, Unpooled.wrappedBuffer(pattern(5)));
+    return ByteBufUtil.getBytes(out);
   }
 
   private static byte[] hugeFrameAfterHello() {

@@ -22,8 +22,15 @@ final class AddressMistakes {
               ANY_ADDRESSEE,
               ANY_SENDER,
               NO_NOTED_ADDRESS,
-              new Edit("metadata.ClusterMetadata", "sender.hostId() != null", "false"),
-              new Edit("coordinator.internode.Internode", "from.hostId() != null", "false"),
+              new Edit(
+                  "metadata.ClusterMetadata",
+                  "member(sender.hostId())",
+                  "members().stream().filter(each -> each.internode().equals(sender.endpoint()))"
+                      + ".findFirst().orElse(null)"),
+              new Edit(
+                  "coordinator.internode.Internode",
+                  "!Objects.equals(from.hostId(), asked)",
+                  "false"),
               new Edit("metadata.Topology", "known.raftName().equals(node.raftName())", "false")),
           new PlantedMistake(
               "addresses.A_CONNECTION_STAYS_WITH_THE_WRONG_NODE",

@@ -17,8 +17,8 @@ final class AvailabilityMistakes {
               new Edit(
                   "coordinator.RingCoordinator",
                   "write(table, mutation, WriteType.SIMPLE, context, answer);",
-                  "if (ON) { ring.catchUp(context.deadlineNanos(), () -> { $ }, answer::failed); }"
-                      + " else { $ }")),
+                  "if (ON) { ring.catchUp(context.deadlineNanos(), () -> { $ }, why ->"
+                      + " answer.failed(RequestFailure.metadataRefused(why))); } else { $ }")),
           mistake(
               "A_REPAIR_NEEDS_ALL_METADATA",
               31,

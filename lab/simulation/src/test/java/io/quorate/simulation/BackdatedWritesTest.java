@@ -22,7 +22,7 @@ class BackdatedWritesTest {
         new PlantedMistake(
             "backdated.WIDENS_ALL_TABLES",
             Trial.ofTest(() -> new BackdatedWritesTest().aCrashComparesNoOldRowsOfOtherTables()),
-            new Edit("node.repair.RoundClosing", "backdated.size() < mostNamed", "false")),
+            new Edit("node.repair.RoundClosing", "backdated.size() < MAX_NAMED_TABLES", "false")),
         new PlantedMistake(
             "backdated.FORGETS_DURING_AN_ABSENCE",
             absence,

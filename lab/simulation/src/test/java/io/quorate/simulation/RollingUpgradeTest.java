@@ -123,11 +123,12 @@ class RollingUpgradeTest {
   /** This build would give the old changes in the log of that cluster other results. */
   @Test
   void aNodeTakesNoPartInAClusterFromBeforeTheLastRelease() {
-    SimulatedHost host = cluster.hosts().getFirst();
     cluster.hosts().forEach(each -> cluster.setClusterVersion(each, ClusterVersion.UNSUPPORTED));
     cluster.hosts().forEach(cluster::mayFail);
     cluster.hosts().forEach(cluster::start);
-    await("it is refused", () -> !host.isUp());
+    await("one is refused", () -> cluster.hosts().stream().anyMatch(each -> !each.isUp()));
+    SimulatedHost host =
+        cluster.hosts().stream().filter(each -> !each.isUp()).findFirst().orElseThrow();
     assertThat(cluster.failure(host)).contains("before 0.4.0", "restore");
   }
 }

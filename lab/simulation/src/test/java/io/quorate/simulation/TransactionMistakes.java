@@ -149,8 +149,8 @@ final class TransactionMistakes {
               "NO_PAUSE",
               TransactionRace.BACKUP_BEGINS,
               "metadata.PauseRules",
-              "!keyspacesOf(pause).isEmpty() || (hasCuts() && backup.epoch() == epoch)",
-              "false"),
+              "pauses.add(created(backup).at(Step.PREPARING, epoch, backup.awaited()));",
+              "if (!ON) { $ }"),
           mistake(
               "REPORTS_DESPITE_INTENTS",
               TransactionRace.BACKUP_BEGINS,

@@ -148,7 +148,7 @@ public final class Joining {
       return;
     }
 
-    // 4. The address, the release or the features may have changed since the last start.
+    // 4. The address, the release or the cluster version may have changed since the last start.
     NodeInfo configured = asConfigured(registered);
     if (!configured.equals(registered)) {
       change(new MetadataChange.RegisterNode(configured));

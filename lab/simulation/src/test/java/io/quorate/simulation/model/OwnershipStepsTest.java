@@ -84,10 +84,9 @@ class OwnershipStepsTest {
       throws IOException {
     byte[] first = MetadataCodec.encode(one);
     byte[] second = MetadataCodec.encode(other);
-    // The section of the transitions has a tag, a count and the list. That of the repair rounds
-    // follows: a tag, the number of the round, and the name of its step.
-    int list = MetadataCodec.encode(cluster()).length + Integer.BYTES;
-    int end = new String(first, StandardCharsets.ISO_8859_1).indexOf("\0\4DONE") - Long.BYTES - 1;
+    // The section of the transitions has a tag, a count and the list. That of the version follows.
+    int list = versionAt(MetadataCodec.encode(cluster())) + 1 + Integer.BYTES;
+    int end = versionAt(first);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(bytes);
     out.write(second, 0, list - Integer.BYTES);
@@ -95,6 +94,12 @@ class OwnershipStepsTest {
     out.write(first, list, end - list);
     out.write(second, list, second.length - list);
     return MetadataCodec.decode(bytes.toByteArray());
+  }
+
+  /** The section of the version has a tag, a count and names. Each node has the same names. */
+  private static int versionAt(byte[] metadata) {
+    String text = new String(metadata, StandardCharsets.ISO_8859_1);
+    return text.lastIndexOf("absent-newcomers") - Short.BYTES - Integer.BYTES - 1;
   }
 
   /** Performs all steps of the changes, one change after the other. */
