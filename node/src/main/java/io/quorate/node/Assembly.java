@@ -7,7 +7,6 @@ import io.quorate.environment.Environment;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.access.AccessParts;
-import io.quorate.node.backup.BackupParts;
 import io.quorate.node.canary.Canaries;
 import io.quorate.node.clients.ClientParts;
 import io.quorate.node.config.NodeConfig;
@@ -18,6 +17,7 @@ import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.KeyReloader;
 import io.quorate.node.metadata.MetadataParts;
 import io.quorate.node.metadata.RingEvents;
+import io.quorate.node.monitor.NodeFeature;
 import io.quorate.node.monitor.NodeParts;
 import io.quorate.node.monitor.StorageWatch;
 import io.quorate.node.ownership.Joining;
@@ -26,18 +26,18 @@ import io.quorate.node.ownership.OwnershipParts;
 import io.quorate.node.ownership.Transitions;
 import io.quorate.node.repair.ClosedRound;
 import io.quorate.node.repair.RepairParts;
-import io.quorate.node.restore.RestoreParts;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.Tasks;
 import io.quorate.raft.PeerId;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.ReadEffort;
 import io.quorate.sstable.StorageEngine;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the features of a node, each after those that it uses. Each feature builds its own parts.
- * Starts nothing: {@link RunningNode} starts and stops the parts.
+ * Builds the parts of a node, each after those that it uses, and then lets the features build
+ * theirs. Starts nothing: {@link RunningNode} starts and stops the parts.
  */
 final class Assembly {
   private static final long RESERVED_DISK_BYTES = 64L << 20;
@@ -100,7 +100,12 @@ final class Assembly {
   }
 
   static NodeParts make(
-      Environment environment, NodeConfig config, Lifecycle life, Opened opened, Events events) {
+      Environment environment,
+      NodeConfig config,
+      Lifecycle life,
+      Opened opened,
+      List<NodeFeature> features,
+      Events events) {
     NodeCore core =
         NodeCore.of(
             environment,
@@ -144,21 +149,22 @@ final class Assembly {
             opened.purgeHorizon().future(),
             events::refused);
     Canaries canaries = new Canaries(core, data.coordinator());
-    BackupParts backup = BackupParts.of(core, data, downtime, opened.encryption());
-    return new NodeParts(
-        core,
-        metadata,
-        data,
-        access,
-        clients,
-        ownership,
-        repair,
-        canaries,
-        backup,
-        RestoreParts.of(core, data, repair.tables(), clients, backup, downtime),
-        opened.tlsKeys(),
-        opened.encryption(),
-        opened.watch());
+    NodeParts parts =
+        new NodeParts(
+            core,
+            metadata,
+            data,
+            access,
+            clients,
+            ownership,
+            repair,
+            canaries,
+            features,
+            opened.tlsKeys(),
+            opened.encryption(),
+            opened.watch());
+    features.forEach(feature -> feature.build(parts));
+    return parts;
   }
 
   private static void follow(PurgeHorizon horizon, NodeCore core, ClusterMetadata newer) {

@@ -26,6 +26,7 @@ import io.quorate.node.history.NodeHistory;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.KeyReloader;
 import io.quorate.node.monitor.Inventory;
+import io.quorate.node.monitor.NodeFeature;
 import io.quorate.node.monitor.StorageReports;
 import io.quorate.node.monitor.StorageWatch;
 import io.quorate.node.monitor.WatchedFiles;
@@ -58,6 +59,7 @@ public final class Node {
 
   private final Environment environment;
   private final NodeConfig config;
+  private final List<NodeFeature> features;
   private final int clusterVersion;
   private final Shard shard;
   private final Executor thread;
@@ -71,8 +73,15 @@ public final class Node {
   private volatile @Nullable Closeable directoryLock;
   private volatile @Nullable RunningNode running;
 
-  public Node(Environment environment, NodeConfig config, Lifecycle.Listener listener) {
-    this(environment, config, ClusterVersion.LATEST, listener);
+  /**
+   * @param features those outside the core. They belong to this node from now on
+   */
+  public Node(
+      Environment environment,
+      NodeConfig config,
+      List<NodeFeature> features,
+      Lifecycle.Listener listener) {
+    this(environment, config, features, ClusterVersion.LATEST, listener);
   }
 
   /**
@@ -81,12 +90,17 @@ public final class Node {
    * @param clusterVersion the number of the highest {@link ClusterVersion} that it supports
    */
   public Node(
-      Environment environment, NodeConfig config, int clusterVersion, Lifecycle.Listener listener) {
+      Environment environment,
+      NodeConfig config,
+      List<NodeFeature> features,
+      int clusterVersion,
+      Lifecycle.Listener listener) {
     WatchedFiles files = new WatchedFiles(environment.files(), config.dataDirectory());
     this.inventory = files.inventory();
     this.environment = environment.withFiles(files);
     this.config = config;
     this.thread = environment.background().serial("start");
+    this.features = List.copyOf(features);
     this.clusterVersion = clusterVersion;
     this.shard = environment.shards().get(0);
     this.life = new Lifecycle(listener);
@@ -100,7 +114,7 @@ public final class Node {
    *
    * @param checks may block
    */
-  void checkMachineWith(Inspection checks) {
+  public void checkMachineWith(Inspection checks) {
     machine = checks;
   }
 
@@ -257,7 +271,7 @@ public final class Node {
     try {
       made =
           new RunningNode(
-              events -> Assembly.make(environment, config, life, opened, events),
+              events -> Assembly.make(environment, config, life, opened, features, events),
               opened.identityFile(),
               history,
               machine);

@@ -280,6 +280,7 @@ public final class NodeProcess {
         new Node(
             impairIfAsked(world.environment()),
             config,
+            AllFeatures.create(),
             new Lifecycle.Listener() {
               @Override
               public void ready() {

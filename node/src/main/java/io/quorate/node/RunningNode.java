@@ -8,7 +8,6 @@ import io.quorate.coordinator.index.ViewIndex;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
-import io.quorate.environment.FileFailure;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
@@ -25,15 +24,16 @@ import io.quorate.node.core.Procedure;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.history.NodeHistory;
 import io.quorate.node.monitor.HistoryRecorder;
+import io.quorate.node.monitor.NodeFeature;
 import io.quorate.node.monitor.NodeParts;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.ownership.Joining;
 import io.quorate.node.ownership.RivalProcesses;
 import io.quorate.node.state.Lifecycle;
-import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.NodeState;
 import io.quorate.node.state.Problem;
+import io.quorate.node.state.ServiceGroup;
 import io.quorate.node.state.Tasks;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
@@ -220,7 +220,7 @@ public final class RunningNode {
     parts.data().clock().start();
     RaftMetadataRing ring = node.ring();
     parts.metadataRing().votingRight().logLoaded();
-    services(NodeFeature::metadataServices).forEach(NodeService::start);
+    services(ServiceGroup::metadataServices).forEach(NodeService::start);
     Joining joining = new Joining(node, rivals, events);
     ring.whenPublished(() -> {
       int nodes = ring.metadata().members().size();
@@ -235,8 +235,8 @@ public final class RunningNode {
     });
   }
 
-  private Stream<NodeService> services(Function<NodeFeature, List<NodeService>> phase) {
-    return parts.features().stream().map(phase).flatMap(List::stream);
+  private Stream<NodeService> services(Function<ServiceGroup, List<NodeService>> phase) {
+    return parts.serviceGroups().stream().map(phase).flatMap(List::stream);
   }
 
   private void serve() {
@@ -266,7 +266,7 @@ public final class RunningNode {
     if (parts.access().logins() == null && !AccessConfig.isLoopback(config.addresses().listen())) {
       log.warn("no login is needed: everyone who can reach this node may do everything");
     }
-    services(NodeFeature::dataServices).forEach(NodeService::start);
+    services(ServiceGroup::dataServices).forEach(NodeService::start);
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -296,7 +296,8 @@ public final class RunningNode {
   /** Drains and stops the node. {@code done} is called when all data is on disk. */
   void stop(Runnable done) {
     List<NodeService> services =
-        Stream.concat(services(NodeFeature::metadataServices), services(NodeFeature::dataServices))
+        Stream.concat(
+                services(ServiceGroup::metadataServices), services(ServiceGroup::dataServices))
             .toList();
     Procedure stop =
         steps()
@@ -307,19 +308,11 @@ public final class RunningNode {
             .run(admin::close)
             .run(() -> life.enter(NodeState.STOPPED))
             .forEach(services.reversed(), service -> steps().await(service::stop))
-            .run(this::closeBackupStore)
+            .run(() -> parts.features().reversed().forEach(NodeFeature::close))
             .await(node.engine()::close)
             .await(recorder::stop)
             .run(() -> parts.access().audit().close(done));
     shard.execute(() -> stop.start(shard));
-  }
-
-  private void closeBackupStore() {
-    try {
-      parts.backup().store().close();
-    } catch (IOException e) {
-      log.warn("cannot close the store of backups: {}", FileFailure.describe(e));
-    }
   }
 
   private final class Events implements Assembly.Events {
@@ -438,7 +431,7 @@ public final class RunningNode {
         .then(() -> handOver(LAST_HAND_OVER_NANOS, node.clock().nanos() + HAND_OVER_NANOS))
         .run(node.membership()::stop)
         .await(this::drainEngine)
-        .await(parts.backup().archiver()::beforeLeaving)
+        .forEach(parts.features(), NodeFeature::beforeLeaving)
         .run(life::left);
   }
 

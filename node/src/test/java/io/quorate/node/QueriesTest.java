@@ -62,6 +62,7 @@ class QueriesTest {
           new Node(
               environment,
               config,
+              List.of(),
               new Lifecycle.Listener() {
                 @Override
                 public void ready() {

@@ -102,6 +102,7 @@ final class SimulatedNode {
         new Node(
             booted,
             config,
+            List.of(),
             new Lifecycle.Listener() {
               @Override
               public void ready() {

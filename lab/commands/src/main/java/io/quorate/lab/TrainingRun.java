@@ -1,6 +1,7 @@
 package io.quorate.lab;
 
 import io.quorate.environment.real.RealEnvironment;
+import io.quorate.node.AllFeatures;
 import io.quorate.node.Node;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
@@ -210,7 +211,7 @@ public final class TrainingRun {
     LocalNode(NodeConfig config) throws IOException {
       Files.createDirectories(config.dataDirectory());
       realEnvironment = new RealEnvironment(config.shards(), ready::completeExceptionally);
-      node = new Node(realEnvironment.environment(), config, this);
+      node = new Node(realEnvironment.environment(), config, AllFeatures.create(), this);
       node.start();
     }
 

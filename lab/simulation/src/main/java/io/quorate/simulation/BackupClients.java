@@ -11,6 +11,7 @@ import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.RunningNode;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.backup.BackupControl;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.backup.BackupSweep;
@@ -68,7 +69,8 @@ final class BackupClients extends SimulatedBackups implements Actor {
   BackupClients(Simulation run) {
     super(run.cluster);
     story = run.story;
-    storeWithKeys = cluster.node(cluster.hosts().getFirst()).parts().backup().store();
+    storeWithKeys =
+        BackupFeature.of(cluster.node(cluster.hosts().getFirst()).parts()).backup().store();
   }
 
   @Override
@@ -106,7 +108,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   public void end() {
     isWorking = false;
     atSomeNode(host -> {
-      BackupControl control = cluster.node(host).parts().backup().control();
+      BackupControl control = BackupFeature.of(cluster.node(host).parts()).backup().control();
       cluster
           .shard(host, 0)
           .execute(
@@ -146,7 +148,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   /** Gives a random command. The names of backups are used again and again. */
   private void act(SimulatedHost host) {
     RunningNode node = cluster.node(host);
-    BackupControl control = node.parts().backup().control();
+    BackupControl control = BackupFeature.of(node.parts()).backup().control();
     Callback<Done, String> ignored = Callback.ended(() -> {});
     List<KeptBackup> kept = state().kept();
     String name = "manual" + world.random().nextInt(2);

@@ -7,6 +7,7 @@ import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.RunningNode;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.backup.BackupControl;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.restore.RestoreSource;
@@ -96,7 +97,7 @@ final class BankRestores implements Actor {
     if (run.cluster.serves(host)) {
       BackupRequest request =
           new BackupRequest("at" + run.world.elapsedNanos(), "", "", false, false);
-      BackupControl control = run.cluster.node(host).parts().backup().control();
+      BackupControl control = BackupFeature.of(run.cluster.node(host).parts()).backup().control();
       run.cluster.shard(host, 0).execute(() -> control.begin(request, Callback.ended(() -> {})));
     }
   }
@@ -111,7 +112,8 @@ final class BankRestores implements Actor {
   @Override
   public void check(Simulation run) throws IOException {
     RunningNode node = run.cluster.node(run.cluster.serving().getFirst());
-    Exports folder = new BackupFolder(node.parts().backup().store(), "").exports();
+    Exports folder =
+        new BackupFolder(BackupFeature.of(node.parts()).backup().store(), "").exports();
     for (KeptBackup backup : kept(run).stream().limit(3).toList()) {
       restore(run, RestoreSource.of(folder, backup.name(), null, copy("of_" + backup.number())));
       run.story.count("restored_backups");

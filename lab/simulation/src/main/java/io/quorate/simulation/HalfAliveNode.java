@@ -7,6 +7,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.Transition;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.backup.BackupControl;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.RandomQuery;
@@ -163,7 +164,7 @@ final class HalfAliveNode {
     }
     if (state.running() == null) {
       SimulatedHost via = working().getFirst();
-      BackupControl control = cluster.node(via).parts().backup().control();
+      BackupControl control = BackupFeature.of(cluster.node(via).parts()).backup().control();
       BackupRequest request = new BackupRequest("half-alive", "", "", false, false);
       cluster.shard(via, 0).execute(() -> control.begin(request, Callback.ended(() -> {})));
       run.runSeconds(1);

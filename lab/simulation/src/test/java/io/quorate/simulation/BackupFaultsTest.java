@@ -18,6 +18,7 @@ import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableOptions;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.api.Json;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.backup.BackupControl;
@@ -73,7 +74,8 @@ class BackupFaultsTest {
   }
 
   private static List<String> alerts(BackupCluster backups) {
-    BackupControl control = backups.cluster.node(first(backups)).parts().backup().control();
+    BackupControl control =
+        BackupFeature.of(backups.cluster.node(first(backups)).parts()).backup().control();
     return Stream.concat(control.clusterProblems().stream(), control.ownProblems().stream())
         .map(Problem::name)
         .toList();
@@ -195,7 +197,7 @@ class BackupFaultsTest {
   }
 
   private static StorageTask verify(BackupCluster backups, String name) {
-    BackupParts parts = backups.cluster.node(first(backups)).parts().backup();
+    BackupParts parts = BackupFeature.of(backups.cluster.node(first(backups)).parts()).backup();
     return parts.control().verify(new Exports(parts.store(), ""), name);
   }
 

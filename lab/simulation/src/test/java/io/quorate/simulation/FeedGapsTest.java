@@ -14,6 +14,7 @@ import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.monitor.NodeParts;
 import io.quorate.node.restore.ImportTargets;
 import io.quorate.node.restore.LocalImports;
@@ -253,7 +254,7 @@ class FeedGapsTest {
     Map<LocalImports, SnapshotImport.Request> begun = new LinkedHashMap<>();
     for (SimulatedHost host : nodes.cluster.hosts()) {
       NodeParts parts = nodes.cluster.node(host).parts();
-      LocalImports imports = parts.restore().imports();
+      LocalImports imports = BackupFeature.of(parts).restore().imports();
       RestoreScope scope = new RestoreScope("ks", "t", null, null);
       RestoreSource source = RestoreSource.of(imports.folder(""), "full", null, scope);
       ImportTargets targets = imports.targets(source, true, Set.of());

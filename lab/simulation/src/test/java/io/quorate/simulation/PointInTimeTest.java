@@ -25,6 +25,7 @@ import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.Transition;
 import io.quorate.node.RunningNode;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.backup.LogArchiver;
 import io.quorate.node.config.BackupConfig;
@@ -194,7 +195,7 @@ class PointInTimeTest {
     });
     leave(leaving);
 
-    LogArchiver archiver = node.parts().backup().archiver();
+    LogArchiver archiver = BackupFeature.of(node.parts()).backup().archiver();
     assertThat(archiver.problems()).singleElement().asString().contains("the store is slow");
     runFor(30);
     assertThat(archiver.problems()).isEmpty();
@@ -206,7 +207,7 @@ class PointInTimeTest {
     SimulatedHost leaving = cluster.hosts().getLast();
     runFor(2);
     bucket.lose(1);
-    LogArchiver archiver = cluster.node(leaving).parts().backup().archiver();
+    LogArchiver archiver = BackupFeature.of(cluster.node(leaving).parts()).backup().archiver();
     runFor(3);
     long failures = archiver.failures();
     List<Double> lagsAtStop = new ArrayList<>();
@@ -281,8 +282,8 @@ class PointInTimeTest {
         .filteredOn(key -> key.endsWith(".nothing"))
         .as("an idle node leaves few objects")
         .hasSizeLessThan(20);
-    this.<Done, String>run(
-        answer -> node().parts().backup().control().delete("first", false, answer));
+    this.<Done, String>run(answer ->
+        BackupFeature.of(node().parts()).backup().control().delete("first", false, answer));
     await(() -> Collections.disjoint(bucket.keys(), old));
     runFor(3);
     assertThat(
@@ -668,7 +669,8 @@ class PointInTimeTest {
   }
 
   private void backUp(BackupRequest request) {
-    this.<Done, String>run(answer -> node().parts().backup().control().begin(request, answer));
+    this.<Done, String>run(
+        answer -> BackupFeature.of(node().parts()).backup().control().begin(request, answer));
     await(() -> node().core().metadata().backups().named(request.name()) != null);
   }
 
@@ -773,7 +775,7 @@ class PointInTimeTest {
   // ---- restores ----
 
   private Exports folder() {
-    return new BackupFolder(node().parts().backup().store(), "").exports();
+    return new BackupFolder(BackupFeature.of(node().parts()).backup().store(), "").exports();
   }
 
   private RestoreSource source(long micros, String keyspace) throws IOException {

@@ -9,6 +9,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.RestoreScope;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.restore.RestoreSource;
 import io.quorate.protocol.Response;
@@ -108,9 +109,7 @@ class SlowClusterTest {
     cluster
         .shard(first, 0)
         .execute(() ->
-            cluster
-                .node(first)
-                .parts()
+            BackupFeature.of(cluster.node(first).parts())
                 .backup()
                 .control()
                 .begin(request, Callback.ended(() -> {})));
@@ -155,15 +154,15 @@ class SlowClusterTest {
     cluster
         .shard(first, 0)
         .execute(() ->
-            cluster
-                .node(first)
-                .parts()
+            BackupFeature.of(cluster.node(first).parts())
                 .backup()
                 .control()
                 .begin(request, Callback.ended(() -> {})));
     await(regions, "backup", () -> !cluster.metadata().backups().kept().isEmpty());
 
-    Exports folder = new BackupFolder(cluster.node(first).parts().backup().store(), "").exports();
+    Exports folder =
+        new BackupFolder(BackupFeature.of(cluster.node(first).parts()).backup().store(), "")
+            .exports();
     RestoreScope copy = new RestoreScope("ks", null, "copy", null);
     SimulatedRestore.run(cluster, RestoreSource.of(folder, "first", null, copy), false);
     Response restored = regions.execute(first, "SELECT k FROM copy.t", QUORUM).response();

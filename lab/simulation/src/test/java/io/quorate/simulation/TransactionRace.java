@@ -21,6 +21,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.RunningNode;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.restore.RestoreSource;
 import io.quorate.protocol.Response;
@@ -432,12 +433,16 @@ enum TransactionRace {
         BackupRequest request = new BackupRequest("first", "", "", false, false);
         race.cluster
             .shard(race.coordinator, 0)
-            .execute(
-                () -> node.parts().backup().control().begin(request, Callback.ended(() -> {})));
+            .execute(() ->
+                BackupFeature.of(node.parts())
+                    .backup()
+                    .control()
+                    .begin(request, Callback.ended(() -> {})));
         race.run(2_000);
         resolutions.open();
         race.await(() -> !node.coordinator().metadata().backups().kept().isEmpty());
-        Exports folder = new BackupFolder(node.parts().backup().store(), "").exports();
+        Exports folder =
+            new BackupFolder(BackupFeature.of(node.parts()).backup().store(), "").exports();
         RestoreScope copy = new RestoreScope("ks", null, "copy", null);
         SimulatedRestore.run(race.cluster, RestoreSource.of(folder, "first", null, copy), false);
         assertThat(race.execute(race.coordinator, readBoth(race).replace("ks.", "copy.")))

@@ -9,6 +9,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Restore;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.data.HintedHandoff;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -150,7 +151,10 @@ class UndoTest {
     SimulatedRestore.begin(
         story.cluster, story.first, SimulatedRestore.ofUndo(snapshots().getFirst(), false));
     story.await(() -> SimulatedRestore.last(story.cluster).step() == Restore.Step.REPAIRING);
-    story.cluster.node(story.first).parts().restore().control().cancel(Callback.ended(() -> {}));
+    BackupFeature.of(story.cluster.node(story.first).parts())
+        .restore()
+        .control()
+        .cancel(Callback.ended(() -> {}));
     story.runFor(1);
     clearSnapshots();
     compactAll();

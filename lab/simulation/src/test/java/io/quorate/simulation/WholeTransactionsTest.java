@@ -9,6 +9,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.TransactionPause;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.restore.RestoreSource;
 import io.quorate.protocol.ConsistencyLevel;
@@ -131,7 +132,8 @@ class WholeTransactionsTest {
   }
 
   private Exports folder() {
-    return new BackupFolder(cluster.node(first).parts().backup().store(), "").exports();
+    return new BackupFolder(BackupFeature.of(cluster.node(first).parts()).backup().store(), "")
+        .exports();
   }
 
   private void assertWhole(@Nullable String backup, @Nullable Instant time) throws IOException {

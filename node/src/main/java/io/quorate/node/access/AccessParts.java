@@ -4,8 +4,8 @@ import io.quorate.cql.roles.Passwords;
 import io.quorate.environment.Environment;
 import io.quorate.node.config.AccessConfig;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
+import io.quorate.node.state.ServiceGroup;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ public record AccessParts(
     AuditLog audit,
     @Nullable Authenticator authenticator,
     @Nullable LoginStart logins)
-    implements NodeFeature {
+    implements ServiceGroup {
 
   /**
    * @param superuserPassword the configured password for the first superuser; null for none

@@ -4,7 +4,6 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Network;
 import io.quorate.environment.TlsMode;
-import io.quorate.node.backup.BackupParts;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.config.MachineCheck.Inspection;
 import io.quorate.node.core.NodeCore;
@@ -42,7 +41,6 @@ public final class AdminPort {
     NodeCore node = parts.core();
     Clients clients = parts.clients().server();
     OwnershipParts ownership = parts.ownership();
-    BackupParts backup = parts.backup();
     this.environment = node.environment();
     AdminAccess access = new AdminAccess(parts.access().authenticator(), parts.access().audit());
     this.server =
@@ -79,11 +77,7 @@ public final class AdminPort {
     new OwnershipApi(node, ownership.rebuild(), ownership.transitions(), new FeedStatus(parts))
         .addTo(server);
     new MetadataRingApi(node, parts.metadataRing().recovery()).addTo(server);
-    SnapshotApi snapshots = new SnapshotApi(node, parts.restore().imports());
-    snapshots.addTo(server);
-    new BackupControlApi(node, backup.control(), parts.clients().backdatedWrites(), snapshots)
-        .addTo(server);
-    new RestoreApi(node, parts.restore(), backup.archiver(), snapshots).addTo(server);
+    parts.features(AdminFeature.class).forEach(feature -> feature.addRoutes(server));
   }
 
   public void listen(Endpoint endpoint, TlsMode tls) throws IOException {

@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * connections use the network of the environment, which may be simulated. Each connection is owned
  * by its shard.
  */
-final class AdminServer {
+public final class AdminServer {
   private static final Logger log = LoggerFactory.getLogger(AdminServer.class);
 
   /** Only a statement is sent in the body. Other requests have their parameters in the URL. */
@@ -96,7 +96,7 @@ final class AdminServer {
   }
 
   /** Handles the requests to one path. Called on a shard; replies once, from any thread. */
-  interface Route {
+  public interface Route {
     void handle(Request request, Consumer<Reply> reply);
   }
 
@@ -120,15 +120,15 @@ final class AdminServer {
    *
    * @param role the role that has sent it; empty if the node needs no login
    */
-  record Request(Map<String, List<String>> parameters, String role) {
+  public record Request(Map<String, List<String>> parameters, String role) {
     /** Returns the first value of a parameter; null if it is missing. */
-    @Nullable String parameter(String name) {
+    public @Nullable String parameter(String name) {
       List<String> values = parameters.get(name);
       return values == null || values.isEmpty() ? null : values.getFirst();
     }
 
     /** Returns the first value of a parameter, or refuses the request. */
-    String required(String name) {
+    public String required(String name) {
       String value = parameter(name);
       if (value == null) {
         throw new IllegalArgumentException("parameter '" + name + "' is missing");
@@ -136,18 +136,18 @@ final class AdminServer {
       return value;
     }
 
-    String parameterOr(String name, String otherwise) {
+    public String parameterOr(String name, String otherwise) {
       return Objects.requireNonNullElse(parameter(name), otherwise);
     }
 
     /** Returns the items of a comma-separated parameter; none if it is missing. */
-    List<String> list(String name) {
+    public List<String> list(String name) {
       String value = parameter(name);
       return value == null ? List.of() : List.of(value.split(",", -1));
     }
 
     /** Returns a parameter that is a number from 0, or refuses the request. */
-    long number(String name, long otherwise) {
+    public long number(String name, long otherwise) {
       String text = parameter(name);
       if (text != null && !text.matches("[0-9]{1,18}")) {
         throw new IllegalArgumentException("'" + name + "' must be a number");
@@ -161,7 +161,7 @@ final class AdminServer {
     }
 
     /** As {@link #number}, but a number that is too large gives the greatest {@code int}. */
-    int count(String name, int otherwise) {
+    public int count(String name, int otherwise) {
       return Math.clamp(number(name, otherwise), 0, Integer.MAX_VALUE);
     }
 
@@ -175,18 +175,18 @@ final class AdminServer {
       return known == null ? Access.NONE : roles.access(known);
     }
 
-    boolean isTrue(String name) {
+    public boolean isTrue(String name) {
       return "true".equals(parameter(name));
     }
   }
 
   /** Computes the response to a request at once. */
-  interface Answer {
+  public interface Answer {
     Object to(Request request);
   }
 
   /** Returns a route that replies with a value as JSON. */
-  static Route json(Answer answer) {
+  public static Route json(Answer answer) {
     return (request, reply) -> reply.accept(Reply.json(answer.to(request)));
   }
 
@@ -195,24 +195,24 @@ final class AdminServer {
    *
    * @param headers further headers
    */
-  record Reply(int status, String contentType, String body, Map<String, String> headers) {
+  public record Reply(int status, String contentType, String body, Map<String, String> headers) {
     /** The reply to a command that has no result. */
-    static final Reply EMPTY = json(Map.of());
+    public static final Reply EMPTY = json(Map.of());
 
-    Reply(int status, String contentType, String body) {
+    public Reply(int status, String contentType, String body) {
       this(status, contentType, body, Map.of());
     }
 
-    static Reply text(int status, String body) {
+    public static Reply text(int status, String body) {
       return new Reply(status, "text/plain; charset=utf-8", body);
     }
 
     /** Returns a value as {@link Json}. */
-    static Reply json(Object value) {
+    public static Reply json(Object value) {
       return new Reply(200, "application/json", Json.write(value) + "\n");
     }
 
-    static Reply error(int status, String message) {
+    public static Reply error(int status, String message) {
       return text(status, message + "\n");
     }
   }
@@ -221,12 +221,12 @@ final class AdminServer {
    * Registers the handler of {@code GET path}. A path that ends in {@code *} matches any last
    * segment, which the handler gets as parameter {@code id}.
    */
-  void get(String path, Route route) {
+  public void get(String path, Route route) {
     routes.put("GET " + path, route);
   }
 
   /** Registers the handler of {@code POST path}. */
-  void post(String path, Route route) {
+  public void post(String path, Route route) {
     routes.put("POST " + path, route);
   }
 

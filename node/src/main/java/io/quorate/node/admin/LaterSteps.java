@@ -10,14 +10,14 @@ import java.util.function.Consumer;
  * The steps of a request that run after its route has returned. Like a route, a step may refuse the
  * request by an {@link IllegalArgumentException}.
  */
-final class LaterSteps {
+public final class LaterSteps {
   private LaterSteps() {}
 
   /**
    * Runs a step on this shard when the node has applied all metadata changes that were committed
    * before the call.
    */
-  static void caughtUp(NodeCore node, Consumer<Reply> reply, Runnable step) {
+  public static void caughtUp(NodeCore node, Consumer<Reply> reply, Runnable step) {
     node.catchUp()
         .run(() -> attempt(reply, step))
         .ifFailed(
@@ -26,7 +26,7 @@ final class LaterSteps {
   }
 
   /** Runs a step on this shard when the node's present metadata are on its disk. */
-  static void durable(NodeCore node, Consumer<Reply> reply, Runnable step) {
+  public static void durable(NodeCore node, Consumer<Reply> reply, Runnable step) {
     AtomicBoolean isOpen = new AtomicBoolean(true);
     Runnable giveUp =
         () -> {
@@ -45,7 +45,7 @@ final class LaterSteps {
         });
   }
 
-  static void attempt(Consumer<Reply> reply, Runnable step) {
+  public static void attempt(Consumer<Reply> reply, Runnable step) {
     try {
       step.run();
     } catch (IllegalArgumentException e) {

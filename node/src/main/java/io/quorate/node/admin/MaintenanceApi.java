@@ -227,7 +227,7 @@ final class MaintenanceApi {
         progress,
         (node.clock().wallMicros() - task.startedMicros()) / 1_000_000,
         failure == null ? work.outcome() : FileFailure.describe(failure),
-        result == null ? null : SnapshotApi.describeResult(result));
+        result == null ? null : SnapshotResults.describe(result));
   }
 
   private Tasks.Task task(Request request) {

@@ -7,12 +7,8 @@ import io.quorate.node.admin.AdminServer.Reply;
 import io.quorate.node.admin.AdminServer.Request;
 import io.quorate.node.api.SnapshotAnswers.AutoSnapshot;
 import io.quorate.node.api.SnapshotAnswers.Cleared;
-import io.quorate.node.api.SnapshotAnswers.Contents;
-import io.quorate.node.api.SnapshotAnswers.Created;
-import io.quorate.node.api.SnapshotAnswers.Exported;
 import io.quorate.node.api.SnapshotAnswers.Intact;
 import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
-import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.node.api.TaskAnswers.StartedTasks;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
@@ -181,17 +177,6 @@ final class SnapshotApi {
     this.<SnapshotManifest>begin(request, reply, answer -> snapshots().create(wanted, answer));
   }
 
-  private static Contents contents(SnapshotManifest manifest) {
-    return new Contents(
-        manifest.series(),
-        manifest.createdMillis(),
-        manifest.expiresMillis(),
-        manifest.origin().epoch(),
-        manifest.tableNames(),
-        manifest.fileCount(),
-        manifest.bytes());
-  }
-
   private void list(Request request, Consumer<Reply> reply) {
     node.engine()
         .autoSnapshots()
@@ -204,7 +189,7 @@ final class SnapshotApi {
     List<ListedSnapshot> listed = new ArrayList<>();
     all.forEach(one -> listed.add(describe(one)));
     for (SnapshotManifest one : automatic) {
-      Intact intact = new Intact(contents(one), one.bytes(), one.bytes());
+      Intact intact = new Intact(SnapshotResults.contents(one), one.bytes(), one.bytes());
       listed.add(new ListedSnapshot(one.name(), "AUTO", intact));
     }
     return listed;
@@ -232,7 +217,9 @@ final class SnapshotApi {
     return manifest == null
         ? new ListedSnapshot(one.name(), "DAMAGED", null)
         : new ListedSnapshot(
-            one.name(), "COMPLETE", new Intact(contents(manifest), one.ownBytes(), one.newBytes()));
+            one.name(),
+            "COMPLETE",
+            new Intact(SnapshotResults.contents(manifest), one.ownBytes(), one.newBytes()));
   }
 
   private interface LongWork<T> {
@@ -242,7 +229,7 @@ final class SnapshotApi {
   /** Starts a task. Replies when it is over, or at once with its ID. */
   private <T> void begin(Request request, Consumer<Reply> reply, LongWork<T> work) {
     if (!"false".equals(request.parameter("wait"))) {
-      work.begin(answering(reply, SnapshotApi::describeResult));
+      work.begin(answering(reply, SnapshotResults::describe));
       return;
     }
     // The result is available from the task.
@@ -307,17 +294,5 @@ final class SnapshotApi {
     return ImportAdmission.admit(node, wanted)
         .run(() -> LaterSteps.attempt(reply, () -> begin(request, reply, work)))
         .ifFailed(why -> reply.accept(Reply.error(500, why)));
-  }
-
-  /** Describes the result of a task on snapshots. */
-  static Record describeResult(Object result) {
-    return switch (result) {
-      case SnapshotManifest made -> new Created(made.name(), contents(made));
-      case Snapshots.Verified verified -> new Verified(verified.name(), verified.problems());
-      case SnapshotExport.Exported it ->
-          new Exported(it.name(), it.files(), it.bytes(), it.copiedFiles(), it.copiedBytes());
-      case SnapshotImport.Imported imported -> imported;
-      default -> throw new IllegalArgumentException("not a result of work on snapshots: " + result);
-    };
   }
 }

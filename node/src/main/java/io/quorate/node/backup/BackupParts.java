@@ -8,8 +8,8 @@ import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.metadata.PauseMember;
-import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
+import io.quorate.node.state.ServiceGroup;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public record BackupParts(
     BackupControl control,
     LogArchiver archiver,
     List<NodeService> metadataServices)
-    implements NodeFeature {
+    implements ServiceGroup {
 
   /**
    * @param encryption null if it is off

@@ -16,8 +16,8 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.node.canary.CanaryReport.Result;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
-import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
+import io.quorate.node.state.ServiceGroup;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import java.util.List;
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the first shard.
  */
-public final class Canaries implements NodeFeature {
+public final class Canaries implements ServiceGroup {
   private static final Logger log = LoggerFactory.getLogger(Canaries.class);
 
   /**

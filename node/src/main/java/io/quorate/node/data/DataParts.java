@@ -22,8 +22,8 @@ import io.quorate.environment.MemoryBudget;
 import io.quorate.gossip.Member;
 import io.quorate.hintedhandoff.HintConfig;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
+import io.quorate.node.state.ServiceGroup;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +51,7 @@ public record DataParts(
     RingCoordinator coordinator,
     List<NodeService> metadataServices,
     List<NodeService> dataServices)
-    implements NodeFeature {
+    implements ServiceGroup {
 
   /**
    * @param files encrypts the hints if the node encrypts its files

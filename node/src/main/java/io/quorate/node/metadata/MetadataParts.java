@@ -12,8 +12,8 @@ import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.core.RaftNames;
-import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
+import io.quorate.node.state.ServiceGroup;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.RaftNode;
@@ -30,7 +30,7 @@ public record MetadataParts(
     MetadataRecovery recovery,
     Downtime downtime,
     List<NodeService> metadataServices)
-    implements NodeFeature {
+    implements ServiceGroup {
   private static final Logger log = LoggerFactory.getLogger(MetadataParts.class);
 
   /**

@@ -11,7 +11,6 @@ import io.quorate.environment.FileSystem.Operation;
 import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintStats;
 import io.quorate.hintedhandoff.HintStats.Target;
-import io.quorate.metadata.KeptBackup;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.core.NodeCore;
 import io.quorate.raft.RaftStatus;
@@ -25,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
-import java.util.function.ToLongFunction;
 
 /** The metrics of this node for Prometheus. Values are computed when they are scraped. */
 public final class Metrics {
@@ -41,7 +39,7 @@ public final class Metrics {
     clusterMetrics();
     replicationMetrics();
     nodeMetrics();
-    backupMetrics();
+    parts.features(MonitoredFeature.class).forEach(feature -> feature.addMetrics(this));
     transactionMetrics(problems);
     diskMetrics();
     taskMetrics();
@@ -224,33 +222,6 @@ public final class Metrics {
     }
   }
 
-  private void backupMetrics() {
-    gauge(
-        "quorate.backup.timestamp.seconds",
-        "Time of the last complete backup since the Unix epoch; 0 if there was none",
-        n -> newestBackup(n, KeptBackup::createdMillis) / 1_000);
-    gauge(
-        "quorate.backup.size.bytes",
-        "Size of the last complete backup, with all replicas",
-        n -> newestBackup(n, KeptBackup::bytes));
-    gauge(
-        "quorate.backups.kept",
-        "Backups that the cluster keeps",
-        n -> n.metadata().backups().kept().size());
-    gauge(
-        "quorate.backup.running",
-        "1 if a backup is running, otherwise 0",
-        n -> n.metadata().backups().running() == null ? 0 : 1);
-    gauge(
-        "quorate.backup.interval.seconds",
-        "Time between two scheduled backups; 0 if there is no schedule",
-        n -> n.metadata().backups().schedule().everySeconds());
-    gauge(
-        "quorate.restore.drill.timestamp.seconds",
-        "Time of the last successful 'drill restore' since the Unix epoch; 0 if there was none",
-        n -> n.metadata().backups().drilledMillis() / 1_000.0);
-  }
-
   private void taskMetrics() {
     gauge(
         "quorate.tasks.running",
@@ -387,18 +358,6 @@ public final class Metrics {
         "quorate.storage.work.failed",
         "Flushes and other background tasks that failed",
         _ -> parts.watch().reports().failedWork());
-    counter(
-        "quorate.archive.failures",
-        "Failed attempts to archive the commit log",
-        _ -> parts.backup().archiver().failures());
-    counter(
-        "quorate.archive.gaps",
-        "Gaps in the archived commit log",
-        _ -> parts.backup().archiver().gaps());
-    gauge(
-        "quorate.archive.lag.seconds",
-        "Age of the newest archived part of the commit log; 0 without an archive",
-        _ -> parts.backup().archiver().lagSeconds());
     gauge(
         "quorate.snapshot.age.seconds",
         "Age of the newest snapshot; NaN if there is none",
@@ -441,11 +400,13 @@ public final class Metrics {
     return (node.clock().wallMillis() - createdMillis) / 1_000.0;
   }
 
-  private void gauge(String name, String description, ToDoubleFunction<NodeCore> value) {
+  /** Adds a value that may fall. The name has dots, which become underscores. */
+  public void gauge(String name, String description, ToDoubleFunction<NodeCore> value) {
     Gauge.builder(name, node, value).description(description).register(registry);
   }
 
-  private void counter(String name, String description, ToDoubleFunction<NodeCore> value) {
+  /** Adds a value that only rises. Its name gets the ending {@code _total}. */
+  public void counter(String name, String description, ToDoubleFunction<NodeCore> value) {
     FunctionCounter.builder(name, node, value).description(description).register(registry);
   }
 
@@ -480,10 +441,5 @@ public final class Metrics {
   public static long usedHeap() {
     Runtime runtime = Runtime.getRuntime();
     return runtime.totalMemory() - runtime.freeMemory();
-  }
-
-  private static double newestBackup(NodeCore node, ToLongFunction<KeptBackup> amount) {
-    KeptBackup newest = node.metadata().backups().newestWhole();
-    return newest == null ? 0 : (double) amount.applyAsLong(newest);
   }
 }

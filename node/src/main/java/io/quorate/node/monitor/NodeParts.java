@@ -1,7 +1,6 @@
 package io.quorate.node.monitor;
 
 import io.quorate.node.access.AccessParts;
-import io.quorate.node.backup.BackupParts;
 import io.quorate.node.canary.Canaries;
 import io.quorate.node.clients.ClientParts;
 import io.quorate.node.core.NodeCore;
@@ -11,14 +10,15 @@ import io.quorate.node.keys.KeyReloader;
 import io.quorate.node.metadata.MetadataParts;
 import io.quorate.node.ownership.OwnershipParts;
 import io.quorate.node.repair.RepairParts;
-import io.quorate.node.restore.RestoreParts;
-import io.quorate.node.state.NodeFeature;
+import io.quorate.node.state.ServiceGroup;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The features of a node. Only the classes that observe or run the whole node see all of them.
+ * The parts of a node. Only the classes that observe or run the whole node see all of them.
  *
+ * @param features those outside the core, each after those that it uses
  * @param encryption null if it is off
  */
 public record NodeParts(
@@ -30,15 +30,21 @@ public record NodeParts(
     OwnershipParts ownership,
     RepairParts repair,
     Canaries canaries,
-    BackupParts backup,
-    RestoreParts restore,
+    List<NodeFeature> features,
     KeyReloader tlsKeys,
     @Nullable Encryption encryption,
     StorageWatch watch) {
 
-  /** Returns the features with background services, in the order of their start. */
-  public List<NodeFeature> features() {
-    return List.of(metadataRing, data, access, ownership, repair, canaries, backup, restore);
+  /** Returns all that has background services, in the order of their start. */
+  public List<ServiceGroup> serviceGroups() {
+    return Stream.concat(
+            Stream.of(metadataRing, data, access, ownership, repair, canaries), features.stream())
+        .toList();
+  }
+
+  /** Returns the features that implement an interface, in their order. */
+  public <T> List<T> features(Class<T> kind) {
+    return features.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
   /** Returns whether the node has joined the cluster, and serves clients unless it is a witness. */

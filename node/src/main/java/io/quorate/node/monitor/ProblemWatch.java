@@ -322,8 +322,7 @@ public final class ProblemWatch {
       problems.add(Alert.CLOCK_WRONG.because(wrongClock));
     }
     problems.addAll(parts.tlsKeys().problems());
-    problems.addAll(parts.backup().control().ownProblems());
-    problems.addAll(parts.backup().archiver().problems());
+    parts.features(MonitoredFeature.class).forEach(each -> problems.addAll(each.ownProblems()));
     problems.addAll(transactions.problems());
     addSetAsideWork(problems);
     return problems;
@@ -357,7 +356,7 @@ public final class ProblemWatch {
       addGivenUpWrites(problems);
       addLateRepair(problems);
       addCanaries(problems);
-      problems.addAll(parts.backup().control().clusterProblems());
+      parts.features(MonitoredFeature.class).forEach(it -> problems.addAll(it.clusterProblems()));
       if (wasLeaderless && isLeaderless()) {
         problems.add(
             Alert.NO_METADATA_LEADER.because(

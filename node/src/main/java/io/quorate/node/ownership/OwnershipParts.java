@@ -7,8 +7,8 @@ import io.quorate.environment.Throttle;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
-import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
+import io.quorate.node.state.ServiceGroup;
 import java.util.List;
 
 /**
@@ -22,7 +22,7 @@ public record OwnershipParts(
     Rebuild rebuild,
     List<NodeService> metadataServices,
     List<NodeService> dataServices)
-    implements NodeFeature {
+    implements ServiceGroup {
 
   public static OwnershipParts of(
       NodeCore node,

@@ -6,14 +6,14 @@ import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
-import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
+import io.quorate.node.state.ServiceGroup;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** The parts with which a node compares its rows with other replicas, and refills damaged ones. */
 public record RepairParts(TableRepairs tables, RoundMember rounds, List<NodeService> dataServices)
-    implements NodeFeature {
+    implements ServiceGroup {
 
   /**
    * @param lastRound the last round that this node closed before its start

@@ -6,8 +6,8 @@ import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
 import io.quorate.node.repair.TableRepairs;
-import io.quorate.node.state.NodeFeature;
 import io.quorate.node.state.NodeService;
+import io.quorate.node.state.ServiceGroup;
 import java.util.List;
 
 /** The parts with which a node takes part in restores. */
@@ -16,7 +16,7 @@ public record RestoreParts(
     RestoreControl control,
     List<NodeService> metadataServices,
     List<NodeService> dataServices)
-    implements NodeFeature {
+    implements ServiceGroup {
 
   public static RestoreParts of(
       NodeCore node,

@@ -11,6 +11,7 @@ import io.quorate.environment.NodeAddress;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedNetwork;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.node.AllFeatures;
 import io.quorate.node.Node;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
@@ -126,6 +127,7 @@ final class FuzzedNodes {
         new Node(
             environment.withMessaging(new Tapped(environment.messaging())),
             config(yaml(host.name())),
+            AllFeatures.create(),
             new Lifecycle.Listener() {
               @Override
               public void ready() {}

@@ -4,6 +4,7 @@ import io.quorate.environment.ObjectStore;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.metadata.BackupRequest;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
@@ -62,7 +63,7 @@ final class Specimens {
     nodes.start(1);
     PeerFuzzing.OPERATIONS.forEach(operation -> operation.accept(nodes)); // the replicas differ now
     nodes.world.runFor(TimeUnit.SECONDS.toNanos(15));
-    ObjectStore store = nodes.firstParts().backup().store();
+    ObjectStore store = BackupFeature.of(nodes.firstParts()).backup().store();
     for (ObjectStore.Entry object : store.list("")) {
       files.put(object.key(), store.get(object.key()));
     }
@@ -76,8 +77,11 @@ final class Specimens {
 
   private void backUp() {
     BackupRequest request = new BackupRequest(FileFuzzing.BACKUP, "", "", false, false);
-    nodes.onFirst(
-        () -> nodes.firstParts().backup().control().begin(request, new RecordingCallback<>()));
+    nodes.onFirst(() ->
+        BackupFeature.of(nodes.firstParts())
+            .backup()
+            .control()
+            .begin(request, new RecordingCallback<>()));
     nodes.await(() -> nodes.first().metadata().backups().newestWhole() != null);
   }
 

@@ -6,6 +6,7 @@ import io.quorate.coordinator.RingCoordinator;
 import io.quorate.environment.Environment;
 import io.quorate.environment.real.RealEnvironment;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.node.AllFeatures;
 import io.quorate.node.Node;
 import io.quorate.node.RunningNode;
 import io.quorate.node.TestTimeout;
@@ -51,6 +52,7 @@ public final class InProcessNode extends TestNode {
         new Node(
             change.apply(world.environment()),
             config,
+            AllFeatures.create(),
             new Lifecycle.Listener() {
               @Override
               public void ready() {

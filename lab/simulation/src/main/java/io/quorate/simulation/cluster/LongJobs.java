@@ -11,6 +11,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.backup.BackupControl;
 import io.quorate.node.data.HintedHandoff;
 import io.quorate.protocol.ConsistencyLevel;
@@ -150,7 +151,7 @@ public final class LongJobs {
   private boolean backUp(SimulatedHost via) {
     BackupState state = cluster.metadata().backups();
     if (state.kept().isEmpty() && state.running() == null) {
-      BackupControl control = cluster.node(via).parts().backup().control();
+      BackupControl control = BackupFeature.of(cluster.node(via).parts()).backup().control();
       BackupRequest request = new BackupRequest("loaded", "", "", false, false);
       cluster.shard(via, 0).execute(() -> control.begin(request, Callback.ended(() -> {})));
     }

@@ -12,6 +12,7 @@ import io.quorate.metadata.BackupState;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.node.RunningNode;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.api.SnapshotAnswers.BackupNode;
 import io.quorate.node.backup.BackupControl;
@@ -85,7 +86,7 @@ public class SimulatedBackups {
   public String command(
       SimulatedHost via, BiConsumer<BackupControl, Callback<Done, String>> command) {
     List<String> answers = new ArrayList<>();
-    BackupControl control = cluster.node(via).parts().backup().control();
+    BackupControl control = BackupFeature.of(cluster.node(via).parts()).backup().control();
     cluster
         .shard(via, 0)
         .execute(() -> command.accept(control, Callback.of(done -> answers.add(""), answers::add)));
@@ -170,7 +171,8 @@ public class SimulatedBackups {
               table.table().id(),
               node.coordinator().metadata().ownedTokens(node.core().hostId(), KEYSPACE),
               SnapshotImport.PurgedTombstones.IGNORED);
-      Exports exports = new BackupFolder(node.parts().backup().store(), "").exports();
+      Exports exports =
+          new BackupFolder(BackupFeature.of(node.parts()).backup().store(), "").exports();
       List<Object> results = new ArrayList<>();
       node.engine()
           .snapshots()

@@ -19,6 +19,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.node.AllFeatures;
 import io.quorate.node.Node;
 import io.quorate.node.RunningNode;
 import io.quorate.node.config.BackupConfig;
@@ -490,6 +491,7 @@ public final class SimulatedCluster {
         new Node(
             environment,
             config(host.name(), host.shardCount()),
+            AllFeatures.create(),
             versions.getOrDefault(host.name(), ClusterVersion.LATEST),
             new Lifecycle.Listener() {
               @Override

@@ -5,6 +5,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.restore.RestoreControl;
 import io.quorate.node.restore.RestoreSource;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ public final class SimulatedRestore {
    */
   public static void begin(SimulatedCluster cluster, SimulatedHost via, RestoreRequest request) {
     List<String> answers = new ArrayList<>();
-    RestoreControl control = cluster.node(via).parts().restore().control();
+    RestoreControl control = BackupFeature.of(cluster.node(via).parts()).restore().control();
     cluster
         .shard(via, 0)
         .execute(() -> control.begin(request, Callback.of(begun -> answers.add(""), answers::add)));

@@ -11,6 +11,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.node.RunningNode;
+import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.protocol.ConsistencyLevel;
@@ -155,7 +156,7 @@ public final class SnapshotImports {
                         cluster.wallSeconds(host)));
     Runnable imported =
         () -> {
-          node.parts().restore().imports().rowsImported();
+          BackupFeature.of(node.parts()).restore().imports().rowsImported();
           story.count("imports");
           story.tell(host.name() + " has imported " + name + (merges ? " of another table" : ""));
         };

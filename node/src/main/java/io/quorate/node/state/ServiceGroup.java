@@ -3,10 +3,10 @@ package io.quorate.node.state;
 import java.util.List;
 
 /**
- * The parts of one feature of a node, such as repair or backups. Each feature is a record in its
- * own package, whose method {@code of} builds these parts. It starts nothing.
+ * Parts of a node that have background services, such as those for repair. In the core, each group
+ * is a record in its own package, whose method {@code of} builds these parts. It starts nothing.
  */
-public interface NodeFeature {
+public interface ServiceGroup {
   /** Returns the services that start, in this order, when the node has read its metadata log. */
   default List<NodeService> metadataServices() {
     return List.of();
