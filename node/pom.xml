@@ -10,7 +10,7 @@
   </parent>
   <artifactId>quorate-node</artifactId>
   <name>Quorate :: node</name>
-  <description>The server</description>
+  <description>The core of the server</description>
 
   <properties>
     <!-- Vector searches run long enough to gain from C2, if it inlines little. -->
@@ -57,36 +57,6 @@
                 <include>**/RawClient*.class</include>
                 <include>**/Transcript*.class</include>
               </includes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- The server with its libraries in one file, which quorate-testing contains. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <phase>package</phase>
-            <goals><goal>single</goal></goals>
-            <configuration>
-              <recompressZippedFiles>false</recompressZippedFiles>
-              <inlineDescriptors>
-                <assembly>
-                  <id>server</id>
-                  <formats><format>zip</format></formats>
-                  <includeBaseDirectory>false</includeBaseDirectory>
-                  <dependencySets>
-                    <dependencySet>
-                      <scope>runtime</scope>
-                      <fileMode>0644</fileMode>
-                      <!-- An embedded node has no settings, so it never makes a backup to S3. -->
-                      <excludes><exclude>software.amazon.awssdk:*</exclude></excludes>
-                      <useTransitiveFiltering>true</useTransitiveFiltering>
-                    </dependencySet>
-                  </dependencySets>
-                </assembly>
-              </inlineDescriptors>
             </configuration>
           </execution>
         </executions>

@@ -15,7 +15,7 @@
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-migrate</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-all</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.jr</groupId><artifactId>jackson-jr-objects</artifactId></dependency>

@@ -23,7 +23,7 @@
   <dependencies>
     <!-- Only orders the build: the jar contains the server as a resource. -->
     <dependency>
-      <groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><scope>test</scope>
+      <groupId>io.quorate</groupId><artifactId>quorate-all</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId></dependency>
@@ -59,7 +59,7 @@
               <outputDirectory>${project.build.outputDirectory}/io/quorate/testing</outputDirectory>
               <artifactItems>
                 <artifactItem>
-                  <groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version>
+                  <groupId>io.quorate</groupId><artifactId>quorate-all</artifactId><version>${project.version}</version>
                   <type>zip</type><classifier>server</classifier>
                   <destFileName>server.zip</destFileName><overWrite>true</overWrite>
                 </artifactItem>

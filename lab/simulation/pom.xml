@@ -24,7 +24,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-all</artifactId></dependency>
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The backups of the cluster: their schedule, the one in progress, and those that are kept. The
- * package {@code io.quorate.node.backup} does the work that this value asks for. Immutable. {@code
+ * package {@code io.quorate.backup} does the work that this value asks for. Immutable. {@code
  * BackupRules} computes the next value.
  *
  * <p>A backup is deleted by removing it from {@code kept}. A <em>sweep</em> later deletes the

@@ -1,5 +1,5 @@
 /**
- * The server. This package connects all other modules to one node.
+ * The core of the server. This package connects the modules below it to one node.
  *
  * <p>Each package may use only those below it:
  *
@@ -8,7 +8,6 @@
  * node.admin       the admin port: HTTP, and the commands of administrators
  * node.monitor     metrics, problems, long-running tasks, the state of the disk
  * node.history     the metrics and the events of the past
- * node.backup      backups of the whole cluster
  * node.api         the JSON of the admin port, as records
  * node.clients     the server for CQL clients
  * node.access      logins, and the audit log
@@ -26,11 +25,10 @@
  * <p>A node, from start to stop:
  *
  * <ul>
- *   <li>{@link io.quorate.node.NodeProcess}: the process.
  *   <li>{@link io.quorate.node.Node}: reads the disk, and then becomes a {@link
  *       io.quorate.node.RunningNode}, which joins the cluster, serves clients, and leaves or stops.
- *   <li>{@code Assembly}: lists the features of a node, each after those that it uses. Each feature
- *       builds its own parts.
+ *   <li>{@code Assembly}: builds the parts of a node, and then its {@link
+ *       io.quorate.node.monitor.NodeFeature features}.
  *   <li>{@code NodeIdentity}: the host ID and the cluster, as stored on disk. {@code IdentityFile}
  *       records that the node has become a member or has left.
  *   <li>{@code StartReserve}: keeps disk space for the next start.

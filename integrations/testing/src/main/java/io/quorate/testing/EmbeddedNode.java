@@ -178,7 +178,7 @@ public final class EmbeddedNode implements AutoCloseable {
                   "-Dquorate.ends.with.parent=true",
                   "-cp",
                   directory.resolve("lib") + File.separator + "*",
-                  "io.quorate.node.NodeProcess",
+                  "io.quorate.all.NodeProcess",
                   directory.resolve("quorate.yaml").toString())
               .redirectErrorStream(true)
               .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()))

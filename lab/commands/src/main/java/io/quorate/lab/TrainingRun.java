@@ -1,7 +1,7 @@
 package io.quorate.lab;
 
+import io.quorate.all.AllFeatures;
 import io.quorate.environment.real.RealEnvironment;
-import io.quorate.node.AllFeatures;
 import io.quorate.node.Node;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;

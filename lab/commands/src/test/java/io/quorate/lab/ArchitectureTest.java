@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,31 +52,10 @@ class ArchitectureTest {
               Map.entry("client", Set.of("protocol")),
               Map.entry("kafka", Set.of("protocol", "client")),
               Map.entry("migrate", Set.of("protocol", "client")),
-              Map.entry(
-                  "node",
-                  Set.of(
-                      "environment",
-                      "protocol",
-                      "sstable",
-                      "gossip",
-                      "raft",
-                      "hintedhandoff",
-                      "metadata",
-                      "coordinator",
-                      "cql")),
-              Map.entry(
-                  "simulation",
-                  Set.of(
-                      "environment",
-                      "protocol",
-                      "sstable",
-                      "gossip",
-                      "raft",
-                      "hintedhandoff",
-                      "metadata",
-                      "coordinator",
-                      "cql",
-                      "node"))));
+              Map.entry("node", belowNodeAnd()),
+              Map.entry("backup", belowNodeAnd("node")),
+              Map.entry("all", belowNodeAnd("node", "backup")),
+              Map.entry("simulation", belowNodeAnd("node", "backup", "all"))));
 
   /**
    * The packages of the storage engine, from the lowest to the highest. Each may use only the ones
@@ -165,12 +145,14 @@ class ArchitectureTest {
           "io.quorate.node.access",
           "io.quorate.node.clients",
           "io.quorate.node.api",
-          "io.quorate.node.backup",
-          "io.quorate.node.restore",
           "io.quorate.node.history",
           "io.quorate.node.monitor",
           "io.quorate.node.admin",
           "io.quorate.node");
+
+  /** The packages of the backups, in the same order. */
+  private static final List<String> BACKUP_PACKAGES =
+      List.of("io.quorate.backup", "io.quorate.backup.restore", "io.quorate.backup.feature");
 
   /** The packages of the command line, in the same order. */
   private static final List<String> TOOLS_PACKAGES =
@@ -282,6 +264,13 @@ class ArchitectureTest {
             .importPackages("io.quorate");
   }
 
+  private static Set<String> belowNodeAnd(String... more) {
+    Set<String> modules = new TreeSet<>(List.of(more));
+    modules.addAll(List.of("environment", "protocol", "sstable", "gossip", "raft"));
+    modules.addAll(List.of("hintedhandoff", "metadata", "coordinator", "cql"));
+    return modules;
+  }
+
   @Test
   void modulesUseOnlyAllowedModules() {
     List<String> all = new ArrayList<>(MAY_KNOW.keySet());
@@ -344,6 +333,7 @@ class ArchitectureTest {
   @Test
   void packagesOfTheNodeUseOnlyLowerPackages() {
     useOnlyLowerPackages(NODE_PACKAGES);
+    useOnlyLowerPackages(BACKUP_PACKAGES);
   }
 
   @Test
@@ -519,6 +509,6 @@ class ArchitectureTest {
         && !name.startsWith("io.quorate.migrate.")
         && !name.startsWith("io.quorate.testing.")
         && !name.startsWith("io.quorate.tools.")
-        && !name.startsWith("io.quorate.node.NodeProcess");
+        && !name.startsWith("io.quorate.all.NodeProcess");
   }
 }

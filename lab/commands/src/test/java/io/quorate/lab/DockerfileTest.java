@@ -2,8 +2,8 @@ package io.quorate.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.all.NodeProcess;
 import io.quorate.environment.Environment;
-import io.quorate.node.NodeProcess;
 import io.quorate.tools.Quorate;
 import java.io.IOException;
 import java.io.PrintWriter;

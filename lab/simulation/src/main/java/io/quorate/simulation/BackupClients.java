@@ -1,5 +1,9 @@
 package io.quorate.simulation;
 
+import io.quorate.backup.BackupControl;
+import io.quorate.backup.BackupFolder;
+import io.quorate.backup.BackupSweep;
+import io.quorate.backup.feature.BackupFeature;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.ObjectStore;
@@ -11,10 +15,6 @@ import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.RunningNode;
-import io.quorate.node.admin.BackupFeature;
-import io.quorate.node.backup.BackupControl;
-import io.quorate.node.backup.BackupFolder;
-import io.quorate.node.backup.BackupSweep;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.cluster.CqlClient;

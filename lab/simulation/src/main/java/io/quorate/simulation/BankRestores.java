@@ -1,5 +1,9 @@
 package io.quorate.simulation;
 
+import io.quorate.backup.BackupControl;
+import io.quorate.backup.BackupFolder;
+import io.quorate.backup.feature.BackupFeature;
+import io.quorate.backup.restore.RestoreSource;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -7,10 +11,6 @@ import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.RunningNode;
-import io.quorate.node.admin.BackupFeature;
-import io.quorate.node.backup.BackupControl;
-import io.quorate.node.backup.BackupFolder;
-import io.quorate.node.restore.RestoreSource;
 import io.quorate.simulation.cluster.LoggedBatches;
 import io.quorate.simulation.cluster.LoggedBatches.Cut;
 import io.quorate.simulation.cluster.SimulatedRestore;

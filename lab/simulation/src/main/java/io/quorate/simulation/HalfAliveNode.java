@@ -1,5 +1,7 @@
 package io.quorate.simulation;
 
+import io.quorate.backup.BackupControl;
+import io.quorate.backup.feature.BackupFeature;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Randomness;
@@ -7,8 +9,6 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.Transition;
-import io.quorate.node.admin.BackupFeature;
-import io.quorate.node.backup.BackupControl;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.RandomQuery;
 import java.util.List;

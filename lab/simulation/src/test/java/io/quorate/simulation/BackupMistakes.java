@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /** Planted mistakes of backups, at least one for each check of {@link BackupClients}. */
 final class BackupMistakes {
-  private static final String CUT = "node.backup.BackupCut";
+  private static final String CUT = "backup.BackupCut";
   private static final String FLUSH = "sstable.MemtableFlush";
 
   static final List<PlantedMistake> ALL =
@@ -16,17 +16,17 @@ final class BackupMistakes {
               "DELETES_FILES_THAT_LATER_BACKUPS_USE",
               1,
               "is not complete",
-              new Edit("node.backup.BackupSweep", "!used.contains(file.key())", "true")),
+              new Edit("backup.BackupSweep", "!used.contains(file.key())", "true")),
           mistake(
               "SWEEPS_THE_FILES_OF_LATER_BACKUPS",
               1,
               "is not complete",
-              new Edit("node.backup.BackupSweep", "number <= state.settledNumber()", "true")),
+              new Edit("backup.BackupSweep", "number <= state.settledNumber()", "true")),
           mistake(
               "KEEPS_THE_EXPORTS_OF_DELETED_BACKUPS",
               1,
               "left over",
-              new Edit("node.backup.BackupSweep", "store.delete(entry.key());", "")),
+              new Edit("backup.BackupSweep", "store.delete(entry.key());", "")),
           mistake(
               "DOES_NOT_FLUSH",
               2,
@@ -83,7 +83,7 @@ final class BackupMistakes {
               "backups.TRUSTS_A_WRONG_CLOCK",
               Trial.ofTest(
                   () -> new PointInTimeTest().aWrongClockGivesTheRightRowsOrAnError(3, 55, 4)),
-              new Edit("node.backup.LogArchiver", "logs.store(node.hostId(), doubt);", "")));
+              new Edit("backup.LogArchiver", "logs.store(node.hostId(), doubt);", "")));
 
   private BackupMistakes() {}
 

@@ -302,7 +302,7 @@ final class FeedMistakes {
               GAPS::aRestoreEndsTheCursor,
               new Edit(FEEDS, "restore.changesRowsOf(table)", "false"),
               new Edit(
-                  "node.restore.ImportTargets",
+                  "backup.restore.ImportTargets",
                   "node.metadata().feeds().has(table.id())",
                   "false")),
           byStory(

@@ -36,7 +36,8 @@ final class Mutant implements AutoCloseable {
   record Edit(String type, String right, String wrong) {
     /** Returns the changed source. Fails if the edit does not fit the source any more. */
     String apply() throws IOException {
-      String module = type.substring(0, type.indexOf('.'));
+      String name = type.substring(0, type.indexOf('.'));
+      String module = Files.exists(Path.of("../../features", name)) ? "features/" + name : name;
       return applyTo(
           Files.readString(
               Path.of(

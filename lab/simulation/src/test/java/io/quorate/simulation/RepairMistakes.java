@@ -86,7 +86,7 @@ final class RepairMistakes {
               3,
               List.of(Fault.IMPORTS),
               new Edit(
-                  "node.restore.RestoreParts",
+                  "backup.restore.RestoreParts",
                   "data.lacking().add(node.hostId(), node.metadata().epoch());",
                   "")),
           mistake(

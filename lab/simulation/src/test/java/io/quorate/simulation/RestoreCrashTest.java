@@ -87,13 +87,13 @@ class RestoreCrashTest {
             "WAITS_FOR_A_DEAD_DRIVER",
             "no successor",
             test -> test.crash(test.asked, Step.ALTERING),
-            new Edit("node.restore.RestoreLeader", "millis >= DRIVER_MILLIS", "false")),
+            new Edit("backup.restore.RestoreLeader", "millis >= DRIVER_MILLIS", "false")),
         mistake(
             "REFUSES_TO_REPEAT_AN_IMPORT",
             "could come back",
             RestoreCrashTest::crashBeforeTheReportOfAnImport,
             new Edit(
-                "node.restore.ImportTargets",
+                "backup.restore.ImportTargets",
                 "isEmpty || emptied.contains(table.id())",
                 "isEmpty")));
   }

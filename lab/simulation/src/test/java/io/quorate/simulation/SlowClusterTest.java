@@ -4,14 +4,14 @@ import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static io.quorate.protocol.ConsistencyLevel.SERIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.backup.BackupFolder;
+import io.quorate.backup.feature.BackupFeature;
+import io.quorate.backup.restore.RestoreSource;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.RestoreScope;
-import io.quorate.node.admin.BackupFeature;
-import io.quorate.node.backup.BackupFolder;
-import io.quorate.node.restore.RestoreSource;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;

@@ -246,7 +246,7 @@ final class TransactionMistakes {
                 }
               }),
               new Edit(
-                  "node.restore.ArchivedWrites",
+                  "backup.restore.ArchivedWrites",
                   "transactions.committed()",
                   "ON ? List.<Intent>of() : $")),
           mistake(

@@ -10,12 +10,14 @@ import java.util.function.Consumer;
 final class UndoMistakes {
   private static final Edit NO_REPAIR =
       new Edit(
-          "node.restore.RestoreTurn", "steps().forEach(restoredTables(), this::repair)", "NOTHING");
+          "backup.restore.RestoreTurn",
+          "steps().forEach(restoredTables(), this::repair)",
+          "NOTHING");
   private static final Edit NO_HOLD =
       new Edit("metadata.RepairRounds", "ownHorizonSeconds <= seconds", "!ON && $");
 
   /** A node restores only the rows that it still owns. */
-  static final Edit NO_MOVED_ROWS = new Edit("node.restore.MovedRows", "files.isEmpty()", "true");
+  static final Edit NO_MOVED_ROWS = new Edit("backup.restore.MovedRows", "files.isEmpty()", "true");
 
   static final List<PlantedMistake> ALL =
       List.of(
@@ -78,7 +80,7 @@ final class UndoMistakes {
               "undo.THE_OWN_EXPORT_IS_ENOUGH",
               Trial.ofTest(() -> new UndoOwnersTest().fewerReplicasNeedTheExportsOfTheOtherNodes()),
               new Edit(
-                  "node.restore.LocalImports",
+                  "backup.restore.LocalImports",
                   "now.replication().equals(before.replication())",
                   "true")),
           erasure(
@@ -118,7 +120,7 @@ final class UndoMistakes {
           story(
               "REPLACED_PROPOSALS_ARE_COMPLETED",
               UndoTest::aReplacedProposalIsNotCompleted,
-              new Edit("node.restore.LateWrites", "replaced.contains(true)", "false")),
+              new Edit("backup.restore.LateWrites", "replaced.contains(true)", "false")),
           story(
               "HINTS_AT_ANY_ARE_TRUNCATED",
               test -> test.noWriteFailsOrIsLostBesideATruncation(ConsistencyLevel.ANY),

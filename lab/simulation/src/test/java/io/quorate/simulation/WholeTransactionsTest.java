@@ -2,6 +2,9 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.backup.BackupFolder;
+import io.quorate.backup.feature.BackupFeature;
+import io.quorate.backup.restore.RestoreSource;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -9,9 +12,6 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.TransactionPause;
-import io.quorate.node.admin.BackupFeature;
-import io.quorate.node.backup.BackupFolder;
-import io.quorate.node.restore.RestoreSource;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.cluster.Accounts;

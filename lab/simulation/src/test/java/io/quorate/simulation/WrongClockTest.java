@@ -3,9 +3,9 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.quorate.backup.BackupFolder;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.node.backup.BackupFolder;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
@@ -64,7 +64,7 @@ class WrongClockTest {
             "DELETES_ARCHIVED_LOGS",
             () -> new PointInTimeTest().clocksThatGoBackDestroyNoArchivedWrite(),
             new Edit(
-                "node.backup.ArchivedLogs",
+                "backup.ArchivedLogs",
                 "folder.store().unencrypted().put(key(part) + SUPERSEDED + epoch, new byte[0]);",
                 "folder.store().delete(key(part));")),
         mistake(
@@ -104,7 +104,7 @@ class WrongClockTest {
             "ENDS_LEASES_BY_ITS_OWN_CLOCK",
             test::aWrongClockNeitherDatesABackupNorEndsItsLease,
             new Edit(
-                "node.backup.BackupControl",
+                "backup.BackupControl",
                 "isForced, node.checkedClock()",
                 "isForced, (ON ? node.clock() : node.checkedClock())")),
         mistake(

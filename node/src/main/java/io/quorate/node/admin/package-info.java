@@ -38,8 +38,8 @@
  *   <li>{@code OwnershipApi}: nodes that join, leave or move.
  *   <li>{@code MetadataRingApi}: the metadata ring and its recovery. {@code EntryText} describes
  *       the entries of its log.
- *   <li>{@code BackupControlApi}: backups of the cluster.
- *   <li>{@code SnapshotApi}: snapshots of this node. {@code RestoreApi}: restores.
+ *   <li>{@link io.quorate.node.admin.AdminFeature}: a feature adds its own routes. {@code
+ *       SnapshotResults} describes the results of its tasks.
  * </ul>
  *
  * <p>Invariants:

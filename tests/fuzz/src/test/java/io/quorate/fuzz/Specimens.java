@@ -1,10 +1,10 @@
 package io.quorate.fuzz;
 
+import io.quorate.backup.feature.BackupFeature;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.metadata.BackupRequest;
-import io.quorate.node.admin.BackupFeature;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;

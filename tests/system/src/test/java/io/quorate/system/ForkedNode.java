@@ -2,7 +2,7 @@ package io.quorate.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.NodeProcess;
+import io.quorate.all.NodeProcess;
 import io.quorate.node.TestTimeout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,8 +57,10 @@ public final class ForkedNode extends TestNode {
     stdout = Files.createTempFile(Files.createDirectories(LOGS), address() + "-", ".log");
     stderr = Path.of(stdout + ".err");
     List<String> command = new ArrayList<>(java);
-    command.add("-Dquorate.ends.with.parent=true");
-    command.addAll(List.of(NodeProcess.class.getName(), configFile.toString()));
+    // The command of another release ends with its own main class.
+    boolean hasMain = command.getLast().endsWith(".NodeProcess");
+    String main = hasMain ? command.removeLast() : NodeProcess.class.getName();
+    command.addAll(List.of("-Dquorate.ends.with.parent=true", main, configFile.toString()));
     process =
         new ProcessBuilder(command)
             .redirectOutput(stdout.toFile())

@@ -2,11 +2,11 @@ package io.quorate.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.all.AllFeatures;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.environment.Environment;
 import io.quorate.environment.real.RealEnvironment;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.node.AllFeatures;
 import io.quorate.node.Node;
 import io.quorate.node.RunningNode;
 import io.quorate.node.TestTimeout;

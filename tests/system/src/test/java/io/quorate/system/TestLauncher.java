@@ -1,6 +1,6 @@
 package io.quorate.system;
 
-import io.quorate.node.NodeProcess;
+import io.quorate.all.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.backup.BackupId;
 import io.quorate.node.api.SnapshotAnswers.Cleared;
 import io.quorate.node.api.SnapshotAnswers.Contents;
 import io.quorate.node.api.SnapshotAnswers.Created;
 import io.quorate.node.api.SnapshotAnswers.Exported;
 import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
 import io.quorate.node.api.SnapshotAnswers.Verified;
-import io.quorate.node.backup.BackupId;
 import io.quorate.sstable.snapshot.SnapshotImport.Imported;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.TimeSpan;

@@ -1,5 +1,7 @@
 package io.quorate.simulation.cluster;
 
+import io.quorate.backup.BackupControl;
+import io.quorate.backup.feature.BackupFeature;
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Callback;
@@ -11,8 +13,6 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;
-import io.quorate.node.admin.BackupFeature;
-import io.quorate.node.backup.BackupControl;
 import io.quorate.node.data.HintedHandoff;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;

@@ -1,5 +1,8 @@
 package io.quorate.simulation.cluster;
 
+import io.quorate.backup.BackupControl;
+import io.quorate.backup.BackupFolder;
+import io.quorate.backup.feature.BackupFeature;
 import io.quorate.environment.Bucket;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
@@ -12,11 +15,8 @@ import io.quorate.metadata.BackupState;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.node.RunningNode;
-import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.api.SnapshotAnswers.BackupNode;
-import io.quorate.node.backup.BackupControl;
-import io.quorate.node.backup.BackupFolder;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.snapshot.Exports;

@@ -1,5 +1,6 @@
 package io.quorate.simulation.cluster;
 
+import io.quorate.all.AllFeatures;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestFailure;
@@ -19,7 +20,6 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
-import io.quorate.node.AllFeatures;
 import io.quorate.node.Node;
 import io.quorate.node.RunningNode;
 import io.quorate.node.config.BackupConfig;

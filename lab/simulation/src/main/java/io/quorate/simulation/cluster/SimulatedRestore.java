@@ -1,13 +1,13 @@
 package io.quorate.simulation.cluster;
 
+import io.quorate.backup.feature.BackupFeature;
+import io.quorate.backup.restore.RestoreControl;
+import io.quorate.backup.restore.RestoreSource;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
-import io.quorate.node.admin.BackupFeature;
-import io.quorate.node.restore.RestoreControl;
-import io.quorate.node.restore.RestoreSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package io.quorate.simulation.cluster;
 
+import io.quorate.backup.feature.BackupFeature;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.environment.Callback;
@@ -11,7 +12,6 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.node.RunningNode;
-import io.quorate.node.admin.BackupFeature;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.protocol.ConsistencyLevel;

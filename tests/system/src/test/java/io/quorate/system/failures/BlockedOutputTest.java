@@ -2,8 +2,8 @@ package io.quorate.system.failures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.all.NodeProcess;
 import io.quorate.client.Session;
-import io.quorate.node.NodeProcess;
 import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.Subnet;

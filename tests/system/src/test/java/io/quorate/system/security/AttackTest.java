@@ -514,7 +514,9 @@ class AttackTest {
   private static Set<String> adminPaths() throws IOException {
     Set<String> paths = new TreeSet<>();
     try (Stream<Path> sources =
-        Files.list(Path.of("../../node/src/main/java/io/quorate/node/admin"))) {
+        Stream.concat(
+            Files.list(Path.of("../../node/src/main/java/io/quorate/node/admin")),
+            Files.list(Path.of("../../features/backup/src/main/java/io/quorate/backup/feature")))) {
       for (Path source : sources.toList()) {
         Pattern.compile("/v1/[a-z/]+")
             .matcher(Files.readString(source))

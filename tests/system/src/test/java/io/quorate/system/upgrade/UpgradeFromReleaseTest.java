@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,13 @@ class UpgradeFromReleaseTest {
       tree.resolve(Files.exists(tree.resolve("lab/commands")) ? "lab/commands" : "tools");
 
   private final List<String> release =
-      TestLauncher.javaOf(built.resolve("target/quorate.jar").toString());
+      Stream.concat(
+              TestLauncher.javaOf(built.resolve("target/quorate.jar").toString()).stream(),
+              Stream.of(
+                  Files.exists(tree.resolve("features/all"))
+                      ? "io.quorate.all.NodeProcess"
+                      : "io.quorate.node.NodeProcess"))
+          .toList();
   private final List<ForkedNode> nodes = new ArrayList<>();
   private volatile boolean isLoading = true;
   private int steps;

@@ -1,0 +1,589 @@
+package io.quorate.backup;
+
+import io.quorate.environment.Callback;
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Done;
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.Throttle;
+import io.quorate.metadata.BackupRequest;
+import io.quorate.metadata.BackupSchedule;
+import io.quorate.metadata.BackupState;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.KeptBackup;
+import io.quorate.metadata.MetadataChange.BackupChange;
+import io.quorate.metadata.RunningBackup;
+import io.quorate.node.api.SnapshotAnswers.BackupManifest;
+import io.quorate.node.api.SnapshotAnswers.BackupProgress;
+import io.quorate.node.api.SnapshotAnswers.BackupStatus;
+import io.quorate.node.api.SnapshotAnswers.FailedBackup;
+import io.quorate.node.api.SnapshotAnswers.ListedBackup;
+import io.quorate.node.api.SnapshotAnswers.ScheduleStatus;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.state.Alert;
+import io.quorate.node.state.Problem;
+import io.quorate.sstable.snapshot.Exports;
+import io.quorate.sstable.snapshot.Snapshots;
+import io.quorate.sstable.table.StorageTask;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands of an operator for backups, and the problems of backups. A command answers with a
+ * result, or with a line that says why it has failed.
+ *
+ * <p>Safe for concurrent use. Answers may come on any thread.
+ */
+public final class BackupControl {
+  private static final String WOULD_DELETE =
+      "nothing was changed: the schedule would delete %s. Let it keep more, or repeat the command with --yes";
+
+  /** A slow store must not let requests pile up. */
+  private static final int MAX_WAITING = 16;
+
+  /** A backup may be late by an interval of its schedule, and by this time. */
+  private static final long GRACE_SECONDS = 600;
+
+  private final NodeCore node;
+  private final BackupFolder ownFolder;
+  private final BackupMember member;
+  private final BackupSweeper sweeper;
+  private final Throttle throttle;
+  private final Executor requests;
+  private final Executor checks;
+  private final AtomicInteger waiting = new AtomicInteger();
+
+  /** The backup that this node is verifying; null if there is none. */
+  private final AtomicReference<@Nullable String> verified = new AtomicReference<>();
+
+  BackupControl(
+      NodeCore node,
+      BackupFolder ownFolder,
+      BackupMember member,
+      BackupSweeper sweeper,
+      Throttle throttle) {
+    this.node = node;
+    this.ownFolder = ownFolder;
+    this.throttle = throttle;
+    this.member = member;
+    this.sweeper = sweeper;
+    this.requests = node.environment().background().serial("backup-requests");
+    this.checks = node.environment().background().serial("backup-checks");
+  }
+
+  private void inBackground(Consumer<String> failed, Procedure.Blocking work) {
+    if (waiting.incrementAndGet() > MAX_WAITING) {
+      waiting.decrementAndGet();
+      failed.accept("too many requests wait for the store of backups; try again later");
+      return;
+    }
+    requests.execute(() -> {
+      try {
+        work.run();
+      } catch (IOException e) {
+        failed.accept(FileFailure.describe(e));
+      } finally {
+        waiting.decrementAndGet();
+      }
+    });
+  }
+
+  /** Runs a command with the latest state. */
+  private void withState(Callback<?, String> answer, Consumer<BackupState> command) {
+    start(
+        node.catchUp()
+            .run(() -> command.accept(node.metadata().backups()))
+            .ifFailed(why -> answer.failed("the metadata ring does not answer: " + why)));
+  }
+
+  private void propose(BackupChange change, Callback<Done, String> answer) {
+    Function<ChangeOutcome, Procedure> check =
+        outcome ->
+            switch (outcome) {
+              case ChangeOutcome.Invalid invalid -> Procedure.fail(invalid.message());
+              case ChangeOutcome.Conflict _ ->
+                  Procedure.fail("a backup has begun or ended meanwhile; try again");
+              default -> Procedure.NOTHING;
+            };
+    start(
+        node.propose(change, check)
+            .run(() -> answer.succeeded(Done.DONE))
+            .ifFailed(answer::failed));
+  }
+
+  /** Starts a procedure from any thread. */
+  private void start(Procedure procedure) {
+    node.shard().execute(() -> procedure.start(node.shard()));
+  }
+
+  // ---- changes of the metadata ----
+
+  /** Begins a backup, unless it is running already. */
+  public void begin(BackupRequest request, Callback<Done, String> answer) {
+    withState(
+        answer,
+        state -> {
+          if (state.running() != null && state.running().request().equals(request)) {
+            answer.succeeded(Done.DONE);
+          } else {
+            propose(BackupLeader.begin(node, request), answer);
+          }
+        });
+  }
+
+  public void cancel(Callback<Done, String> answer) {
+    withState(
+        answer,
+        state -> {
+          if (state.running() == null) {
+            answer.failed("no backup is running");
+          } else {
+            propose(new BackupChange.Cancel(state.running().number()), answer);
+          }
+        });
+  }
+
+  /**
+   * @param isForced true to delete even the last complete backup, or one that a command reads
+   */
+  public void delete(String name, boolean isForced, Callback<Done, String> answer) {
+    withState(
+        answer,
+        state -> {
+          KeptBackup backup = state.named(name);
+          if (backup == null) {
+            answer.failed("this cluster has no backup " + name + "; see 'nodetool backup list'");
+          } else {
+            propose(
+                new BackupChange.Delete(
+                    backup.number(), isForced, node.checkedClock().wallMillis()),
+                answer);
+          }
+        });
+  }
+
+  /**
+   * Takes or renews a {@linkplain BackupState.Lease lease} of a backup. Does nothing for the export
+   * of a snapshot, or in the folder of another cluster: this cluster deletes neither.
+   */
+  public void takeLease(Exports place, String name, UUID reader, Callback<Done, String> answer) {
+    BackupFolder folder = new BackupFolder(place.store(), place.folder());
+    inBackground(
+        answer::failed,
+        () -> {
+          BackupId id = folder.find(name);
+          if (id == null || !folder.isOwnAndReadable(node.metadata().backups())) {
+            answer.succeeded(Done.DONE);
+          } else {
+            propose(
+                new BackupChange.TakeLease(reader, id.number(), node.checkedClock().wallMillis()),
+                answer);
+          }
+        });
+  }
+
+  public void endLease(UUID reader, Callback<Done, String> answer) {
+    propose(new BackupChange.EndLease(reader), answer);
+  }
+
+  /**
+   * Sets the schedule. Unless that is confirmed, refuses one that gives up existing backups.
+   *
+   * @param before the schedule from which the new one has its other options; null if there is none
+   */
+  public void schedule(
+      @Nullable BackupSchedule before,
+      BackupSchedule schedule,
+      boolean isConfirmed,
+      Callback<Done, String> answer) {
+    withState(
+        answer,
+        state -> {
+          long millis = node.checkedClock().wallMillis();
+          String refusal = schedule.refusal();
+          if (refusal == null && !isConfirmed) {
+            refusal = lossOf(schedule.givenUp(state.schedule(), state.kept(), millis));
+            if (refusal == null
+                && node.config().commitLog().archiveMillis() > 0
+                && schedule.givesUpLogs(state, millis)) {
+              refusal = WOULD_DELETE.formatted("archived logs, with their points in time");
+            }
+          }
+          if (refusal == null) {
+            propose(new BackupChange.Schedule(schedule, millis / 1_000, before), answer);
+          } else {
+            answer.failed(refusal);
+          }
+        });
+  }
+
+  /** Returns the request to confirm that backups are deleted; null if there are none. */
+  private static @Nullable String lossOf(List<KeptBackup> lost) {
+    if (lost.isEmpty()) {
+      return null;
+    }
+    String names =
+        lost.size() == 1
+            ? "1 backup, " + lost.getFirst().name()
+            : "%d backups, from %s to %s"
+                .formatted(lost.size(), lost.getFirst().name(), lost.getLast().name());
+    return WOULD_DELETE.formatted(names);
+  }
+
+  /** Records that a drill has restored a backup. */
+  public void drilled(Callback<Done, String> answer) {
+    propose(new BackupChange.Drilled(node.checkedClock().wallMillis()), answer);
+  }
+
+  /**
+   * Makes this cluster the owner of its folder, and of the backups in it. Unless that is confirmed,
+   * refuses if the schedule would delete some of them.
+   */
+  public void takeOver(boolean isConfirmed, Callback<Done, String> answer) {
+    withState(
+        answer,
+        state -> {
+          if (state.running() != null) {
+            answer.failed("a backup is running: wait for it, or run 'nodetool backup cancel'");
+          } else {
+            inBackground(answer::failed, () -> takeOver(state, isConfirmed, answer));
+          }
+        });
+  }
+
+  private void takeOver(BackupState state, boolean isConfirmed, Callback<Done, String> answer)
+      throws IOException {
+    boolean isOwn = ownFolder.isOwnAndReadable(state) && !ownFolder.isUsedByOriginal(state);
+    if (!isConfirmed && state.schedule().isOn()) {
+      List<KeptBackup> expired = state.schedule().expired(found(state, isOwn));
+      String loss = lossOf(expired.stream().filter(each -> !state.kept().contains(each)).toList());
+      if (loss != null) {
+        answer.failed(loss);
+        return;
+      }
+    }
+    UUID folderId =
+        isOwn ? Objects.requireNonNull(state.folderId()) : node.environment().random().nextUuid();
+    if (!isOwn) {
+      ownFolder.seize(folderId, node.config().clusterName());
+    }
+    // The previous owner may have added a backup until now, so the folder is read again.
+    long seconds = node.checkedClock().wallMillis() / 1_000;
+    propose(
+        new BackupChange.TakeOver(state.lastNumber(), folderId, seconds, found(state, isOwn)),
+        answer);
+  }
+
+  /** Returns the backups in the folder, oldest first. */
+  private List<KeptBackup> found(BackupState state, boolean isOwn) throws IOException {
+    Map<String, KeptBackup> found = new HashMap<>();
+    for (BackupId id : ownFolder.backups()) {
+      KeptBackup known = state.named(id.name());
+      if (known != null && known.number() == id.number()) {
+        found.put(id.name(), known);
+      } else if (!isOwn || !state.isGone(id.number())) { // else a sweep may be deleting it
+        // A manifest that cannot be read fails the command: a sweep would delete its backup.
+        BackupManifest manifest = ownFolder.manifest(id);
+        if (ownFolder.hasExports(manifest)) {
+          found.put(id.name(), kept(manifest));
+        }
+      }
+    }
+    return found.values().stream().sorted(Comparator.comparingLong(KeptBackup::number)).toList();
+  }
+
+  private static KeptBackup kept(BackupManifest manifest) {
+    int nodes = BackupFolder.hosts(manifest).size();
+    return new KeptBackup(
+        manifest.number(),
+        new BackupRequest(
+            manifest.backup(),
+            manifest.keyspace(),
+            manifest.table(),
+            manifest.scheduled(),
+            manifest.partial()),
+        manifest.createdMillis(),
+        nodes,
+        manifest.nodes().size() - nodes,
+        manifest.files(),
+        manifest.bytes(),
+        new TreeSet<>(manifest.keyIds()),
+        false);
+  }
+
+  // ---- reading the store ----
+
+  /** Lists the backups in a folder, oldest first. That of another cluster needs no metadata. */
+  public void list(Exports place, Callback<List<ListedBackup>, String> answer) {
+    inBackground(
+        answer::failed,
+        () -> answer.succeeded(list(new BackupFolder(place.store(), place.folder()))));
+  }
+
+  private List<ListedBackup> list(BackupFolder folder) throws IOException {
+    BackupState state = node.metadata().backups();
+    boolean isOwn = folder.isOwnAndReadable(state);
+    Set<BackupId> sealed = new LinkedHashSet<>(folder.backups());
+    List<ListedBackup> listed = new ArrayList<>();
+    if (isOwn) {
+      state.kept().forEach(each -> listed.add(listed(each, sealed.contains(BackupId.of(each)))));
+      return listed;
+    }
+    for (BackupId id : sealed) {
+      try {
+        BackupManifest manifest = folder.manifest(id);
+        listed.add(listed(kept(manifest), folder.hasExports(manifest)));
+      } catch (CorruptFileException | BackupFolder.Refusal unreadable) {
+        BackupMember.LOG.warn("cannot list backup {}: {}", id.name(), unreadable.getMessage());
+        listed.add(new ListedBackup(id.name(), "UNREADABLE", 0, false, "", "", 0, 0, 0, 0));
+      }
+    }
+    return listed;
+  }
+
+  private static ListedBackup listed(KeptBackup backup, boolean isThere) {
+    BackupRequest request = backup.request();
+    String intact = request.acceptsGaps() ? "PARTIAL" : "COMPLETE";
+    return new ListedBackup(
+        backup.name(),
+        backup.isDamaged() || !isThere ? "DAMAGED" : intact,
+        backup.createdMillis(),
+        request.isScheduled(),
+        request.keyspace(),
+        request.table(),
+        backup.nodes(),
+        backup.nodes() + backup.leftOut(),
+        backup.files(),
+        backup.bytes());
+  }
+
+  public void manifest(Exports place, String name, Callback<BackupManifest, String> answer) {
+    BackupFolder folder = new BackupFolder(place.store(), place.folder());
+    inBackground(answer::failed, () -> answer.succeeded(folder.manifest(find(folder, name))));
+  }
+
+  /** A backup that has failed or was deleted keeps its manifest until the next sweep. */
+  private BackupId find(BackupFolder folder, String name) throws IOException {
+    BackupState state = node.metadata().backups();
+    boolean isOwn = folder.isOwnAndReadable(state);
+    KeptBackup kept = state.named(name);
+    if (isOwn && kept != null) {
+      return BackupId.of(kept);
+    }
+    BackupId id = folder.find(name);
+    if (id == null || (isOwn && state.isGone(id.number()))) {
+      throw new IOException("there is no backup " + name + " in " + folder);
+    }
+    return id;
+  }
+
+  /**
+   * Begins to read all objects of a backup. The result of the task is a {@link Snapshots.Verified}.
+   * Damage of this cluster's backups is recorded in the metadata.
+   */
+  public StorageTask verify(Exports place, String name) {
+    StorageTask task = new StorageTask(StorageTask.Kind.VERIFY_SNAPSHOT, name);
+    node.tasks().add(task);
+    String other = verified.compareAndExchange(null, name);
+    if (other == null) {
+      new Verification(new BackupFolder(place.store(), place.folder()), name, task).begin();
+    } else {
+      task.fail(new IOException("this node is verifying backup " + other + ": wait for that"));
+    }
+    return task;
+  }
+
+  /** Runs a {@link BackupCheck} within the throughput of backups, and records the damage. */
+  private final class Verification {
+    private final BackupFolder folder;
+    private final String name;
+    private final StorageTask task;
+
+    Verification(BackupFolder folder, String name, StorageTask task) {
+      this.folder = folder;
+      this.name = name;
+      this.task = task;
+    }
+
+    void begin() {
+      onThread(() -> read(new BackupCheck(folder, find(folder, name), task)));
+    }
+
+    private void onThread(Procedure.Blocking work) {
+      checks.execute(() -> {
+        try {
+          work.run();
+        } catch (IOException e) {
+          fail(FileFailure.describe(e));
+        } catch (RuntimeException e) {
+          fail(e.toString()); // else this node could never verify again
+          throw e;
+        }
+      });
+    }
+
+    private void read(BackupCheck check) throws IOException {
+      if (!check.isDone()) {
+        long beganNanos = node.clock().nanos();
+        long limitedNanos = throttle.pauseNanos(check.step());
+        long pacedNanos = node.engine().pacer().afterElastic(node.clock().nanos() - beganNanos);
+        start(
+            Procedure.steps()
+                .sleep(Math.max(limitedNanos, pacedNanos))
+                .run(() -> onThread(() -> read(check))));
+      } else if (check.problems().isEmpty()
+          || !folder.isOwnAndReadable(node.metadata().backups())) {
+        succeed(check);
+      } else if (node.metadata().backups().isGone(check.number())) {
+        fail("backup " + name + " was deleted meanwhile");
+      } else {
+        BackupMember.LOG.error("backup {} is damaged: {}", name, check.problems().getFirst());
+        // From now on no backup takes over a file of this one. So the second list is complete.
+        mark(
+            check,
+            List.of(check.number()),
+            () ->
+                mark(
+                    check, check.affected(node.metadata().backups().kept()), () -> succeed(check)));
+      }
+    }
+
+    private void mark(BackupCheck check, List<Long> numbers, Procedure.Blocking then) {
+      propose(
+          new BackupChange.MarkDamaged(numbers),
+          Callback.of(
+              done -> onThread(then),
+              why -> fail(check.problems().getFirst() + "; this cannot be recorded: " + why)));
+    }
+
+    private void succeed(BackupCheck check) {
+      verified.set(null);
+      task.succeed(new Snapshots.Verified(name, check.problems()));
+    }
+
+    private void fail(String why) {
+      verified.set(null);
+      task.fail(new IOException(why));
+    }
+  }
+
+  // ---- monitoring ----
+
+  /** Describes the state by this node's metadata, without a request to the store. */
+  public BackupStatus status() {
+    ClusterMetadata metadata = node.metadata();
+    BackupState state = metadata.backups();
+    BackupSchedule schedule = state.schedule();
+    BackupState.Failure failure = state.failure();
+    KeptBackup newest = state.newestWhole();
+    return new BackupStatus(
+        ownFolder.toString(),
+        schedule.isOn()
+            ? new ScheduleStatus(
+                schedule.everySeconds(),
+                schedule.offsetSeconds(),
+                schedule.keep(),
+                schedule.keepDays(),
+                TimeUnit.SECONDS.toMillis(state.dueSeconds()),
+                schedule.keepWeeks(),
+                schedule.keepMonths())
+            : null,
+        state.running() == null ? null : progress(metadata, state.running()),
+        newest == null ? null : listed(newest, true),
+        failure == null
+            ? null
+            : new FailedBackup(
+                failure.name(), failure.createdMillis(), failure.why(), failure.inARow()),
+        state.kept().size(),
+        state.sweepEpoch() != 0,
+        state.drilledMillis());
+  }
+
+  private static BackupProgress progress(ClusterMetadata metadata, RunningBackup backup) {
+    return new BackupProgress(
+        backup.request().name(),
+        backup.createdMillis(),
+        backup.step().name(),
+        backup.exported().size(),
+        backup.exported().size() + backup.awaited().size(),
+        backup.leftOut().size(),
+        backup.workers().stream().limit(5).map(host -> metadata.addressOf(host)).toList());
+  }
+
+  /** Returns the problems that the metadata show. */
+  public List<Problem> clusterProblems() {
+    BackupState state = node.metadata().backups();
+    List<Problem> problems = new ArrayList<>();
+    BackupState.Failure failure = state.failure();
+    if (failure != null) {
+      problems.add(
+          Alert.BACKUP_FAILED.because(
+              "backup " + failure.name() + " has failed: " + failure.why()));
+    }
+    if (isOverdue(state)) {
+      problems.add(
+          Alert.BACKUP_OLD.because(
+              "the schedule has missed a backup"
+                  + (state.running() == null
+                      ? ""
+                      : "; backup " + state.running().request().name() + " is still running")));
+    }
+    List<String> damaged =
+        state.kept().stream().filter(KeptBackup::isDamaged).map(KeptBackup::name).toList();
+    if (!damaged.isEmpty()) {
+      problems.add(
+          Alert.BACKUP_DAMAGED.because(
+              "backup "
+                  + damaged.getLast()
+                  + " is damaged"
+                  + (damaged.size() == 1 ? "" : ", and " + (damaged.size() - 1) + " more")));
+    }
+    return problems;
+  }
+
+  /** Returns the problems of this node with the store. */
+  public List<Problem> ownProblems() {
+    List<Problem> problems = new ArrayList<>();
+    String upload = member.problem();
+    if (upload != null) {
+      problems.add(
+          Alert.BACKUP_STORE_FAILS.because("this node cannot take part in backups: " + upload));
+    }
+    String sweep = sweeper.problem();
+    if (sweep != null) {
+      problems.add(Alert.BACKUP_STORE_FAILS.because("old backups cannot be deleted: " + sweep));
+    }
+    return problems;
+  }
+
+  private boolean isOverdue(BackupState state) {
+    KeptBackup newest = state.newestWhole();
+    long nowSeconds = node.checkedClock().wallSeconds();
+    // A time from wrong clocks must not silence the alert until it is reached.
+    long sinceSeconds =
+        LongStream.of(state.scheduledSeconds(), newest == null ? 0 : newest.createdMillis() / 1_000)
+            .filter(seconds -> seconds <= nowSeconds + GRACE_SECONDS)
+            .max()
+            .orElse(0);
+    return state.schedule().isOn()
+        && nowSeconds - sinceSeconds > 2 * state.schedule().everySeconds() + GRACE_SECONDS;
+  }
+}

@@ -1,0 +1,362 @@
+package io.quorate.backup;
+
+import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.ObjectStore;
+import io.quorate.metadata.BackupState;
+import io.quorate.metadata.KeptBackup;
+import io.quorate.node.api.Json;
+import io.quorate.node.api.SnapshotAnswers.BackupManifest;
+import io.quorate.node.api.SnapshotAnswers.BackupNode;
+import io.quorate.sstable.snapshot.Exports;
+import io.quorate.sstable.snapshot.SnapshotManifest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The folder of an object store that has the backups of one cluster.
+ *
+ * <pre>
+ * OWNER                    says which cluster may write and delete here
+ * &lt;name&gt;@&lt;number&gt;.json     the manifest of a backup; written last, and deleted first
+ * heartbeats/              tell a cluster from its clones; see {@link FolderHeartbeat}
+ * &lt;host id&gt;/backups/       the exports of a node; see {@link Exports}
+ * </pre>
+ *
+ * <p>All methods block. Safe for concurrent use.
+ */
+public final class BackupFolder {
+  /** The version of {@code OWNER} and of the manifests. A new field needs no new version. */
+  static final int VERSION = 1;
+
+  /** Enough for the names of 80,000 tables. A damaged object must not use up the heap. */
+  private static final int MAX_JSON_BYTES = 8 << 20;
+
+  /** Limits the texts that a take-over copies from a manifest into the metadata. */
+  private static final int MAX_NAMES_LENGTH = 4_096;
+
+  private static final String OWNER = "OWNER";
+  private static final String SUFFIX = ".json";
+
+  private static final String TAKE_OVER =
+      "'nodetool backup take-over' lets this cluster use the folder, with the backups in it";
+
+  private final ObjectStore store;
+  private final Exports exports;
+
+  /** Null in a folder that is only read. */
+  private final @Nullable FolderHeartbeat heartbeat;
+
+  /**
+   * The content of {@code OWNER}.
+   *
+   * @param folderId see {@link BackupState#folderId}
+   * @param cluster its name, for people
+   */
+  private record Owner(int version, UUID folderId, String cluster) {}
+
+  private record Versioned(int version) {}
+
+  /** A failure that another attempt would not change. */
+  static final class Refusal extends IOException {
+    private static final long serialVersionUID = 1;
+
+    Refusal(String message) {
+      super(message);
+    }
+  }
+
+  /**
+   * @param folder empty for the folder of this cluster
+   */
+  public BackupFolder(ObjectStore store, String folder) {
+    this(store, folder, null);
+  }
+
+  BackupFolder(ObjectStore store, String folder, @Nullable FolderHeartbeat heartbeat) {
+    this.store = store;
+    this.heartbeat = heartbeat;
+    this.exports = new Exports(store, folder, this::exportsOf);
+  }
+
+  /** Returns the exports in this folder. Those of a backup are found by its name. */
+  public Exports exports() {
+    return exports;
+  }
+
+  ObjectStore store() {
+    return store;
+  }
+
+  private static byte[] encode(Record value) {
+    return (Json.writeIndented(value) + "\n").getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Returns null if there is no such object. */
+  private <T> @Nullable T read(String key, Class<T> type) throws IOException {
+    String text;
+    try {
+      text = new String(store.unencrypted().get(key, MAX_JSON_BYTES), StandardCharsets.UTF_8);
+    } catch (NoSuchFileException absent) {
+      return null;
+    }
+    int version;
+    try {
+      version = Json.read(text, Versioned.class).version();
+      if (version == VERSION) {
+        return Json.read(text, type);
+      }
+    } catch (IOException e) {
+      throw damaged(key, String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
+    }
+    throw new Refusal(
+        store.describe(key)
+            + " has version "
+            + version
+            + ", and this release reads version "
+            + VERSION);
+  }
+
+  private CorruptFileException damaged(String key, String why) {
+    return new CorruptFileException(Path.of(store.describe(key)), why);
+  }
+
+  // ---- the owner ----
+
+  /** Returns whether the cluster with this state may write and delete here. */
+  public boolean isOwnedBy(BackupState state) throws IOException {
+    Owner owner = read(exports.key(OWNER), Owner.class);
+    return owner != null && owner.folderId().equals(state.folderId());
+  }
+
+  /** Returns whether this cluster's folder has a backup that the cluster does not keep. */
+  public boolean isAboutToLose(String name, BackupState state) throws IOException {
+    BackupId id = find(name);
+    return id != null
+        && isOwnAndReadable(state)
+        && state.kept().stream().noneMatch(each -> each.number() == id.number());
+  }
+
+  /** Returns whether this cluster's folder has a backup whose archived logs are not kept. */
+  public boolean isAboutToLoseLogs(String name, BackupState state) throws IOException {
+    KeptBackup backup = state.named(name);
+    return backup != null && !state.keepsLogsOf(backup) && isOwnAndReadable(state);
+  }
+
+  /** As {@link #isOwnedBy}, but false if the object with the owner is damaged. */
+  boolean isOwnAndReadable(BackupState state) throws IOException {
+    try {
+      return isOwnedBy(state);
+    } catch (CorruptFileException damaged) {
+      return false;
+    }
+  }
+
+  /** Fails unless the cluster with this state may write and delete here. */
+  void checkOwner(BackupState state) throws IOException {
+    Owner owner = read(exports.key(OWNER), Owner.class);
+    if (owner == null) {
+      throw new Refusal(
+          this
+              + " is not the place of this cluster's backups: all nodes need the same backup_s3_url,"
+              + " or a backup_directory that they share"
+              + (state.kept().isEmpty() ? "" : ". If the place is new, " + TAKE_OVER));
+    }
+    if (!owner.folderId().equals(state.folderId())) {
+      throw new Refusal(
+          this
+              + " belongs to another cluster, named '"
+              + owner.cluster()
+              + "': choose another folder."
+              + " If that cluster is gone, "
+              + TAKE_OVER);
+    }
+    if (isUsedByOriginal(state)) {
+      throw new Refusal(
+          "this node runs on a copy of a disk, and the original has used "
+              + this
+              + " since: choose another folder. If the original is gone, then at this node "
+              + TAKE_OVER);
+    }
+  }
+
+  /**
+   * Returns whether this node runs on a copy of a disk, whose original has gone on writing here.
+   */
+  boolean isUsedByOriginal(BackupState state) throws IOException {
+    UUID id = state.folderId();
+    return heartbeat != null && id != null && heartbeat.isCopy(id);
+  }
+
+  /** Makes a folder that nobody has used the folder of a cluster that has no backups yet. */
+  void claim(BackupState state, String cluster) throws IOException {
+    UUID id = Objects.requireNonNull(state.folderId(), "a backup has begun");
+    if (state.kept().isEmpty() && !store.exists(exports.key(OWNER))) {
+      if (!backups().isEmpty()) {
+        throw new Refusal(this + " has backups, but no file " + OWNER + ": " + TAKE_OVER);
+      }
+      store.claim(exports.key(OWNER), encode(new Owner(VERSION, id, cluster)));
+    }
+    checkOwner(state);
+  }
+
+  /** Takes the folder away from its present owner, which then cannot write or delete here. */
+  void seize(UUID folderId, String cluster) throws IOException {
+    store.unencrypted().put(exports.key(OWNER), encode(new Owner(VERSION, folderId, cluster)));
+  }
+
+  // ---- manifests ----
+
+  String manifestKey(BackupId id) {
+    return exports.key(id + SUFFIX);
+  }
+
+  /** Returns the backups that have a manifest, oldest first. */
+  public List<BackupId> backups() throws IOException {
+    return store.children(exports.folder()).stream()
+        .filter(name -> name.endsWith(SUFFIX))
+        .map(name -> BackupId.parse(name.substring(0, name.length() - SUFFIX.length())))
+        .filter(Objects::nonNull)
+        .sorted(Comparator.comparingLong(BackupId::number))
+        .toList();
+  }
+
+  /** Returns the newest backup with a name; null if there is none. */
+  @Nullable BackupId find(String name) throws IOException {
+    return backups().reversed().stream()
+        .filter(id -> id.name().equals(name))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns the manifest of the newest backup with a name; null if there is none. */
+  public @Nullable BackupManifest manifest(String name) throws IOException {
+    BackupId id = find(name);
+    return id == null ? null : manifest(id);
+  }
+
+  /**
+   * @throws CorruptFileException when the manifest is damaged or missing
+   */
+  public BackupManifest manifest(BackupId id) throws IOException {
+    BackupManifest manifest = read(manifestKey(id), BackupManifest.class);
+    if (manifest == null) {
+      throw damaged(manifestKey(id), "it is missing");
+    }
+    if (!id.equals(new BackupId(manifest.backup(), manifest.number()))
+        || !manifest.checksum().equals(checksum(manifest.createdMillis(), manifest.nodes()))) {
+      throw damaged(manifestKey(id), "its checksum is wrong");
+    }
+    String names = manifest.keyspace() + manifest.table() + manifest.keyIds();
+    boolean hasLongText =
+        Stream.concat(
+                Stream.of(names, manifest.created()),
+                manifest.nodes().stream().map(BackupNode::address))
+            .anyMatch(text -> text.length() > MAX_NAMES_LENGTH);
+    if (hosts(manifest).isEmpty() || hasLongText) {
+      throw damaged(manifestKey(id), "it has no nodes, or names that are too long");
+    }
+    return manifest;
+  }
+
+  /** Returns the CRC-32C of the fields on which a restore and a sweep depend. */
+  static String checksum(long createdMillis, List<BackupNode> nodes) {
+    StringBuilder text = new StringBuilder().append(createdMillis);
+    nodes.stream()
+        .filter(BackupNode::backedUp)
+        .forEach(node -> text.append(' ').append(node.hostId()));
+    CRC32C crc = new CRC32C();
+    crc.update(text.toString().getBytes(StandardCharsets.UTF_8));
+    return String.format("%08x", crc.getValue());
+  }
+
+  /** Writes the manifest of a backup, unless another steward has done so. */
+  void seal(BackupManifest manifest) throws IOException {
+    BackupId id = new BackupId(manifest.backup(), manifest.number());
+    store.claim(manifestKey(id), encode(manifest));
+    manifest(id);
+  }
+
+  /** Returns the nodes whose exports are part of a backup. */
+  static List<UUID> hosts(BackupManifest manifest) {
+    return manifest.nodes().stream().filter(BackupNode::backedUp).map(BackupNode::hostId).toList();
+  }
+
+  /**
+   * Returns whether the exports of a backup are still there. A paused steward can write the
+   * manifest of a backup that has been deleted meanwhile. One export tells this, because a sweep
+   * deletes the manifests of all exports before the first file.
+   */
+  boolean hasExports(BackupManifest manifest) throws IOException {
+    String snapshot = new BackupId(manifest.backup(), manifest.number()).toString();
+    return store.exists(exports.manifestKey(hosts(manifest).getFirst(), snapshot));
+  }
+
+  /**
+   * Returns the export of a node that is part of a backup.
+   *
+   * @throws CorruptFileException when its manifest is damaged or missing
+   */
+  SnapshotManifest export(UUID host, BackupId id) throws IOException {
+    SnapshotManifest export = exports.manifest(host, id.toString());
+    if (export == null) {
+      throw damaged(exports.manifestKey(host, id.toString()), "it is missing");
+    }
+    return export;
+  }
+
+  /** A node that was left out may have an export too, whose files are not kept. */
+  private @Nullable List<SnapshotManifest> exportsOf(String name) throws IOException {
+    BackupId id = find(name);
+    if (id == null) {
+      return null;
+    }
+    List<SnapshotManifest> found = new ArrayList<>();
+    for (UUID host : hosts(manifest(id))) {
+      SnapshotManifest export = exports.manifest(host, id.toString());
+      if (export != null) {
+        found.add(export);
+      }
+    }
+    return found;
+  }
+
+  // ---- files ----
+
+  /** An SSTable in the store, with the number of the backup that has uploaded it. */
+  record StoredCopy(String key, UUID table, long uploadedBy) {}
+
+  private static final Pattern FILE =
+      Pattern.compile(
+          ".*/files/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/[0-9]+-[0-9a-f]{8}@([0-9]{1,18})\\.sst");
+
+  /** Lists the SSTables of all backups of a node. */
+  List<StoredCopy> files(UUID host) throws IOException {
+    List<StoredCopy> files = new ArrayList<>();
+    for (ObjectStore.Entry entry : store.list(exports.backupsFolder(host) + "/files")) {
+      Matcher parts = FILE.matcher(entry.key());
+      if (parts.matches()) {
+        files.add(
+            new StoredCopy(
+                entry.key(), UUID.fromString(parts.group(1)), Long.parseLong(parts.group(2))));
+      }
+    }
+    return files;
+  }
+
+  @Override
+  public String toString() {
+    return exports.toString();
+  }
+}

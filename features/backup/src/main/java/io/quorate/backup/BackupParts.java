@@ -1,0 +1,57 @@
+package io.quorate.backup;
+
+import io.quorate.environment.ObjectStore;
+import io.quorate.environment.Throttle;
+import io.quorate.node.config.BackupConfig;
+import io.quorate.node.core.Downtime;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.data.DataParts;
+import io.quorate.node.keys.Encryption;
+import io.quorate.node.metadata.PauseMember;
+import io.quorate.node.state.NodeService;
+import io.quorate.node.state.ServiceGroup;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts with which a node takes part in backups.
+ *
+ * @param store encrypts its objects if the node encrypts its files
+ */
+public record BackupParts(
+    ObjectStore store,
+    BackupControl control,
+    LogArchiver archiver,
+    List<NodeService> metadataServices)
+    implements ServiceGroup {
+
+  /**
+   * @param encryption null if it is off
+   */
+  public static BackupParts of(
+      NodeCore node, DataParts data, Downtime downtime, @Nullable Encryption encryption) {
+    BackupConfig config = node.config().backups();
+    ObjectStore store = config.open(Encryption.forData(node.environment(), encryption));
+    PauseMember pauses = new PauseMember(node, data.serial());
+    FolderHeartbeat heartbeat = new FolderHeartbeat(node, store);
+    BackupFolder folder = new BackupFolder(store, "", heartbeat);
+    Throttle throttle = new Throttle(node.clock(), config.bytesPerSecond());
+    node.settings().follow(now -> now.backups().bytesPerSecond(), throttle::limitTo);
+    BackupMember member =
+        new BackupMember(
+            node,
+            folder,
+            pauses,
+            data.batches(),
+            encryption == null ? null : encryption::keys,
+            throttle);
+    LogArchiver archiver = new LogArchiver(node, folder, data.clock()::offsetMicros);
+    node.ring().onChange(node.engine().archive()::noteChange);
+    BackupSweeper sweeper = new BackupSweeper(node, folder);
+    return new BackupParts(
+        store,
+        new BackupControl(node, folder, member, sweeper, throttle),
+        archiver,
+        List.of(heartbeat, archiver, pauses, member, sweeper, new BackupLeader(node, downtime)));
+  }
+}

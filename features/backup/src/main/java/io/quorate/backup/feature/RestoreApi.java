@@ -1,0 +1,198 @@
+package io.quorate.backup.feature;
+
+import io.quorate.backup.BackupFolder;
+import io.quorate.backup.LogArchiver;
+import io.quorate.backup.restore.LocalImports;
+import io.quorate.backup.restore.RestoreControl;
+import io.quorate.backup.restore.RestoreParts;
+import io.quorate.backup.restore.RestoreSource;
+import io.quorate.environment.Callback;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.RestoreRequest;
+import io.quorate.metadata.RestoreRequest.PresentRows;
+import io.quorate.metadata.RestoreScope;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.node.admin.AdminServer;
+import io.quorate.node.admin.AdminServer.Reply;
+import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.admin.LaterSteps;
+import io.quorate.node.api.ClusterAnswers.Epochs;
+import io.quorate.node.api.RestoreAnswers.RestorableSpan;
+import io.quorate.node.api.RestoreAnswers.RestorableTimes;
+import io.quorate.node.api.RestoreAnswers.RestorePlan;
+import io.quorate.node.api.RestoreAnswers.RestoreStatus;
+import io.quorate.node.api.SnapshotAnswers.FoundBackup;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.SavedSchema;
+import io.quorate.sstable.snapshot.Exports;
+import io.quorate.sstable.snapshot.SnapshotManifest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The requests of {@code nodetool restore}, and of the restore drill.
+ *
+ * <pre>
+ *   POST /v1/restore           begins a restore, unless the same one is running. Further
+ *                              parameters: merge, replace, partial, this_node, roles, settings,
+ *                              auto_snapshot
+ *   GET  /v1/restore/status    the running restore, or the last one
+ *   POST /v1/restore/cancel
+ *   POST /v1/archive           uploads the commit log of this node now
+ *   GET  /v1/restore/times     the times that can be restored
+ *   GET  /v1/restore           the state that a restore would bring back
+ *   GET  /v1/backup            the exports that this node finds
+ *   GET  /v1/epoch             the current epoch, by a linearizable read
+ * </pre>
+ *
+ * <p>These parameters name the state: {@code name} of the backup, {@code directory}, {@code to} for
+ * a later time, {@code keyspace} and {@code table}, {@code as_keyspace} and {@code as_table}.
+ */
+final class RestoreApi {
+  private final NodeCore node;
+  private final RestoreControl restores;
+  private final LocalImports imports;
+  private final LogArchiver archiver;
+  private final SnapshotApi snapshots;
+
+  RestoreApi(NodeCore node, RestoreParts parts, LogArchiver archiver, SnapshotApi snapshots) {
+    this.node = node;
+    this.restores = parts.control();
+    this.imports = parts.imports();
+    this.archiver = archiver;
+    this.snapshots = snapshots;
+  }
+
+  void addTo(AdminServer server) {
+    server.post(
+        "/v1/restore", (request, reply) -> restores.begin(restoreRequest(request), answer(reply)));
+    server.post("/v1/restore/cancel", (request, reply) -> restores.cancel(answer(reply)));
+    server.get(
+        "/v1/restore/status",
+        (request, reply) -> {
+          RestoreStatus status = restores.status(request.role());
+          reply.accept(
+              status == null ? Reply.error(404, "no restore was begun") : Reply.json(status));
+        });
+    server.post(
+        "/v1/archive", (request, reply) -> archiver.uploadNow(() -> reply.accept(Reply.EMPTY)));
+    server.get("/v1/restore/times", reading(this::times));
+    server.get("/v1/restore", reading(this::plan));
+    server.get("/v1/backup", reading(this::describe));
+    server.get(
+        "/v1/epoch", (request, reply) -> LaterSteps.caughtUp(node, reply, () -> epochs(reply)));
+  }
+
+  /** Finds the answer to a request in the directory that it names. Blocks. */
+  private interface Question {
+    Record answer(Exports folder, Request request) throws IOException;
+  }
+
+  private AdminServer.Route reading(Question question) {
+    return (request, reply) ->
+        snapshots.reading(
+            request, reply, folder -> Reply.json(question.answer(folder, request)), reply);
+  }
+
+  private static RestoreScope scope(Request request) {
+    return new RestoreScope(
+        request.parameter("keyspace"),
+        request.parameter("table"),
+        request.parameter("as_keyspace"),
+        request.parameter("as_table"));
+  }
+
+  private static Callback<RestoreStatus, String> answer(Consumer<Reply> reply) {
+    return BackupControlApi.answering(reply, status -> status);
+  }
+
+  private static RestoreRequest restoreRequest(Request request) {
+    return new RestoreRequest(
+        backup(request),
+        time(request),
+        request.isTrue("auto_snapshot")
+            ? RestoreRequest.AUTO_SNAPSHOTS
+            : request.parameterOr("directory", ""),
+        scope(request),
+        presentRows(request),
+        request.isTrue("this_node"),
+        request.isTrue("partial"),
+        wish(request, "roles"),
+        wish(request, "settings"),
+        request.role());
+  }
+
+  private static String backup(Request request) {
+    boolean findsBackup = request.parameter("name") == null && request.parameter("to") != null;
+    return findsBackup ? "" : SnapshotApi.name(request);
+  }
+
+  private static String time(Request request) {
+    String to = request.parameter("to");
+    if (to == null) {
+      return "";
+    }
+    return to.equals(RestoreRequest.LATEST) ? to : RestoreSource.parseTime(to).toString();
+  }
+
+  private static PresentRows presentRows(Request request) {
+    if (request.isTrue("replace")) {
+      return PresentRows.REPLACE;
+    }
+    return request.isTrue("merge") ? PresentRows.MERGE : PresentRows.KEEP;
+  }
+
+  private static RestoreRequest.Wish wish(Request request, String part) {
+    return RestoreRequest.Wish.of(request.parameter(part) == null ? null : request.isTrue(part));
+  }
+
+  /** Reads the state that a request names. Blocks. */
+  static RestoreSource source(Exports folder, Request request) throws IOException {
+    return RestoreSource.named(folder, backup(request), time(request), scope(request));
+  }
+
+  private RestorableTimes times(Exports folder, Request request) throws IOException {
+    List<RestorableSpan> spans = new ArrayList<>();
+    for (RestoreSource.Span span :
+        RestoreSource.spans(folder, scope(request), node.metadata().backups())) {
+      String last = span.last().isBefore(span.first()) ? null : span.last().toString();
+      spans.add(new RestorableSpan(span.backup(), span.first().toString(), last, span.end()));
+    }
+    return new RestorableTimes(spans);
+  }
+
+  private RestorePlan plan(Exports folder, Request request) throws IOException {
+    RestoreSource.refuseFuture(time(request), node.clock());
+    return source(folder, request).plan(node.metadata());
+  }
+
+  private void epochs(Consumer<Reply> reply) {
+    ClusterMetadata metadata = node.metadata();
+    reply.accept(
+        Reply.json(new Epochs(metadata.epoch(), metadata.ownershipEpoch(), metadata.isChanging())));
+  }
+
+  /** Returns the exports with a name, and the manifest if there is one. */
+  private FoundBackup describe(Exports directory, Request request) throws IOException {
+    List<SnapshotManifest> exports = directory.named(SnapshotApi.name(request));
+    Collection<KeyspaceMetadata> keyspaces =
+        exports.isEmpty()
+            ? List.of()
+            : SavedSchema.read(
+                    exports.getFirst().origin(),
+                    request.parameter("keyspace"),
+                    request.parameter("table"))
+                .keyspaces()
+                .values();
+    return new FoundBackup(
+        directory.toString(),
+        new BackupFolder(directory.store(), directory.folder()).manifest(SnapshotApi.name(request)),
+        exports.stream().map(export -> export.origin().hostId()).toList(),
+        keyspaces.stream().map(KeyspaceMetadata::name).toList(),
+        keyspaces.stream().mapToInt(keyspace -> keyspace.tables().size()).sum(),
+        imports.needsOnlyOwn(exports, RestoreScope.ALL));
+  }
+}

@@ -1,0 +1,301 @@
+package io.quorate.backup.feature;
+
+import io.quorate.backup.restore.LocalImports;
+import io.quorate.backup.restore.LocalImports.Reading;
+import io.quorate.backup.restore.RestoreSource;
+import io.quorate.environment.Callback;
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.Shard;
+import io.quorate.node.admin.AdminServer;
+import io.quorate.node.admin.AdminServer.Reply;
+import io.quorate.node.admin.AdminServer.Request;
+import io.quorate.node.admin.LaterSteps;
+import io.quorate.node.admin.SnapshotResults;
+import io.quorate.node.api.SnapshotAnswers.AutoSnapshot;
+import io.quorate.node.api.SnapshotAnswers.Cleared;
+import io.quorate.node.api.SnapshotAnswers.Intact;
+import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
+import io.quorate.node.api.TaskAnswers.StartedTasks;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.core.SnapshotContents;
+import io.quorate.node.repair.ImportAdmission;
+import io.quorate.node.state.Tasks;
+import io.quorate.sstable.snapshot.AutoSnapshots;
+import io.quorate.sstable.snapshot.Exports;
+import io.quorate.sstable.snapshot.SnapshotExport;
+import io.quorate.sstable.snapshot.SnapshotImport;
+import io.quorate.sstable.snapshot.SnapshotManifest;
+import io.quorate.sstable.snapshot.Snapshots;
+import io.quorate.sstable.table.StorageTask;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Snapshots of this node. A request is answered when it is complete; with {@code wait=false}
+ * long-running ones are answered at once with the ID of their task.
+ *
+ * <pre>
+ *   POST /v1/snapshot?name=&amp;keyspace=&amp;table=&amp;series=&amp;keep=&amp;ttl_seconds=
+ *        keyspace may also be a list of keyspaces and tables: shop,bank.accounts
+ *   GET  /v1/snapshots                    with the auto snapshots, whose state is AUTO
+ *   GET  /v1/auto-snapshots
+ *   POST /v1/auto-snapshots/clear?name=   of a snapshot, a keyspace or a table; or all=true
+ *   POST /v1/snapshots/clear?name=  /v1/snapshots/verify?name=
+ *   POST /v1/snapshots/export?name=&amp;directory=&amp;since=
+ *   POST /v1/snapshots/import?name=&amp;directory=&amp;keyspace=&amp;table=&amp;epoch=
+ *        &amp;only_verify=&amp;skip_damaged=&amp;merge=, and the parameters of {@link RestoreApi}
+ * </pre>
+ *
+ * <p>With {@code epoch}, this node first catches up with the metadata ring.
+ *
+ * <p>Directories are relative to the node's {@code backup_directory}, and must be inside it.
+ */
+final class SnapshotApi {
+
+  private final NodeCore node;
+  private final LocalImports imports;
+
+  SnapshotApi(NodeCore node, LocalImports imports) {
+    this.node = node;
+    this.imports = imports;
+  }
+
+  void addTo(AdminServer server) {
+    server.post("/v1/snapshot", this::create);
+    server.get("/v1/snapshots", this::list);
+    server.post("/v1/snapshots/clear", this::clear);
+    server.post("/v1/snapshots/verify", this::verify);
+    server.post("/v1/snapshots/export", this::export);
+    server.post("/v1/snapshots/import", this::importFrom);
+    server.get(
+        "/v1/auto-snapshots",
+        (request, reply) ->
+            node.engine().autoSnapshots().list(all -> reply.accept(Reply.json(describeAll(all)))));
+    server.post("/v1/auto-snapshots/clear", this::clearAutoSnapshots);
+  }
+
+  private void clearAutoSnapshots(Request request, Consumer<Reply> reply) {
+    String name = request.isTrue("all") ? null : request.required("name");
+    Predicate<AutoSnapshots.Summary> chosen =
+        one ->
+            name == null || one.name().equals(name) || (one.subject() + ".").startsWith(name + ".");
+    LaterSteps.caughtUp(
+        node,
+        reply,
+        () -> node.engine().autoSnapshots().clear(chosen, answering(reply, this::describeAll)));
+  }
+
+  private List<AutoSnapshot> describeAll(List<AutoSnapshots.Summary> all) {
+    long lifetimeMillis = node.config().storage().autoSnapshotMillis();
+    return all.stream()
+        .map(one ->
+            new AutoSnapshot(
+                one.name(),
+                one.subject(),
+                one.tables(),
+                one.createdMillis(),
+                one.createdMillis() + lifetimeMillis,
+                1,
+                one.bytes()))
+        .toList();
+  }
+
+  private Snapshots snapshots() {
+    return node.engine().snapshots();
+  }
+
+  /** Returns a receiver that replies with the result, or with the reason of a failure. */
+  static <T> Callback<T, IOException> answering(Consumer<Reply> reply, Function<T, Object> body) {
+
+    return Callback.of(
+        value -> reply.accept(Reply.json(body.apply(value))),
+        why -> reply.accept(Reply.error(500, FileFailure.describe(why))));
+  }
+
+  /** Returns the name of a snapshot, which is also the name of its directory. */
+  static String name(Request request) {
+    return LocalImports.checkedName(request.required("name"));
+  }
+
+  /**
+   * Resolves the directory of exports that a request names; by default the configured one. Runs in
+   * the background, so that a slow disk does not block the shard.
+   */
+  void inDirectory(Request request, Consumer<Reply> reply, Consumer<Exports> then) {
+    String given = request.parameterOr("directory", "");
+    Shard shard = node.environment().shards().currentOrFirst();
+    Runnable resolve =
+        () -> {
+          Exports folder = imports.folder(given);
+          shard.execute(() -> LaterSteps.attempt(reply, () -> then.accept(folder)));
+        };
+    node.environment().background().pool().execute(() -> LaterSteps.attempt(reply, resolve));
+  }
+
+  /** Reads from the directory that a request names, on a background thread. */
+  <T> void reading(Request request, Consumer<Reply> reply, Reading<T> work, Consumer<T> then) {
+    Runnable read =
+        () -> {
+          try {
+            then.accept(work.from(imports.folder(request.parameterOr("directory", ""))));
+          } catch (IOException e) {
+            reply.accept(Reply.error(500, FileFailure.describe(e)));
+          }
+        };
+    imports.reader().execute(() -> LaterSteps.attempt(reply, read));
+  }
+
+  private void create(Request request, Consumer<Reply> reply) {
+    List<String> names = request.list("keyspace");
+    String cluster = node.config().clusterName();
+    SnapshotContents contents =
+        names.size() > 1
+            ? SnapshotContents.ofSeveral(node.metadata(), node.hostId(), cluster, names)
+            : SnapshotContents.of(
+                node.metadata(),
+                node.hostId(),
+                cluster,
+                request.parameter("keyspace"),
+                request.parameter("table"));
+    String series = request.parameterOr("series", "");
+    int keep = request.count("keep", 0);
+    if (keep > 0 && series.isEmpty()) {
+      throw new IllegalArgumentException("'keep' requires 'series'");
+    }
+    Snapshots.Request wanted =
+        new Snapshots.Request(
+            name(request),
+            series,
+            keep,
+            TimeUnit.SECONDS.toMillis(request.number("ttl_seconds", 0)),
+            contents.origin(),
+            contents.tables());
+    this.<SnapshotManifest>begin(request, reply, answer -> snapshots().create(wanted, answer));
+  }
+
+  private void list(Request request, Consumer<Reply> reply) {
+    node.engine()
+        .autoSnapshots()
+        .listManifests(
+            automatic -> snapshots().list(answering(reply, all -> describe(all, automatic))));
+  }
+
+  private static List<ListedSnapshot> describe(
+      List<Snapshots.Listed> all, List<SnapshotManifest> automatic) {
+    List<ListedSnapshot> listed = new ArrayList<>();
+    all.forEach(one -> listed.add(describe(one)));
+    for (SnapshotManifest one : automatic) {
+      Intact intact = new Intact(SnapshotResults.contents(one), one.bytes(), one.bytes());
+      listed.add(new ListedSnapshot(one.name(), "AUTO", intact));
+    }
+    return listed;
+  }
+
+  /** Clears the auto snapshot with a name, or else the ordinary one. */
+  private void clear(Request request, Consumer<Reply> reply) {
+    String name = name(request);
+    Callback<String, IOException> answer = answering(reply, Cleared::new);
+    node.engine()
+        .autoSnapshots()
+        .clear(
+            one -> one.name().equals(name),
+            answer.onSuccess(cleared -> {
+              if (cleared.isEmpty()) {
+                snapshots().clear(name, answer);
+              } else {
+                answer.succeeded(name);
+              }
+            }));
+  }
+
+  private static ListedSnapshot describe(Snapshots.Listed one) {
+    SnapshotManifest manifest = one.manifest();
+    return manifest == null
+        ? new ListedSnapshot(one.name(), "DAMAGED", null)
+        : new ListedSnapshot(
+            one.name(),
+            "COMPLETE",
+            new Intact(SnapshotResults.contents(manifest), one.ownBytes(), one.newBytes()));
+  }
+
+  private interface LongWork<T> {
+    StorageTask begin(Callback<T, IOException> answer);
+  }
+
+  /** Starts a task. Replies when it is over, or at once with its ID. */
+  private <T> void begin(Request request, Consumer<Reply> reply, LongWork<T> work) {
+    if (!"false".equals(request.parameter("wait"))) {
+      work.begin(answering(reply, SnapshotResults::describe));
+      return;
+    }
+    // The result is available from the task.
+    reply.accept(started(work.begin(Callback.ended(() -> {}))));
+  }
+
+  /** Returns the reply with the ID of a task that has begun. */
+  Reply started(StorageTask work) {
+    Tasks.Task task = node.tasks().of(work);
+    return Reply.json(new StartedTasks(null, task == null ? List.of() : List.of(task.id())));
+  }
+
+  private void verify(Request request, Consumer<Reply> reply) {
+    String name = name(request);
+    this.<Snapshots.Verified>begin(request, reply, answer -> snapshots().verify(name, answer));
+  }
+
+  private void export(Request request, Consumer<Reply> reply) {
+    String name = name(request);
+    String given = request.parameter("since");
+    String since = given == null ? null : LocalImports.checkedName(given);
+    inDirectory(
+        request,
+        reply,
+        directory ->
+            this.<SnapshotExport.Exported>begin(
+                request, reply, answer -> snapshots().export(name, directory, since, answer)));
+  }
+
+  private void importFrom(Request request, Consumer<Reply> reply) {
+    name(request);
+    Shard shard = node.environment().shards().currentOrFirst();
+    Runnable begin =
+        () ->
+            reading(
+                request,
+                reply,
+                folder -> importSteps(RestoreApi.source(folder, request), request, reply),
+                steps -> shard.execute(() -> steps.start(shard)));
+    if (request.parameter("epoch") == null) {
+      begin.run();
+    } else {
+      LaterSteps.caughtUp(node, reply, begin);
+    }
+  }
+
+  private Procedure importSteps(RestoreSource source, Request request, Consumer<Reply> reply)
+      throws IOException {
+    String lack = source.lackingPermission(request.role(), node.metadata());
+    if (lack != null) {
+      return Procedure.steps().run(() -> reply.accept(Reply.error(403, lack)));
+    }
+    boolean skipsDamaged = request.isTrue("skip_damaged");
+    if (!skipsDamaged && !source.problems().isEmpty()) {
+      throw new IOException(String.join("; ", source.problems()));
+    }
+    SnapshotImport.Request wanted =
+        imports
+            .targets(source, request.isTrue("merge"), Set.of())
+            .request(request.isTrue("only_verify"), skipsDamaged);
+    LongWork<SnapshotImport.Imported> work = answer -> imports.begin(wanted, answer);
+    return ImportAdmission.admit(node, wanted)
+        .run(() -> LaterSteps.attempt(reply, () -> begin(request, reply, work)))
+        .ifFailed(why -> reply.accept(Reply.error(500, why)));
+  }
+}

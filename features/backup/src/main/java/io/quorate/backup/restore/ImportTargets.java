@@ -1,0 +1,179 @@
+package io.quorate.backup.restore;
+
+import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.restore.RestoredTable;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.SavedSchema;
+import io.quorate.node.data.FeedUpkeep;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.snapshot.SnapshotImport;
+import io.quorate.sstable.snapshot.SnapshotImport.PurgedTombstones;
+import io.quorate.sstable.snapshot.SnapshotManifest.Origin;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+
+/** Finds the tables that receive the rows of one import. Used by the thread of the import. */
+public final class ImportTargets implements SnapshotImport.Targets {
+  private final NodeCore node;
+  private final FeedUpkeep feed;
+  private final RestoreSource source;
+  private final boolean merges;
+  private final Set<UUID> emptied;
+  private final ClusterMetadata metadata;
+  private final Map<UUID, SavedSchema> schemasByHost = new HashMap<>();
+  private final Map<String, List<TokenRange>> ownedByKeyspace = new HashMap<>();
+  private final Map<UUID, TableMetadata> targets = new ConcurrentSkipListMap<>();
+  private final Set<UUID> gainingIndexes = new ConcurrentSkipListSet<>();
+  private volatile boolean onlyVerifies;
+  private volatile boolean isConfirmed;
+  private volatile boolean willBeTruncated;
+
+  /**
+   * @param merges true to accept that deleted rows come back
+   * @param emptied the tables that the running restore has created or truncated. They count as
+   *     empty even if they have the rows of an import that was interrupted
+   */
+  ImportTargets(
+      NodeCore node, FeedUpkeep feed, RestoreSource source, boolean merges, Set<UUID> emptied) {
+    this.feed = feed;
+    this.node = node;
+    this.emptied = emptied;
+    this.source = source;
+    this.merges = merges;
+    this.metadata = node.metadata();
+  }
+
+  /** Says whether the restore replaces the present rows. */
+  ImportTargets replacing(boolean replaces) {
+    willBeTruncated = replaces;
+    return this;
+  }
+
+  @Override
+  public boolean willBeTruncated() {
+    return willBeTruncated;
+  }
+
+  @Override
+  public boolean gainsIndexes(UUID table) {
+    return gainingIndexes.contains(table);
+  }
+
+  /** Returns the request that imports the rows of the source into these tables. */
+  public SnapshotImport.Request request(boolean onlyVerify, boolean skipDamaged) {
+    onlyVerifies = onlyVerify;
+    LogHistory history = source.history();
+    return new SnapshotImport.Request(
+        source.folder(),
+        source.backup(),
+        source::usesFilesOf,
+        this,
+        onlyVerify,
+        skipDamaged,
+        history == null ? null : new ArchivedWrites(source, history, this));
+  }
+
+  @Override
+  public SnapshotImport.Target of(Origin origin, String name) throws IOException {
+    TableMetadata saved = schema(origin).table(name);
+    if (saved == null) {
+      throw new IOException(
+          "the export of node " + origin.hostId() + " is missing the schema of " + name);
+    }
+    TableMetadata renamed = source.scope().renamed(saved);
+    TableMetadata table = source.target(saved, metadata);
+    if (table == null) {
+      throw new IOException("table " + renamed + " is not here; create it first");
+    }
+    if (!onlyVerifies) {
+      refuseFeed(table);
+      targets.put(table.id(), table);
+    }
+    RestoredTable restored = new RestoredTable(renamed, table);
+    List<String> conflicts = restored.conflicts();
+    if (!conflicts.isEmpty()) {
+      throw new IOException(String.join("; ", conflicts));
+    }
+    if (!table.indexes().containsAll(renamed.indexes())
+        || renamed.views().stream().anyMatch(view -> table.view(view.name()) == null)) {
+      gainingIndexes.add(table.id());
+    }
+    List<String> omissions = new ArrayList<>(restored.omissions());
+    if (saved.id().equals(table.id()) && metadata.truncatedAt(table) <= origin.epoch()) {
+      omissions.add("later updates and deletions stay: to undo them, restore again with --replace");
+    }
+    // This node has kept the tombstones of the table since it took the auto snapshot.
+    boolean isHeld = source.removed().tables().contains(saved.id()) && !source.scope().renames();
+    if (isHeld
+        && metadata.truncatedAt(table) > source.removed().epoch()
+        && !emptied.contains(table.id())) {
+      omissions.add(
+          table
+              + " was truncated again: restore its later auto snapshots too, which have the writes and deletions in between");
+    }
+    // A conversion would discard the values of dropped columns, which have an undo of their own.
+    return new SnapshotImport.Target(
+        table.id(),
+        isHeld && restored.hasSameIds() ? null : restored.mapping(),
+        omissions,
+        ownedByKeyspace.computeIfAbsent(
+            table.keyspace(), keyspace -> metadata.ownedTokens(node.hostId(), keyspace)),
+        merges || isHeld ? PurgedTombstones.IGNORED : purged(table));
+  }
+
+  private void refuseFeed(TableMetadata table) throws IOException {
+    if (node.metadata().feeds().has(table.id())) {
+      throw new IOException(
+          ("the change feed of %1$s would miss the imported rows. Use 'nodetool restore', or first"
+                  + " run ALTER TABLE %1$s WITH cdc = false")
+              .formatted(table));
+    }
+  }
+
+  @Override
+  public void confirm() throws IOException {
+    for (TableMetadata table : targets.values()) {
+      refuseFeed(table);
+    }
+    if (!targets.isEmpty()) {
+      feed.beginImport();
+      isConfirmed = true;
+    }
+  }
+
+  /** Ends the import. A table may have got a change feed just while it got its rows. */
+  void end() {
+    if (isConfirmed) {
+      feed.endImport(targets.keySet().stream().anyMatch(node.metadata().feeds()::has));
+    }
+  }
+
+  private SavedSchema schema(Origin origin) throws IOException {
+    SavedSchema schema = schemasByHost.get(origin.hostId());
+    if (schema == null) {
+      schema = source.schemaOf(origin);
+      schemasByHost.put(origin.hostId(), schema);
+    }
+    return schema;
+  }
+
+  private PurgedTombstones purged(TableMetadata table) {
+    return (origin, files, isEmpty) ->
+        PurgeHorizon.purgedSinceSnapshot(
+            node.metadata(),
+            table,
+            origin,
+            files,
+            isEmpty || emptied.contains(table.id()),
+            node.checkedClock().wallSeconds());
+  }
+}

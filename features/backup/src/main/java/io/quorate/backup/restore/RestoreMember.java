@@ -1,0 +1,107 @@
+package io.quorate.backup.restore;
+
+import io.quorate.backup.LogArchiver;
+import io.quorate.metadata.MetadataChange.RestoreChange;
+import io.quorate.metadata.Restore;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Worker;
+import io.quorate.node.repair.TableRepairs;
+import io.quorate.node.state.NodeService;
+import io.quorate.sstable.table.StorageTask;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's part in the running restore. It starts a {@link RestoreTurn} whenever the metadata
+ * wait for this node, one at a time. It also shows the restore as a task, whose cancellation
+ * cancels the restore at all nodes.
+ *
+ * <p>Owned by the first shard.
+ */
+final class RestoreMember implements NodeService {
+  private final NodeCore node;
+  private final LocalImports imports;
+  private final TableRepairs repairs;
+  private final LogArchiver archiver;
+  private final Worker turns;
+  private final Worker cancellations;
+
+  private volatile @Nullable RestoreTurn turn;
+
+  /** The task of the restore with the number below; null when it has ended. */
+  private @Nullable StorageTask task;
+
+  private long taskNumber;
+
+  RestoreMember(NodeCore node, LocalImports imports, TableRepairs repairs, LogArchiver archiver) {
+    this.node = node;
+    this.imports = imports;
+    this.repairs = repairs;
+    this.archiver = archiver;
+    this.turns = node.worker();
+    this.cancellations = node.worker();
+  }
+
+  @Override
+  public void start() {
+    node.onMetadata(this::reconcile);
+    turns.every(TimeUnit.SECONDS.toNanos(1), this::reconcile);
+  }
+
+  /** Returns the import or verification of the present turn; null if there is none. Any thread. */
+  @Nullable StorageTask work() {
+    RestoreTurn present = turn;
+    return present == null ? null : present.work();
+  }
+
+  private void reconcile() {
+    Restore restore = node.metadata().restore();
+    if (restore == null) {
+      return;
+    }
+    showAsTask(restore);
+    RestoreTurn present = turn;
+    if (present != null) {
+      present.cancelIfOver();
+    } else if (restore.awaited().contains(node.hostId()) && !node.life().isDraining()) {
+      RestoreTurn next = new RestoreTurn(node, imports, repairs, archiver, restore);
+      turn = next;
+      turns.start(
+          next.take()
+              .run(() -> {
+                turn = null;
+                node.shard().execute(this::reconcile);
+              }));
+    }
+  }
+
+  private void showAsTask(Restore restore) {
+    if (task != null && restore.number() != taskNumber) {
+      task.end(StorageTask.State.CANCELLED, "this node has missed its end");
+      task = null;
+    }
+    if (task == null && restore.isRunning()) {
+      task = new StorageTask(StorageTask.Kind.RESTORE, restore.request().name());
+      taskNumber = restore.number();
+      task.begin(0);
+      node.tasks().add(task);
+    }
+    if (task == null) {
+      return;
+    }
+    if (!restore.isRunning()) {
+      String failure = RestoreControl.failure(restore);
+      task.end(
+          failure == null
+              ? StorageTask.State.DONE
+              : restore.failures().contains(RestoreControl.CANCELLED)
+                  ? StorageTask.State.CANCELLED
+                  : StorageTask.State.FAILED,
+          failure);
+      task = null;
+    } else if (task.isCancelled() && cancellations.isIdle()) {
+      cancellations.start(
+          node.offer(new RestoreChange.Cancel(taskNumber, RestoreControl.CANCELLED)));
+    }
+  }
+}

@@ -1,0 +1,327 @@
+package io.quorate.backup.restore;
+
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.Randomness;
+import io.quorate.environment.steps.IrreversibleStep;
+import io.quorate.metadata.BackupSchedule;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.ClusterSettings;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.RestoreRequest.PresentRows;
+import io.quorate.metadata.restore.RoleRestore;
+import io.quorate.metadata.restore.SchemaRestore;
+import io.quorate.metadata.restore.SchemaRestore.Step;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of the metadata for one stage of a restore. They are planned from the differences
+ * between the backup and the cluster. So a new plan has only the changes that are still missing.
+ * The role needs the same permissions as for the statements.
+ *
+ * <p>Planned in the background, and then owned by the first shard.
+ */
+final class SchemaRestoration {
+  private static final String NO_SCHEDULE =
+      "no backup schedule was restored (%s): see 'nodetool backup schedule'";
+
+  private final NodeCore node;
+  private final String role;
+  private final RestoreSource source;
+  private final Options options;
+  private final ClusterMetadata cluster;
+  private final Deque<Step> left = new ArrayDeque<>();
+  private final List<Step> made = new ArrayList<>();
+  private final List<String> conflicts = new ArrayList<>();
+  private final List<String> differences = new ArrayList<>();
+  private final List<String> exposures = new ArrayList<>();
+  private boolean isUnanswered;
+
+  /** The stages of a restore, in their order. */
+  enum Stage {
+    /** Creates the missing keyspaces, types and tables. */
+    CREATE,
+    /** Brings back columns and indexes, and truncates the tables that are replaced. */
+    ALTER,
+    /** Brings back roles and settings, or names the differences. */
+    FINISH
+  }
+
+  /**
+   * The choices of the operator.
+   *
+   * @param role empty if the node needs no login
+   * @param beginEpoch a table that was truncated after this epoch is not truncated again
+   */
+  record Options(
+      String role,
+      PresentRows presentRows,
+      long beginEpoch,
+      boolean restoresRoles,
+      boolean restoresSettings) {}
+
+  /**
+   * Plans the changes. Blocks.
+   *
+   * @throws IllegalArgumentException with a message for the operator
+   */
+  SchemaRestoration(NodeCore node, RestoreSource source, Stage stage, Options options) {
+    this.node = node;
+    this.role = options.role();
+    this.source = source;
+    this.options = options;
+    this.cluster = node.metadata();
+    ClusterMetadata saved = source.metadata();
+    boolean lacksRoles = options.restoresRoles() && source.grants().isEmpty();
+    if (saved == null && (lacksRoles || options.restoresSettings())) {
+      throw new IllegalArgumentException("only a backup of all keyspaces has roles and settings");
+    }
+    if (stage != Stage.FINISH) {
+      planSchema(stage, node.environment().random());
+    } else if (saved != null && !source.scope().renames()) {
+      planRoles(
+          source.scope().keyspace() == null
+              ? RoleRestore.ofAll(saved.roles(), cluster, role)
+              : RoleRestore.ofPermissions(saved.roles().all(), cluster, source::selects));
+      planSettings(saved.settings());
+      if (options.restoresSettings()
+          && source.scope().keyspace() == null
+          && !cluster.backups().schedule().isOn()) {
+        planSchedule();
+      }
+    } else if (!source.scope().renames()) {
+      planRoles(RoleRestore.ofPermissions(source.grants(), cluster, source::selects));
+    }
+  }
+
+  private void planSchema(Stage stage, Randomness random) {
+    SchemaRestore plan =
+        new SchemaRestore(
+            source.keyspacesWithMasksOf(cluster), cluster, () -> source.newTableId(random));
+    if (stage == Stage.CREATE && !role.isEmpty()) {
+      exposures.addAll(source.exposures(cluster));
+    }
+    left.addAll(plan.steps());
+    if (stage == Stage.CREATE
+        && left.removeIf(step -> step.change() instanceof MetadataChange.AlterTable)) {
+      // A comment may belong to a column that only the next stage brings back.
+      left.removeIf(step -> step.change() instanceof MetadataChange.Annotate);
+    }
+    conflicts.addAll(plan.conflicts());
+    differences.addAll(plan.differences());
+    List<TableMetadata> existing =
+        source.tables().stream()
+            .map(table -> source.target(table, cluster))
+            .filter(Objects::nonNull)
+            .toList();
+    if (options.presentRows() != PresentRows.REPLACE) {
+      refuseToMix(existing);
+    } else if (stage == Stage.ALTER) {
+      for (TableMetadata table : existing) {
+        if (cluster.truncatedAt(table) <= options.beginEpoch()) {
+          IrreversibleStep.RESTORE_WITH_REPLACE.reached();
+          left.add(new Step(new MetadataChange.TruncateTable(table.id()), List.of()));
+        }
+      }
+    }
+  }
+
+  /** Merged with present rows, a table would have neither the state of a time nor be a copy. */
+  private void refuseToMix(List<TableMetadata> existing) {
+    boolean isExact = source.time() != null || source.scope().renames();
+    List<String> names =
+        existing.stream()
+            .filter(table -> !source.hasCreated(table))
+            .map(TableMetadata::toString)
+            .toList();
+    if (isExact && options.presentRows() == PresentRows.KEEP && !names.isEmpty()) {
+      conflicts.add(
+          "%s%s exists: restore under a new name with --as, discard the existing rows with --replace, or keep them with --merge"
+              .formatted(
+                  names.getFirst(),
+                  names.size() == 1
+                      ? ""
+                      : ", like " + (names.size() - 1) + " more of the tables,"));
+    }
+  }
+
+  private void planRoles(RoleRestore plan) {
+    if (options.restoresRoles()) {
+      left.addAll(plan.steps());
+      differences.addAll(plan.differences());
+    } else if (!plan.steps().isEmpty()) {
+      differences.add(
+          "some roles or permissions are missing or have changed: --roles brings them back");
+    }
+  }
+
+  private void planSettings(ClusterSettings saved) {
+    saved
+        .configured()
+        .forEach((key, value) -> {
+          ClusterSettings.Value present = cluster.settings().values().get(key);
+          if (present != null && present.text().equals(value.text())) {
+            return;
+          }
+          if (options.restoresSettings()) {
+            left.add(
+                new Step(
+                    new MetadataChange.ChangeSetting(key, value.text()),
+                    List.of("set " + key + " to " + value.text())));
+          } else if (source.scope().keyspace() == null) {
+            differences.add(
+                "the setting " + key + " was " + value.text() + ": --settings brings it back");
+          }
+        });
+  }
+
+  /**
+   * The ID of the folder and its list of backups are never restored. So this cluster can neither
+   * write nor delete in the folder of the original until the operator lets it take over.
+   */
+  private void planSchedule() {
+    BackupSchedule schedule;
+    try {
+      schedule = source.lastSchedule();
+    } catch (IOException e) {
+      differences.add(NO_SCHEDULE.formatted(FileFailure.describe(e)));
+      return;
+    }
+    if (!schedule.isOn()) {
+      return;
+    }
+    if (cluster.backups().kept().stream().anyMatch(each -> each.request().isScheduled())) {
+      differences.add(
+          NO_SCHEDULE.formatted("it could delete backups before you have checked the rows"));
+    } else {
+      left.add(
+          new Step(
+              new MetadataChange.BackupChange.Schedule(
+                  schedule, node.checkedClock().wallMillis() / 1_000),
+              List.of(
+                  "restored the backup schedule",
+                  "backups need a folder of their own, or 'nodetool backup take-over'")));
+    }
+  }
+
+  /**
+   * Makes the changes, one after the other. Ends early if somebody else has changed the schema.
+   *
+   * @param proposal gives the proposal for a change and its notes
+   */
+  Procedure make(BiFunction<MetadataChange, List<String>, MetadataChange> proposal) {
+    String lack = source.lackingPermission(role, cluster);
+    if (lack == null && !role.isEmpty() && options.restoresRoles() && !isSuperuser(cluster)) {
+      lack = "only a superuser may restore roles and permissions: use --no-roles";
+    }
+    // No table is truncated unless all of them can be.
+    for (Step step : left) {
+      if (lack == null && step.change() instanceof MetadataChange.TruncateTable) {
+        lack = lackingPermission(step.change(), cluster);
+      }
+    }
+    if (lack != null) {
+      return Procedure.fail(lack);
+    }
+    return conflicts.isEmpty() ? next(proposal) : Procedure.fail(String.join("; ", conflicts));
+  }
+
+  private boolean isSuperuser(ClusterMetadata metadata) {
+    Role known = metadata.roles().named(role);
+    return known != null && metadata.roles().isSuperuser(known);
+  }
+
+  private Procedure next(BiFunction<MetadataChange, List<String>, MetadataChange> proposal) {
+    if (left.isEmpty()) {
+      return Procedure.NOTHING;
+    }
+    Step step = left.getFirst();
+    String lack = lackingPermission(step.change(), node.metadata());
+    if (lack != null) {
+      return Procedure.fail(lack);
+    }
+    isUnanswered = true;
+    return node.propose(
+        proposal.apply(MetadataChange.by(role, step.change()), step.notes()),
+        outcome -> {
+          isUnanswered = false;
+          return switch (outcome) {
+            case ChangeOutcome.Applied _ -> {
+              made.add(left.removeFirst());
+              yield next(proposal);
+            }
+            case ChangeOutcome.Invalid invalid -> Procedure.fail(invalid.message());
+            case ChangeOutcome.Conflict _,
+                ChangeOutcome.Unchanged _,
+                ChangeOutcome.AlreadyExists _ ->
+                Procedure.NOTHING;
+          };
+        });
+  }
+
+  private @Nullable String lackingPermission(MetadataChange change, ClusterMetadata metadata) {
+    // Settings need the permission to order a restore. Roles end in a conflict if the roles have
+    // changed since the plan.
+    if (change instanceof MetadataChange.ChangeSetting
+        || change instanceof MetadataChange.BackupChange.Schedule
+        || change instanceof MetadataChange.ChangeRoles) {
+      return null;
+    }
+    Permission permission =
+        switch (change) {
+          case MetadataChange.AlterTable _, MetadataChange.AlterType _, MetadataChange.Annotate _ ->
+              Permission.ALTER;
+          case MetadataChange.TruncateTable _ -> Permission.MODIFY;
+          default -> Permission.CREATE;
+        };
+    Resource resource =
+        switch (change) {
+          case MetadataChange.CreateKeyspace _ -> Resource.ALL_KEYSPACES;
+          case MetadataChange.AlterTable alter ->
+              Resource.table(change.keyspaceName(), alter.after().name());
+          case MetadataChange.TruncateTable truncate -> {
+            TableMetadata table = Objects.requireNonNull(cluster.table(truncate.table()));
+            yield Resource.table(table.keyspace(), table.name());
+          }
+          default -> Resource.allTables(change.keyspaceName());
+        };
+    return metadata.roles().lack(role, permission, resource);
+  }
+
+  /** Returns the number of changes that were not made. */
+  int left() {
+    return left.size();
+  }
+
+  List<Step> made() {
+    return made;
+  }
+
+  /** Returns sentences about restored rows that more clients can read than before. */
+  List<String> exposures() {
+    return exposures;
+  }
+
+  /** Returns sentences about the differences that remain after all changes. */
+  List<String> differences() {
+    return differences;
+  }
+
+  /** Returns whether the outcome of the last change is unknown. */
+  boolean isUnanswered() {
+    return isUnanswered;
+  }
+}
