@@ -24,11 +24,24 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** If this breaks, a method has become too large to read. Split it where an idea ends. */
+/** If this breaks, a method or a module has become too large to read. */
 @Tag("ci")
 class CodeSizeTest {
   private static final int MAX_LINES = 100;
+
+  /** Whoever needs more takes something out. Denser code and fewer comments do not count. */
+  @ParameterizedTest
+  @CsvSource({"sstable, 46549", "tools, 24500"})
+  void aModuleStaysWithinItsBudget(String module, int mostLines) throws IOException {
+    long lines = 0;
+    for (Path source : mainSources()) {
+      lines += source.startsWith(Path.of("../..", module)) ? Files.readAllLines(source).size() : 0;
+    }
+    assertThat(lines).isBetween(1L, (long) mostLines);
+  }
 
   /** A codec may be longer: it has one case for each kind of message. */
   @Test
