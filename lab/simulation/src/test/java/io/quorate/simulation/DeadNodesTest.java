@@ -216,7 +216,10 @@ class DeadNodesTest {
       List<UUID> first = kill(run, hosts.get(2));
       run.world.runFor(TimeUnit.SECONDS.toNanos(10));
       assertThat(remove(run, first, false)).isEqualTo(Outcome.OK);
-      run.await(moment);
+      // Its own view counts, because it may acknowledge a step before another node sees that.
+      run.await(
+          "the victim is at " + moment,
+          () -> run.cluster.metadata(hosts.get(5)).transitions().stream().anyMatch(moment::is));
       wayOut(run, kill(run, hosts.get(5)));
       run.cluster.retire(hosts.get(2));
       run.cluster.retire(hosts.get(5));
