@@ -18,7 +18,7 @@ final class AddressMistakes {
       List.of(
           new PlantedMistake(
               "addresses.A_NODE_COUNTS_TWICE",
-              swarm("stale read", 302111, 77363, 479719, 507523, 563778),
+              Trial.of(1, 1, 80, AddressMistakes::movingRegisters, "stale read"),
               ANY_ADDRESSEE,
               ANY_SENDER,
               NO_NOTED_ADDRESS,
@@ -61,6 +61,11 @@ final class AddressMistakes {
               new Edit("node.core.RaftNames", "hostId == null", "true")));
 
   private AddressMistakes() {}
+
+  private static Recipe movingRegisters(long seed) {
+    List<Ingredient> ingredients = List.of(Workload.REGISTERS, Fault.NEW_ADDRESSES);
+    return new Recipe(seed, 60, 0, 4, ingredients, FaultSelection.ALL);
+  }
 
   /** Tries seeds of the swarm that have the fault, registers, and few other ingredients. */
   private static Trial swarm(String symptom, long... seeds) {

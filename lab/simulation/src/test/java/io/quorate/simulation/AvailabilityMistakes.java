@@ -21,7 +21,7 @@ final class AvailabilityMistakes {
                       + " answer.failed(RequestFailure.metadataRefused(why))); } else { $ }")),
           mistake(
               "A_REPAIR_NEEDS_ALL_METADATA",
-              31,
+              180,
               Fault.SILENT_RAFT,
               "(READ|SCAN)",
               new Edit(

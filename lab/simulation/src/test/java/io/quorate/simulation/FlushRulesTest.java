@@ -70,7 +70,8 @@ class FlushRulesTest {
             "flush.A_NEW_NODE_FLUSHES_FIRST",
             Trial.ofTest(
                 () -> new FlushRulesTest().aNewNodeDecidesConditionalUpdatesBeforeItsFirstFlush()),
-            new Edit("node.ownership.OutdatedRows", "isNew ? NOT_YET : NEVER", "NEVER")));
+            new Edit("node.ownership.OutdatedRows", "isNew ? NOT_YET : NEVER", "NEVER"),
+            new Edit("sstable.StorageEngine", "leastMicros.get() >= beforeMicros", "false")));
   }
 
   @Test

@@ -56,7 +56,8 @@ final class UndoMistakes {
               "PURGES_BESIDE_AN_AUTO_SNAPSHOT",
               0,
               "a deleted row is back",
-              new Edit("coordinator.replica.PurgeHorizon", "snapshots != null", "false")),
+              new Edit("coordinator.replica.PurgeHorizon", "snapshots != null", "false"),
+              NO_HOLD),
           mistake("NO_REPAIR", 1, "the undo lacks a write", NO_REPAIR),
           mistake(
               "PURGES_BEFORE_ANY_COMPARISON",
