@@ -69,6 +69,13 @@ public final class SerialRows {
     if (reached == null || wanted.slices().isEmpty()) {
       return true;
     }
+    // An answer may end with the deletion of one row, whose bound is just behind that row.
+    byte[] shorter = Arrays.copyOf(reached, Math.max(0, reached.length - 1));
+    if (table != null
+        && Arrays.equals(RowKeys.after(shorter), reached)
+        && isRowKey(table, shorter)) {
+      reached = shorter;
+    }
     boolean isRow = hasRow(read.fragment(), reached) || (table != null && isRowKey(table, reached));
     if (isRow && table != null && table.clustering().isEmpty()) {
       return true; // the slice has the whole partition, but no further row can follow

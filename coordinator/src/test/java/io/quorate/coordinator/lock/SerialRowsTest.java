@@ -21,7 +21,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** If this breaks, an update of one row is refused as too large, or a condition misses rows. */
 class SerialRowsTest {
   @ParameterizedTest
-  @CsvSource({"0, 40, true", "1, 40, true", "2, 40, false", "0, 01, false", "1, 01, false"})
+  @CsvSource({
+    "0, 40, true",
+    "1, 40, true",
+    "2, 40, false",
+    "0, 01, false",
+    "1, 01, false",
+    "1, 4000, true",
+    "2, 4000, false",
+    "1, 00, false"
+  })
   void anAnswerMayEndAtADeletedRowButNotAtAPrefix(
       int clustering, String reached, boolean isComplete) {
     List<ColumnMetadata> columns = new ArrayList<>();
