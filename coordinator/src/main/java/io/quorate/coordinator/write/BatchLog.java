@@ -624,17 +624,6 @@ public final class BatchLog {
         .toList();
   }
 
-  /** Returns an entry if a replay would send all of its mutations; else null. */
-  private @Nullable BatchEntry entryToComplete(PartitionRows partition) {
-    try {
-      BatchEntry entry = BatchEntry.of(partition);
-      return entry != null && harmless(entry).size() == entry.decoded().size() ? entry : null;
-    } catch (RuntimeException bug) {
-      report(bug);
-      return null;
-    }
-  }
-
   private boolean mayBeBefore(long epoch, PartitionRows partition) {
     try {
       BatchEntry entry = BatchEntry.of(partition);
