@@ -59,7 +59,7 @@ class InterleavingsTest {
   @Test
   @Tag("ci")
   void threadsPauseInFlushesWithPartsAndInSubcompactions() {
-    List<String> missing = new ArrayList<>(List.of("flush-large", "in Compaction.runAll"));
+    List<String> missing = new ArrayList<>(List.of("flush-large", "in StageRunner.runAll"));
     for (long seed = 1; seed <= 20 && !missing.isEmpty(); seed++) {
       InterleavedRun run = InterleavedRun.of(server, "PARTS", seed);
       missing.removeIf(place -> run.count(place) > 0);
