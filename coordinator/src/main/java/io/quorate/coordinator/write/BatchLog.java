@@ -693,7 +693,7 @@ public final class BatchLog {
     /** The number of batches that were due. */
     private int found;
 
-    /** Whether an entry stays that no other node is known to have. */
+    /** True if an entry stays in the log, and no other node is known to have a copy of it. */
     private boolean hasOnlyCopy;
 
     private int completed;
