@@ -251,7 +251,8 @@ class MemtableFlushTest {
               new AutoSnapshots.Request(
                   name,
                   "ks.t",
-                  new RemovedWrites(1, 0, 0, new TreeMap<>(Map.of(table, 0L))),
+                  new RemovedWrites(
+                      1, new TreeMap<>(Map.of(table, 0L)), new TreeMap<>(), new TreeMap<>()),
                   0,
                   false,
                   () -> contents),

@@ -2,13 +2,21 @@ package io.quorate.coordinator.replica;
 
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.HeldRanges;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
-import java.util.Set;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.snapshot.RemovedWrites;
+import io.quorate.sstable.snapshot.RemovedWrites.Horizon;
+import java.util.Collection;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The rule for the copies of a write that wait outside the tables: in a hint, in the batch log, or
@@ -93,9 +101,6 @@ public final class WriteCopies {
   /**
    * Returns whether the purge horizon of a row has passed a write. If a replica has applied the
    * write, the repair rounds have then brought it to all holders of the row.
-   *
-   * <p>The epoch counts too, because a client can choose any timestamp. A write with an old one is
-   * passed as late as a write with the timestamp of its clock would be.
    */
   public static boolean isBelowHorizon(
       ClusterMetadata metadata, TableMetadata table, Mutation mutation, long plannedEpoch) {
@@ -103,10 +108,52 @@ public final class WriteCopies {
     if (plannedEpoch >= rounds.horizonEpoch(rounds.commonHorizonSeconds())) {
       return false; // most copies are recent
     }
-    Set<UUID> holders = metadata.holders(table.keyspace(), mutation.token());
-    long seconds = rounds.purgeableBeforeSeconds(table.keyspace(), mutation.token(), holders);
-    return plannedEpoch < rounds.horizonEpoch(seconds)
-        && mutation.oldestMicros() < TimeUnit.SECONDS.toMicros(seconds);
+    return horizon(rounds, metadata, table.keyspace(), mutation.token())
+        .hasPassed(mutation, plannedEpoch);
+  }
+
+  private static Horizon horizon(
+      RepairRounds rounds, ClusterMetadata owners, String keyspace, long token) {
+    long seconds = rounds.purgeableBeforeSeconds(keyspace, token, owners.holders(keyspace, token));
+    return new Horizon(rounds.horizonEpoch(seconds), TimeUnit.SECONDS.toMicros(seconds));
+  }
+
+  /**
+   * Records the answers of {@link #fate} for only copies at a {@code TRUNCATE} or {@code DROP}. Its
+   * undo may come when the horizons have moved on, but the removed rows have purged nothing since.
+   *
+   * @param before the last metadata with the rows of the tables
+   * @param rounds those of {@code before}, or later ones
+   * @param tables of one keyspace; at least one
+   * @param epoch of the statement
+   */
+  public static RemovedWrites removedWrites(
+      ClusterMetadata before,
+      RepairRounds rounds,
+      Collection<TableMetadata> tables,
+      long epoch,
+      Clock clock) {
+    SortedMap<UUID, Long> since = new TreeMap<>();
+    SortedMap<UUID, Long> expired = new TreeMap<>();
+    for (TableMetadata table : tables) {
+      since.put(table.id(), before.truncatedAt(table));
+      if (CompactionSettings.purgesByAge(table.options().compaction())) {
+        long seconds = clock.confirmedSeconds() - table.options().gcGraceSeconds();
+        expired.put(table.id(), TimeUnit.SECONDS.toMicros(seconds));
+      }
+    }
+    String keyspace = tables.iterator().next().keyspace();
+    HeldRanges held = rounds.held(keyspace);
+    LongUnaryOperator lastAlike =
+        token -> Math.min(before.lastTokenOfRange(token), held.lastTokenOfRange(token));
+    NavigableMap<Long, Horizon> horizons = new TreeMap<>();
+    for (TokenRange range : TokenRange.ALL.split(lastAlike)) {
+      Horizon horizon = horizon(rounds, before, keyspace, range.first());
+      if (horizons.isEmpty() || !horizon.equals(horizons.lastEntry().getValue())) {
+        horizons.put(range.first(), horizon);
+      }
+    }
+    return new RemovedWrites(epoch, since, horizons, expired);
   }
 
   /** Returns whether a repair round was closed after a write had been planned. */

@@ -23,7 +23,7 @@ class LongLifeTest {
             new Edit("metadata.RepairRounds", "hintGrace.fenceAt(seconds)", "fence"),
             new Edit(
                 copies,
-                "rounds.purgeableBeforeSeconds(table.keyspace(), mutation.token(), holders)",
+                "rounds.purgeableBeforeSeconds(keyspace, token, owners.holders(keyspace, token))",
                 "rounds.horizonSeconds()")),
         mistake(
             "A_FLUSH_ENDS_THE_COPIES_IN_THE_LOG",

@@ -22,18 +22,24 @@ import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
 import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, an acknowledged write that only a hint or a batch log has is thrown away. */
 class OnlyCopiesTest {
@@ -74,9 +80,13 @@ class OnlyCopiesTest {
   }
 
   private List<Integer> keysOf(SimulatedHost replica) {
+    return keysOf(replica, ROWS);
+  }
+
+  private List<Integer> keysOf(SimulatedHost replica, int count) {
     return IntStream.range(0, 10_000)
         .filter(key -> replicaOf(key).internode().host().equals(replica.name()))
-        .limit(ROWS)
+        .limit(count)
         .boxed()
         .toList();
   }
@@ -531,21 +541,89 @@ class OnlyCopiesTest {
   @Test
   @Tag("soak")
   void writesThatAreTooOldAtADropAreReportedToo() {
-    begin(5, "", cluster -> cluster.setHintGrace(12_000));
-    story.run(insertion(keysOf(holder).getFirst())); // so it takes an auto snapshot at its start
+    beginForUndo(5, "", _ -> {});
+    dropWhileTheHolderIsDown();
+
+    assertThat(rowsAfterUndo()).isEqualTo(2);
+    assertThat(givenUp()).containsExactly(entry("k.t", (long) ROWS));
+  }
+
+  private void dropWhileTheHolderIsDown() {
     insertWhileTheReplicaIsDown("");
     holder.kill();
     story.start(story.last);
     runRounds(8);
     story.run("DROP TABLE k.t");
+    IntStream.range(0, 30).forEach(i -> story.run("CREATE TYPE k.later" + i + " (v int)"));
     story.last.kill(); // so the holder learns of the drop before it looks at its hints
     story.start(holder);
     story.runFor(10);
     story.start(story.last);
+  }
+
+  /**
+   * The holder catches up by a Raft snapshot, so it has never seen the horizon at the statement.
+   */
+  @Test
+  @Tag("soak")
+  void aNodeThatHasSkippedADropKeepsNoWriteThatIsTooOld() {
+    beginForUndo(5, "", cluster -> cluster.setSnapshotInterval(8));
+    dropWhileTheHolderIsDown();
     story.await(() -> !story.cluster.hasHints(holder));
 
-    assertThat(story.cluster.node(holder).parts().data().onlyCopies().givenUp())
-        .containsExactly(entry("k.t", (long) ROWS));
+    assertThat(givenUp()).containsExactly(entry("k.t", (long) ROWS));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"DROP TABLE k.t", "DROP KEYSPACE k"})
+  @Tag("soak")
+  void anUndoHasTheWritesWhoseReplicaWasDownBeyondTheGracePeriod(String statement) {
+    beginForUndo(3, "", _ -> {});
+    insertWhileTheReplicaIsDown("");
+    runRounds(8);
+    story.run(statement);
+    story.start(story.last);
+
+    assertThat(rowsAfterUndo()).isEqualTo(ROWS + 2);
+    assertThat(givenUp()).isEmpty();
+  }
+
+  @Test
+  @Tag("soak")
+  void anUndoHasTheWritesThatAreYoungerThanTheGcGraceOfTheirTable() {
+    beginForUndo(5, BY_AGE.replace("= 0", "= 86400"), _ -> {});
+    dropWhileTheHolderIsDown();
+
+    assertThat(rowsAfterUndo()).isEqualTo(ROWS + 2);
+    assertThat(givenUp()).isEmpty();
+  }
+
+  /** The holder and the replica get a row each, so they take an auto snapshot at a start too. */
+  private void beginForUndo(int nodes, String options, Consumer<SimulatedCluster> settings) {
+    begin(
+        nodes,
+        options,
+        settings.andThen(cluster -> {
+          cluster.setHintGrace(12_000);
+          cluster.setBackups(SimulatedBackups.config(0));
+        }));
+    story.run(insertion(keysOf(holder).getFirst()));
+    story.run(insertion(keysOf(story.last, ROWS + 1).getLast()));
+  }
+
+  private int rowsAfterUndo() {
+    story.await(() -> !story.cluster.hasHints(holder));
+    List<List<Summary>> answers = new ArrayList<>();
+    story.cluster.node(story.first).engine().autoSnapshots().list(answers::add);
+    story.await(() -> !answers.isEmpty());
+    String snapshot = answers.getFirst().getLast().name();
+    SimulatedRestore.run(story.cluster, SimulatedRestore.ofUndo(snapshot, false));
+    story.await(story.cluster::hasOneEpoch);
+    return story.values();
+  }
+
+  private Map<String, Long> givenUp() {
+    return story.cluster.node(holder).parts().data().onlyCopies().givenUp();
   }
 
   static List<PlantedMistake> mistakes() {

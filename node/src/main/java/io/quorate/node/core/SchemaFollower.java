@@ -146,7 +146,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   private Procedure snapshot(TableRemoval removal, boolean isReplayed) {
     NodeConfig config = settings.current();
     AutoSnapshots.Request request =
-        removal.snapshot(hostId, config.clusterName(), clock.wallMicros() / 1_000, isReplayed);
+        removal.snapshot(hostId, config.clusterName(), clock, isReplayed);
     return request == null || (config.storage().autoSnapshotMillis() == 0 && !isReplayed)
         ? Procedure.NOTHING
         : Procedure.steps().await(done -> engine.autoSnapshots().create(request, done));

@@ -1,5 +1,7 @@
 package io.quorate.node.core;
 
+import io.quorate.coordinator.replica.WriteCopies;
+import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.RestoreRequest;
@@ -12,14 +14,12 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.snapshot.RemovedWrites;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +28,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subject the keyspace or table that the statement has named
  * @param keyspace with the affected tables only
+ * @param rounds the repair rounds at the statement, or later ones
  */
 record TableRemoval(
-    Kind kind, String subject, KeyspaceMetadata keyspace, ClusterMetadata before, long epoch) {
+    Kind kind,
+    String subject,
+    KeyspaceMetadata keyspace,
+    ClusterMetadata before,
+    RepairRounds rounds,
+    long epoch) {
   private static final int MAX_NAME_LENGTH = 100;
 
   enum Kind {
@@ -51,10 +57,12 @@ record TableRemoval(
   static List<TableRemoval> between(
       ClusterMetadata before, ClusterMetadata after, DroppedViews views) {
     List<TableRemoval> found = new ArrayList<>();
+    // A node that catches up by a Raft snapshot has not seen the horizons at the statement.
+    RepairRounds rounds = (after.epoch() > before.epoch() + 1 ? after : before).repairRounds();
     for (KeyspaceMetadata old : before.keyspaces()) {
       KeyspaceMetadata now = after.keyspace(old.name());
       if (now == null) {
-        found.add(new TableRemoval(Kind.DROP, old.name(), old, before, after.epoch()));
+        found.add(new TableRemoval(Kind.DROP, old.name(), old, before, rounds, after.epoch()));
       } else if (now != old) {
         for (TableMetadata table : old.tables().values()) {
           TableMetadata changed = after.table(table.id());
@@ -62,14 +70,15 @@ record TableRemoval(
             views.changed(table, changed, after.epoch());
             List<ColumnMetadata> lost = new RestoredTable(table, changed).dropped();
             if (!lost.isEmpty()) {
-              found.add(of(Kind.COLUMNS, old, withOnly(lost, table), before, after.epoch()));
+              found.add(
+                  of(Kind.COLUMNS, old, withOnly(lost, table), before, rounds, after.epoch()));
             }
           }
           boolean isDrop = changed == null;
           long epoch = isDrop ? after.epoch() : after.truncatedAt(table);
           if (epoch > before.epoch()) {
             TableMetadata saved = isDrop ? views.remove(table, epoch) : table;
-            found.add(of(isDrop ? Kind.DROP : Kind.TRUNCATION, old, saved, before, epoch));
+            found.add(of(isDrop ? Kind.DROP : Kind.TRUNCATION, old, saved, before, rounds, epoch));
           }
         }
       }
@@ -82,10 +91,11 @@ record TableRemoval(
       KeyspaceMetadata keyspace,
       TableMetadata table,
       ClusterMetadata before,
+      RepairRounds rounds,
       long epoch) {
     KeyspaceMetadata one =
         keyspace.with(new TreeMap<>(Map.of(table.name(), table)), keyspace.types());
-    return new TableRemoval(kind, table.toString(), one, before, epoch);
+    return new TableRemoval(kind, table.toString(), one, before, rounds, epoch);
   }
 
   /** The undo must not bring back other columns or indexes, which may be dropped on purpose. */
@@ -105,7 +115,7 @@ record TableRemoval(
 
   /** Returns the snapshot of a node; null if none is allowed. */
   AutoSnapshots.@Nullable Request snapshot(
-      UUID hostId, String cluster, long nowMillis, boolean isReplayed) {
+      UUID hostId, String cluster, Clock clock, boolean isReplayed) {
     SortedMap<String, TableMetadata> tables = new TreeMap<>(keyspace.tables());
     tables.values().removeIf(table -> !table.options().allowAutoSnapshot());
     // A node that joins replays old drops of columns, whose values may have been erased since.
@@ -117,8 +127,10 @@ record TableRemoval(
     return new AutoSnapshots.Request(
         name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)).replaceAll("[^\\w.-]", "_"),
         subject,
-        kind == Kind.COLUMNS ? RemovedWrites.NONE : removedWrites(tables.values()),
-        nowMillis,
+        kind == Kind.COLUMNS
+            ? RemovedWrites.NONE
+            : WriteCopies.removedWrites(before, rounds, tables.values(), epoch, clock),
+        clock.wallMillis(),
         isReplayed,
         () -> {
           SortedMap<String, KeyspaceMetadata> saved = new TreeMap<>();
@@ -135,15 +147,6 @@ record TableRemoval(
     Set<UUID> hosts = before.readingNodes();
     before.nodes().forEach(node -> hosts.add(node.hostId()));
     return hosts;
-  }
-
-  private RemovedWrites removedWrites(Collection<TableMetadata> tables) {
-    SortedMap<UUID, Long> since = new TreeMap<>();
-    tables.forEach(table -> since.put(table.id(), before.truncatedAt(table)));
-    RepairRounds rounds = before.repairRounds();
-    long seconds = rounds.commonHorizonSeconds();
-    return new RemovedWrites(
-        epoch, rounds.horizonEpoch(seconds), TimeUnit.SECONDS.toMicros(seconds), since);
   }
 
   /** Returns the permissions that the statement has revoked, in roles without credentials. */

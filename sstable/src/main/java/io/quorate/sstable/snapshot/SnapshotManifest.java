@@ -237,7 +237,7 @@ public record SnapshotManifest(
       }
     }
     if (!removed.tables().isEmpty()) {
-      removed.write(out); // version 0.3.0 ignores these bytes
+      removed.write(out);
     }
     return FORMAT.encode(out.buffer());
   }
