@@ -7,7 +7,6 @@ import io.quorate.environment.Environment;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.access.AccessParts;
-import io.quorate.node.canary.Canaries;
 import io.quorate.node.clients.ClientParts;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.core.Downtime;
@@ -28,7 +27,6 @@ import io.quorate.node.repair.ClosedRound;
 import io.quorate.node.repair.RepairParts;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.Tasks;
-import io.quorate.raft.PeerId;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.ReadEffort;
 import io.quorate.sstable.StorageEngine;
@@ -74,8 +72,8 @@ final class Assembly {
     /** This node's member of the metadata ring has stopped until the next start. */
     void ringFailed(Throwable cause);
 
-    /** This node has learned the leader of the metadata ring in a term. */
-    void elected(PeerId leader, long term);
+    /** An operator asks for a drain. Unlike the other methods, this is called on any thread. */
+    void drain(Runnable done);
   }
 
   private Assembly() {}
@@ -120,8 +118,7 @@ final class Assembly {
     Environment files = Encryption.forData(environment, opened.encryption());
 
     // The two rings
-    RingEvents ringEvents =
-        new RingEvents(events::metadataLogRead, events::ringFailed, events::elected);
+    RingEvents ringEvents = new RingEvents(events::metadataLogRead, events::ringFailed);
     MetadataParts metadata = MetadataParts.of(core, files, opened.identityFile(), ringEvents);
     OutdatedRows outdatedRows = new OutdatedRows(core, opened.isNew());
     DataParts data = DataParts.of(core, files, outdatedRows, opened.feed());
@@ -148,7 +145,6 @@ final class Assembly {
             opened.lastRound(),
             opened.purgeHorizon().future(),
             events::refused);
-    Canaries canaries = new Canaries(core, data.coordinator());
     NodeParts parts =
         new NodeParts(
             core,
@@ -158,11 +154,11 @@ final class Assembly {
             clients,
             ownership,
             repair,
-            canaries,
             features,
             opened.tlsKeys(),
             opened.encryption(),
-            opened.watch());
+            opened.watch(),
+            events::drain);
     features.forEach(feature -> feature.build(parts));
     return parts;
   }

@@ -16,13 +16,11 @@ import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.node.clients.MetadataEvents;
-import io.quorate.node.config.MachineCheck.Inspection;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.config.StartupException;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.data.FeedUpkeep;
-import io.quorate.node.history.NodeHistory;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.KeyReloader;
 import io.quorate.node.monitor.Inventory;
@@ -65,7 +63,6 @@ public final class Node {
   private final Executor thread;
   private final Lifecycle life;
   private final Tasks tasks;
-  private @Nullable Inspection machine;
   private final StorageWatch watch;
   private final Inventory inventory;
   private final KeyReloader tlsKeys;
@@ -109,15 +106,6 @@ public final class Node {
     this.watch = new StorageWatch(files, new StorageReports(tasks), config.dataDirectory());
   }
 
-  /**
-   * Sets the checks of the machine for {@code nodetool doctor}. To be called before the start.
-   *
-   * @param checks may block
-   */
-  public void checkMachineWith(Inspection checks) {
-    machine = checks;
-  }
-
   /** Starts the node. The listener receives the result. */
   public void start() {
     thread.execute(this::readDisk);
@@ -157,12 +145,16 @@ public final class Node {
           isNew ? ClosedRound.OF_NEW_NODE : ClosedRound.load(environment.files(), data);
       lastRound.clean(false).store(environment.files(), data);
       Supplier<FeedState> feed = openFeed(data);
+      Environment encrypted = Encryption.forData(environment, encryption);
+      for (NodeFeature feature : features) {
+        feature.open(new NodeFeature.Disk(config, encrypted));
+      }
       StartReserve.keep(environment.files(), data);
       CheckedClock clock = new CheckedClock(environment.clock());
       PurgeHorizon purgeHorizon = new PurgeHorizon(identity.hostId(), environment.shards(), clock);
       StorageEngine engine =
           StorageEngine.open(
-              Encryption.forData(environment, encryption),
+              encrypted,
               data.resolve("storage"),
               Murmur3::token,
               Assembly.engineOptions(config),
@@ -191,12 +183,10 @@ public final class Node {
               lastRound,
               feed.get(),
               isNew);
-      NodeHistory history =
-          new NodeHistory(Encryption.forData(environment, encryption), data, config.internode());
       Procedure rest =
           steps()
               .forEach(List.of(InternalTable.values()), table -> create(engine, table))
-              .run(() -> run(opened, history))
+              .run(() -> run(opened))
               .ifFailed(life::fail);
       shard.execute(() -> rest.start(shard));
     } catch (IOException e) {
@@ -266,15 +256,13 @@ public final class Node {
         .orElse(why -> Procedure.fail("cannot create the internal table " + table + ": " + why));
   }
 
-  private void run(Assembly.Opened opened, NodeHistory history) {
+  private void run(Assembly.Opened opened) {
     RunningNode made;
     try {
       made =
           new RunningNode(
               events -> Assembly.make(environment, config, life, opened, features, events),
-              opened.identityFile(),
-              history,
-              machine);
+              opened.identityFile());
     } catch (RuntimeException e) {
       life.failUnexpectedly(e);
       return;

@@ -14,28 +14,21 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.access.LoginStart;
-import io.quorate.node.admin.AdminPort;
 import io.quorate.node.clients.Queries;
 import io.quorate.node.config.AccessConfig;
-import io.quorate.node.config.MachineCheck.Inspection;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.core.RaftMetadataRing;
-import io.quorate.node.history.NodeHistory;
-import io.quorate.node.monitor.HistoryRecorder;
 import io.quorate.node.monitor.NodeFeature;
 import io.quorate.node.monitor.NodeParts;
-import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.ownership.Joining;
 import io.quorate.node.ownership.RivalProcesses;
 import io.quorate.node.state.Lifecycle;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.NodeState;
-import io.quorate.node.state.Problem;
 import io.quorate.node.state.ServiceGroup;
 import io.quorate.node.state.Tasks;
-import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RingSuperseded;
 import io.quorate.sstable.StorageEngine;
@@ -48,7 +41,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,9 +73,6 @@ public final class RunningNode {
   private final NodeParts parts;
   private final NodeCore node;
   private final IdentityFile identityFile;
-  private final ProblemWatch problemWatch;
-  private final HistoryRecorder recorder;
-  private final AdminPort admin;
   private final Events events = new Events();
 
   /** Host IDs that were removed from gossip. */
@@ -92,11 +81,7 @@ public final class RunningNode {
   /** The views that gossip reports as built. */
   private List<UUID> builtViews = List.of();
 
-  RunningNode(
-      Function<Assembly.Events, NodeParts> assembly,
-      IdentityFile identityFile,
-      NodeHistory history,
-      @Nullable Inspection machine) {
+  RunningNode(Function<Assembly.Events, NodeParts> assembly, IdentityFile identityFile) {
     this.parts = assembly.apply(events);
     this.node = parts.core();
     this.identityFile = identityFile;
@@ -104,15 +89,6 @@ public final class RunningNode {
     this.shard = node.shard();
     this.config = node.config();
     this.life = node.life();
-    this.problemWatch = new ProblemWatch(parts);
-    this.recorder = new HistoryRecorder(parts, problemWatch, history);
-    this.admin =
-        new AdminPort(
-            parts,
-            problemWatch,
-            history,
-            machine,
-            done -> shard.execute(() -> steps().then(this::drain).run(done).start(shard)));
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -121,15 +97,14 @@ public final class RunningNode {
   /** Reads the log of the metadata. Only then does this node know its cluster, and meet others. */
   void start() {
     try {
-      admin.listen(
-          new Endpoint(config.addresses().listen(), config.addresses().adminPort()),
-          config.security().tls().admin());
+      for (NodeFeature feature : parts.features()) {
+        feature.start();
+      }
     } catch (IOException e) {
       life.fail(String.valueOf(e.getMessage()));
       return;
     }
     life.enter(NodeState.JOINING);
-    recorder.start();
     parts.data().hints().targetAlive(node.hostId()); // gossip reports only the other nodes
     parts
         .data()
@@ -176,7 +151,7 @@ public final class RunningNode {
     }
   }
 
-  /** Publishes this node's load and metadata epoch by gossip, and looks for problems. */
+  /** Publishes this node's load and metadata epoch by gossip. */
   private void publishLoad() {
     parts
         .watch()
@@ -187,7 +162,6 @@ public final class RunningNode {
               node.membership().updateSelf(self -> self.withLoadBytes(load));
             });
     publishBuiltViews();
-    problemWatch.check();
     shard.schedule(LOAD_EVERY_NANOS, this::publishLoad);
   }
 
@@ -305,12 +279,10 @@ public final class RunningNode {
             .run(raft()::stop)
             .await(parts.data().hints()::stop)
             .run(environment.messaging()::stop)
-            .run(admin::close)
             .run(() -> life.enter(NodeState.STOPPED))
             .forEach(services.reversed(), service -> steps().await(service::stop))
-            .run(() -> parts.features().reversed().forEach(NodeFeature::close))
+            .forEach(parts.features().reversed(), NodeFeature::stop)
             .await(node.engine()::close)
-            .await(recorder::stop)
             .run(() -> parts.access().audit().close(done));
     shard.execute(() -> stop.start(shard));
   }
@@ -322,8 +294,8 @@ public final class RunningNode {
     }
 
     @Override
-    public void elected(PeerId leader, long term) {
-      recorder.elected(node.raftNames().label(leader), term);
+    public void drain(Runnable done) {
+      shard.execute(() -> steps().then(RunningNode.this::drain).run(done).start(shard));
     }
 
     @Override
@@ -345,7 +317,7 @@ public final class RunningNode {
     public void refused(String why) {
       if (life.isNormal()) {
         log.error("this node has to stop: {}", why);
-        drain().run(() -> life.enter(NodeState.STOPPED)).start(shard);
+        RunningNode.this.drain().run(() -> life.enter(NodeState.STOPPED)).start(shard);
       } else if (!life.isDraining()) {
         life.fail(why);
       }
@@ -454,11 +426,6 @@ public final class RunningNode {
 
   public NodeState state() {
     return life.state();
-  }
-
-  /** Returns the current problems of this node, one line each. */
-  public List<String> problems() {
-    return problemWatch.ofThisMoment().stream().map(Problem::what).toList();
   }
 
   /** Returns the coordinator of this node's requests. */

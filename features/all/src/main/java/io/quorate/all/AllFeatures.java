@@ -1,15 +1,22 @@
 package io.quorate.all;
 
 import io.quorate.backup.feature.BackupFeature;
+import io.quorate.node.admin.AdminFeature;
+import io.quorate.node.config.MachineCheck.Inspection;
 import io.quorate.node.monitor.NodeFeature;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The features of a release. */
 public final class AllFeatures {
   private AllFeatures() {}
 
-  /** Returns new features for one node. Each may use those before it. */
-  public static List<NodeFeature> create() {
-    return List.of(new BackupFeature());
+  /**
+   * Returns new features for one node. Each may use those before it.
+   *
+   * @param machine checks the machine; null if the node has no process of its own
+   */
+  public static List<NodeFeature> create(@Nullable Inspection machine) {
+    return List.of(new AdminFeature(machine), new BackupFeature());
   }
 }

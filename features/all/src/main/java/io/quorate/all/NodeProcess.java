@@ -281,7 +281,7 @@ public final class NodeProcess {
         new Node(
             impairIfAsked(world.environment()),
             config,
-            AllFeatures.create(),
+            AllFeatures.create(new OwnMachine(config)),
             new Lifecycle.Listener() {
               @Override
               public void ready() {
@@ -304,18 +304,6 @@ public final class NodeProcess {
                 halt(why);
               }
             });
-    node.checkMachineWith(
-        new MachineCheck.Inspection() {
-          @Override
-          public List<Problem> problems(long neededFiles) {
-            return problemsInProduction(config, neededFiles);
-          }
-
-          @Override
-          public long lostLogLines() {
-            return OUT.lostLines() + ERR.lostLines();
-          }
-        });
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, world), "stop"));
     node.start();
     waitForever();
@@ -393,6 +381,18 @@ public final class NodeProcess {
     } finally {
       // Must happen even if there is no memory left for the messages.
       Runtime.getRuntime().halt(1);
+    }
+  }
+
+  private record OwnMachine(NodeConfig config) implements MachineCheck.Inspection {
+    @Override
+    public List<Problem> problems(long neededFiles) {
+      return problemsInProduction(config, neededFiles);
+    }
+
+    @Override
+    public long lostLogLines() {
+      return OUT.lostLines() + ERR.lostLines();
     }
   }
 }

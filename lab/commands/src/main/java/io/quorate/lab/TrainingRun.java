@@ -211,7 +211,7 @@ public final class TrainingRun {
     LocalNode(NodeConfig config) throws IOException {
       Files.createDirectories(config.dataDirectory());
       realEnvironment = new RealEnvironment(config.shards(), ready::completeExceptionally);
-      node = new Node(realEnvironment.environment(), config, AllFeatures.create(), this);
+      node = new Node(realEnvironment.environment(), config, AllFeatures.create(null), this);
       node.start();
     }
 

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.roles.Access;
+import io.quorate.node.admin.AdminFeature;
 import io.quorate.node.api.TransactionAnswers.TransactionLoad;
 import io.quorate.node.monitor.TransactionStatus;
 import io.quorate.protocol.ConsistencyLevel;
@@ -122,7 +123,7 @@ class BlockedTransactionTest {
         .send(rounds.first, transaction(2), QueryParameters.of(ConsistencyLevel.QUORUM), any -> {});
     crashLonely(); // it has its intent, but no other node knows that
     rounds.world.runFor(25 * SECOND);
-    assertThat(cluster.node(rounds.first).problems())
+    assertThat(AdminFeature.problemsOf(cluster.node(rounds.first).parts()))
         .anyMatch(problem -> problem.contains("partition " + key + " of ks.t"));
     assertThat(load(rounds.first).partitions())
         .singleElement()

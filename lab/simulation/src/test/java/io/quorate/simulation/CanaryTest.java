@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.node.admin.AdminFeature;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.canary.CanaryReport.Result;
 import io.quorate.simulation.cluster.SimulatedCluster;
@@ -35,13 +36,19 @@ class CanaryTest {
 
   private static long count(SimulatedCluster cluster, Result result) {
     return cluster.hosts().stream()
-        .mapToLong(host -> cluster.node(host).parts().canaries().report().count(result))
+        .mapToLong(host ->
+            AdminFeature.of(cluster.node(host).parts())
+                .problems()
+                .canaries()
+                .report()
+                .count(result))
         .sum();
   }
 
   private static void assertNoLoss(SimulatedCluster cluster) {
     for (SimulatedHost host : cluster.hosts()) {
-      CanaryReport report = cluster.node(host).parts().canaries().report();
+      CanaryReport report =
+          AdminFeature.of(cluster.node(host).parts()).problems().canaries().report();
       assertThat(report.loss()).as("seed %d, %s", cluster.world().seed(), host.name()).isNull();
     }
   }
@@ -130,7 +137,11 @@ class CanaryTest {
             .runUntil(() -> liars.stream().allMatch(cluster::serves), TimeUnit.SECONDS.toNanos(60));
     assertThat(serves).isTrue();
     runFor(cluster, 20);
-    CanaryReport report = cluster.node(cluster.hosts().getFirst()).parts().canaries().report();
+    CanaryReport report =
+        AdminFeature.of(cluster.node(cluster.hosts().getFirst()).parts())
+            .problems()
+            .canaries()
+            .report();
     assertThat(report.count(Result.LOST) + report.count(Result.STALE) > 0)
         .isEqualTo(report.loss() != null);
     return report.loss();
@@ -139,7 +150,11 @@ class CanaryTest {
   @Test
   void slowReplicasAreReportedUntilTheyAreFastAgain() {
     SimulatedCluster cluster = start(1, 3);
-    CanaryReport report = cluster.node(cluster.hosts().getFirst()).parts().canaries().report();
+    CanaryReport report =
+        AdminFeature.of(cluster.node(cluster.hosts().getFirst()).parts())
+            .problems()
+            .canaries()
+            .report();
     runFor(cluster, 5);
     assertThat(report.isLate()).isFalse();
     cluster

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.node.admin.AdminFeature;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.FlawedMessaging.Flaw;
@@ -211,8 +212,9 @@ class ClusterClockTest {
     assertThat(run.write(wrong)).isEqualTo(Outcome.REFUSED);
     assertThat(run.cluster.node(wrong).coordinator().clockRefusal())
         .isEqualTo("this node's clock is 93 s ahead of the other nodes' clocks");
-    assertThat(run.cluster.node(wrong).problems()).anyMatch(line -> line.contains("93 s ahead"));
-    assertThat(run.cluster.node(run.host(0)).problems()).isEmpty();
+    assertThat(AdminFeature.problemsOf(run.cluster.node(wrong).parts()))
+        .anyMatch(line -> line.contains("93 s ahead"));
+    assertThat(AdminFeature.problemsOf(run.cluster.node(run.host(0)).parts())).isEmpty();
     assertThat(run.write(run.host(0))).isEqualTo(Outcome.OK);
     assertThat(run.read(wrong)).as("it still reads").isEqualTo(run.value);
     wrong.jumpClock(-93 * SECOND_MICROS);

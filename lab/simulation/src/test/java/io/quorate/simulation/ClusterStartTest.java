@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterVersion;
+import io.quorate.node.admin.AdminFeature;
 import io.quorate.raft.RaftRole;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.List;
@@ -121,7 +122,8 @@ class ClusterStartTest {
   }
 
   private static List<String> problems(SimulatedCluster cluster) {
-    return Objects.requireNonNull(cluster.process(cluster.hosts().getFirst())).problems();
+    return AdminFeature.problemsOf(
+        Objects.requireNonNull(cluster.process(cluster.hosts().getFirst())).parts());
   }
 
   private static boolean allServe(SimulatedCluster cluster) {

@@ -8,6 +8,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.NodeIdentity;
+import io.quorate.node.admin.AdminFeature;
 import io.quorate.node.state.NodeState;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
@@ -165,7 +166,7 @@ class MovedNodesTest {
     nodes.world.links().heal();
     nodes.runFor(20);
     nodes.run("CREATE TABLE k.later (k int PRIMARY KEY)");
-    assertThat(nodes.cluster.node(nodes.first).problems()).isEmpty();
+    assertThat(AdminFeature.problemsOf(nodes.cluster.node(nodes.first).parts())).isEmpty();
   }
 
   /** Copies a disk, and claims that its original is off. */

@@ -15,8 +15,8 @@ import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Transition;
+import io.quorate.node.admin.AdminFeature;
 import io.quorate.node.data.DataParts;
-import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
@@ -420,7 +420,7 @@ class OnlyCopiesTest {
     DataParts data = story.cluster.node(holder).parts().data();
     assertThat(data.onlyCopies().givenUp()).containsExactly(entry("k.t", (long) ROWS));
     assertThat(data.hints().stats().delivered()).isZero();
-    assertThat(new ProblemWatch(story.cluster.node(holder).parts()).all())
+    assertThat(AdminFeature.of(story.cluster.node(holder).parts()).problems().all())
         .anySatisfy(
             problem -> assertThat(problem.toString()).contains("WritesGivenUp", "10 to k.t"));
   }

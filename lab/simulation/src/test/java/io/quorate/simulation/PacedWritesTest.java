@@ -395,7 +395,7 @@ class PacedWritesTest {
   }
 
   private String problems() {
-    ProblemWatch watch = new ProblemWatch(cluster.node(cluster.hosts().getFirst()).parts());
+    ProblemWatch watch = SickNodeTest.newWatch(cluster.node(cluster.hosts().getFirst()));
     cluster.shard(cluster.hosts().getFirst(), 0).execute(watch::check);
     world.runFor(SECOND);
     return watch.all().toString();

@@ -29,6 +29,7 @@ import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.Transition;
 import io.quorate.node.RunningNode;
+import io.quorate.node.admin.AdminFeature;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.state.NodeState;
 import io.quorate.protocol.ConsistencyLevel;
@@ -307,7 +308,7 @@ class PointInTimeTest {
     List<String> before = bucket.keys();
     runFor(3);
     assertThat(bucket.keys()).isEqualTo(before);
-    assertThat(node().problems())
+    assertThat(AdminFeature.problemsOf(node().parts()))
         .anyMatch(
             problem -> problem.contains("not archived") && problem.contains("another cluster"));
   }

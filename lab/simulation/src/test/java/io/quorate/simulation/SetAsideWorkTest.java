@@ -11,6 +11,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.InternalTable;
+import io.quorate.node.admin.AdminFeature;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.QueryParameters;
@@ -82,7 +83,7 @@ class SetAsideWorkTest {
   }
 
   private String problems() {
-    return String.join("; ", cluster.node(first).problems());
+    return String.join("; ", AdminFeature.problemsOf(cluster.node(first).parts()));
   }
 
   /** Returns a write of a row with one cell. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.node.RunningNode;
+import io.quorate.node.admin.AdminFeature;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.state.Problem;
@@ -17,7 +19,7 @@ class SickNodeTest {
   private final RegionsCluster regions = new RegionsCluster(2, 1);
   private final SimulatedCluster cluster = regions.cluster;
   private final List<ProblemWatch> watches =
-      cluster.hosts().stream().map(host -> new ProblemWatch(cluster.node(host).parts())).toList();
+      cluster.hosts().stream().map(host -> newWatch(cluster.node(host))).toList();
 
   @Test
   void aSickLeaderIsNamedByAllNodesAndGivesWay() {
@@ -69,5 +71,10 @@ class SickNodeTest {
         .flatMap(watch -> watch.ofThisNode().stream())
         .map(Problem::what)
         .toList();
+  }
+
+  /** Returns a watch that finds only the problems from now on, and only when the test looks. */
+  static ProblemWatch newWatch(RunningNode node) {
+    return new ProblemWatch(node.parts(), AdminFeature.of(node.parts()).problems().canaries());
   }
 }

@@ -30,14 +30,10 @@ public final class AdminPort {
 
   /**
    * @param machine checks the machine, and blocks; null if the node has no process of its own
-   * @param drain handles {@code POST /v1/drain}: drains the node, and then runs its argument
    */
   public AdminPort(
-      NodeParts parts,
-      ProblemWatch problems,
-      NodeHistory history,
-      @Nullable Inspection machine,
-      Consumer<Runnable> drain) {
+      NodeParts parts, ProblemWatch problems, NodeHistory history, @Nullable Inspection machine) {
+    Consumer<Runnable> drain = parts.drain();
     NodeCore node = parts.core();
     Clients clients = parts.clients().server();
     OwnershipParts ownership = parts.ownership();
@@ -77,7 +73,7 @@ public final class AdminPort {
     new OwnershipApi(node, ownership.rebuild(), ownership.transitions(), new FeedStatus(parts))
         .addTo(server);
     new MetadataRingApi(node, parts.metadataRing().recovery()).addTo(server);
-    parts.features(AdminFeature.class).forEach(feature -> feature.addRoutes(server));
+    parts.features(FeatureWithRoutes.class).forEach(feature -> feature.addRoutes(server));
   }
 
   public void listen(Endpoint endpoint, TlsMode tls) throws IOException {

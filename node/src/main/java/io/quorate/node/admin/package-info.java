@@ -38,7 +38,7 @@
  *   <li>{@code OwnershipApi}: nodes that join, leave or move.
  *   <li>{@code MetadataRingApi}: the metadata ring and its recovery. {@code EntryText} describes
  *       the entries of its log.
- *   <li>{@link io.quorate.node.admin.AdminFeature}: a feature adds its own routes. {@code
+ *   <li>{@link io.quorate.node.admin.FeatureWithRoutes}: a feature adds its own routes. {@code
  *       SnapshotResults} describes the results of its tasks.
  * </ul>
  *

@@ -29,6 +29,7 @@ public record MetadataParts(
     VotingRight votingRight,
     MetadataRecovery recovery,
     Downtime downtime,
+    RingEvents events,
     List<NodeService> metadataServices)
     implements ServiceGroup {
   private static final Logger log = LoggerFactory.getLogger(MetadataParts.class);
@@ -47,6 +48,7 @@ public record MetadataParts(
         new VotingRight(node, firstVoters(node), record, recovery, () -> liveMembers(node)),
         recovery,
         downtime,
+        events,
         List.of(new DiskReport(node), downtime, new MetadataVoters(node)));
   }
 

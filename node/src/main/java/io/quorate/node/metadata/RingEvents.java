@@ -17,18 +17,20 @@ public final class RingEvents implements RaftListener {
 
   private final Runnable whenStarted;
   private final Consumer<Throwable> whenFailed;
-  private final ObjLongConsumer<PeerId> whenElected;
+  private ObjLongConsumer<PeerId> whenElected = (_, _) -> {};
 
   /**
    * @param whenStarted called once, when the metadata log has been read
    * @param whenFailed called when the member has stopped until the next start of the node
-   * @param whenElected gets each new leader and its term
    */
-  public RingEvents(
-      Runnable whenStarted, Consumer<Throwable> whenFailed, ObjLongConsumer<PeerId> whenElected) {
+  public RingEvents(Runnable whenStarted, Consumer<Throwable> whenFailed) {
     this.whenStarted = whenStarted;
     this.whenFailed = whenFailed;
-    this.whenElected = whenElected;
+  }
+
+  /** Sets the receiver of each new leader and its term. */
+  public void onElection(ObjLongConsumer<PeerId> receiver) {
+    whenElected = receiver;
   }
 
   @Override

@@ -94,6 +94,7 @@ public final class HistoryRecorder {
     addOwn(EventKind.NODE, host(node.self()) + " starts, with version " + ReleaseVersion.OWN);
     history.save();
     node.membership().addListener(new Peers());
+    parts.metadataRing().events().onElection(this::elected);
     node.ring()
         .onMetadata(metadata -> {
           // A node that starts applies old changes again.
@@ -110,7 +111,8 @@ public final class HistoryRecorder {
   }
 
   /** Records that this node has learned the leader of a term. */
-  public void elected(PeerId leader, long term) {
+  private void elected(PeerId peer, long term) {
+    PeerId leader = node.raftNames().label(peer);
     // A node that starts learns of an election that may be old.
     if (node.life().isNormal() || leader.equals(node.raftNames().labelledStatus().self())) {
       String host = Endpoint.parse(leader.toString(), Endpoint.INTERNODE_PORT).brief();

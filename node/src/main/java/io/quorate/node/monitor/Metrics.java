@@ -11,6 +11,7 @@ import io.quorate.environment.FileSystem.Operation;
 import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintStats;
 import io.quorate.hintedhandoff.HintStats.Target;
+import io.quorate.node.canary.Canaries;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.core.NodeCore;
 import io.quorate.raft.RaftStatus;
@@ -39,6 +40,7 @@ public final class Metrics {
     clusterMetrics();
     replicationMetrics();
     nodeMetrics();
+    canaryMetrics(problems.canaries());
     parts.features(MonitoredFeature.class).forEach(feature -> feature.addMetrics(this));
     transactionMetrics(problems);
     diskMetrics();
@@ -213,9 +215,11 @@ public final class Metrics {
         "quorate.commitlog.set.aside",
         "Damaged parts of the commit log moved to the quarantine since the start",
         n -> n.engine().status().setAsideRecords());
+  }
+
+  private void canaryMetrics(Canaries canaries) {
     for (CanaryReport.Result result : CanaryReport.Result.values()) {
-      FunctionCounter.builder(
-              "quorate.canaries", node, _ -> parts.canaries().report().count(result))
+      FunctionCounter.builder("quorate.canaries", node, _ -> canaries.report().count(result))
           .tag("result", result.name().toLowerCase(Locale.ROOT))
           .description("Rows that this node has written to test the cluster, by the result")
           .register(registry);

@@ -1,7 +1,6 @@
 package io.quorate.node.monitor;
 
 import io.quorate.node.access.AccessParts;
-import io.quorate.node.canary.Canaries;
 import io.quorate.node.clients.ClientParts;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
@@ -12,6 +11,7 @@ import io.quorate.node.ownership.OwnershipParts;
 import io.quorate.node.repair.RepairParts;
 import io.quorate.node.state.ServiceGroup;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param features those outside the core, each after those that it uses
  * @param encryption null if it is off
+ * @param drain drains the node, and then runs its argument. Called on any thread
  */
 public record NodeParts(
     NodeCore core,
@@ -29,16 +30,16 @@ public record NodeParts(
     ClientParts clients,
     OwnershipParts ownership,
     RepairParts repair,
-    Canaries canaries,
     List<NodeFeature> features,
     KeyReloader tlsKeys,
     @Nullable Encryption encryption,
-    StorageWatch watch) {
+    StorageWatch watch,
+    Consumer<Runnable> drain) {
 
   /** Returns all that has background services, in the order of their start. */
   public List<ServiceGroup> serviceGroups() {
     return Stream.concat(
-            Stream.of(metadataRing, data, access, ownership, repair, canaries), features.stream())
+            Stream.of(metadataRing, data, access, ownership, repair), features.stream())
         .toList();
   }
 

@@ -9,6 +9,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.canary.Canaries;
 import io.quorate.node.canary.CanaryReport;
 import io.quorate.node.clients.RequestedPartition;
 import io.quorate.node.clients.ShardStats;
@@ -70,6 +71,7 @@ public final class ProblemWatch {
   private final Executor thread;
   private final NodeParts parts;
   private final NodeCore node;
+  private final Canaries canaries;
 
   // Owned by the thread.
   private final RecentLoad recentLoad;
@@ -98,7 +100,8 @@ public final class ProblemWatch {
   /** The state at the last call of {@link #check} at which the registers could be read. */
   private volatile TransactionStatus transactions;
 
-  public ProblemWatch(NodeParts parts) {
+  public ProblemWatch(NodeParts parts, Canaries canaries) {
+    this.canaries = canaries;
     this.node = parts.core();
     this.thread = node.environment().background().serial("metrics");
     this.parts = parts;
@@ -120,6 +123,10 @@ public final class ProblemWatch {
   /** Returns the load of the last seconds. To be used on the thread. */
   RecentLoad recentLoad() {
     return recentLoad;
+  }
+
+  public Canaries canaries() {
+    return canaries;
   }
 
   MachineWatch machine() {
@@ -368,7 +375,7 @@ public final class ProblemWatch {
   }
 
   private void addCanaries(List<Problem> problems) {
-    CanaryReport.Loss loss = parts.canaries().report().loss();
+    CanaryReport.Loss loss = canaries.report().loss();
     if (loss != null) {
       problems.add(
           Alert.CANARY_LOST.because(
@@ -376,7 +383,7 @@ public final class ProblemWatch {
                   + " replicas of the row are "
                   + String.join(", ", loss.replicas())));
     }
-    if (parts.canaries().report().isLate()) {
+    if (canaries.report().isLate()) {
       problems.add(
           Alert.CANARY_LATE.because(
               "QUORUM requests through this node are failing or taking over a second"));

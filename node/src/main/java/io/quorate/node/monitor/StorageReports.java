@@ -35,17 +35,17 @@ public final class StorageReports implements StorageEvents {
   /**
    * Returns the number of damaged SSTables, commit log ranges and records found since the start.
    */
-  long corruptions() {
+  public long corruptions() {
     return corruptions.sum();
   }
 
   /** Returns how often writes started to be refused; counted at most once a minute. */
-  long refusals() {
+  public long refusals() {
     return refusals.sum();
   }
 
   /** Returns the number of flushes, compactions and other background tasks that failed. */
-  long failedWork() {
+  public long failedWork() {
     return failedWork.sum();
   }
 
@@ -114,12 +114,12 @@ public final class StorageReports implements StorageEvents {
   }
 
   /** Returns the bytes that flushes have written since the start. */
-  long flushedBytes() {
+  public long flushedBytes() {
     return flushedBytes.sum();
   }
 
   /** Returns the bytes that were flushed since the last call, by table. Called by one thread. */
-  Map<UUID, Long> takeFlushes() {
+  public Map<UUID, Long> takeFlushes() {
     Map<UUID, Long> taken = new TreeMap<>();
     for (UUID table : List.copyOf(flushes.keySet())) {
       taken.merge(table, flushes.remove(table), Long::sum);

@@ -103,7 +103,7 @@ public final class StorageWatch {
     }
   }
 
-  WatchedFiles files() {
+  public WatchedFiles files() {
     return files;
   }
 
@@ -119,7 +119,7 @@ public final class StorageWatch {
     return space;
   }
 
-  void forecast(@Nullable Long seconds) {
+  public void forecast(@Nullable Long seconds) {
     fullInSeconds = seconds;
   }
 
@@ -132,7 +132,7 @@ public final class StorageWatch {
    * Returns the creation time of the newest intact snapshot in milliseconds since the Unix epoch; 0
    * if there is none.
    */
-  long newestSnapshotMillis() {
+  public long newestSnapshotMillis() {
     return newestSnapshotMillis;
   }
 
@@ -141,7 +141,7 @@ public final class StorageWatch {
    *
    * @param engine storage engine of this node
    */
-  List<Problem> problems(StorageEngine engine, RaftStatus raft) {
+  public List<Problem> problems(StorageEngine engine, RaftStatus raft) {
     List<Problem> problems = new ArrayList<>();
     String writeRefusal = engine.status().writeRefusal();
     if (writeRefusal != null) {

@@ -44,22 +44,22 @@ public final class WatchedFiles implements FileSystem {
   }
 
   /** Returns the number of failures since the start, except for lack of space. */
-  long errors(Operation operation) {
+  public long errors(Operation operation) {
     LongAdder count = errors.get(operation);
     return count == null ? 0 : count.sum();
   }
 
   /** Returns the file system for files that are on no disk, whose failures must raise no alert. */
-  FileSystem unwatched() {
+  public FileSystem unwatched() {
     return files;
   }
 
-  long errors() {
+  public long errors() {
     return errors.values().stream().mapToLong(LongAdder::sum).sum();
   }
 
   /** Returns the number of writes that failed for lack of space since the start. */
-  long foundFull() {
+  public long foundFull() {
     return full.sum();
   }
 

@@ -127,7 +127,7 @@ final class FuzzedNodes {
         new Node(
             environment.withMessaging(new Tapped(environment.messaging())),
             config(yaml(host.name())),
-            AllFeatures.create(),
+            AllFeatures.create(null),
             new Lifecycle.Listener() {
               @Override
               public void ready() {}

@@ -52,7 +52,7 @@ public final class InProcessNode extends TestNode {
         new Node(
             change.apply(world.environment()),
             config,
-            AllFeatures.create(),
+            AllFeatures.create(null),
             new Lifecycle.Listener() {
               @Override
               public void ready() {

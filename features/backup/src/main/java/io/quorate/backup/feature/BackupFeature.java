@@ -5,8 +5,8 @@ import io.quorate.backup.LogArchiver;
 import io.quorate.backup.restore.RestoreParts;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.KeptBackup;
-import io.quorate.node.admin.AdminFeature;
 import io.quorate.node.admin.AdminServer;
+import io.quorate.node.admin.FeatureWithRoutes;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects backups, the archive and restores to a node: services, routes, metrics and problems. */
-public final class BackupFeature implements AdminFeature, MonitoredFeature {
+public final class BackupFeature implements FeatureWithRoutes, MonitoredFeature {
   private static final Logger log = LoggerFactory.getLogger(BackupFeature.class);
 
   private record Built(NodeParts core, BackupParts backup, RestoreParts restore) {}
@@ -76,12 +76,13 @@ public final class BackupFeature implements AdminFeature, MonitoredFeature {
   }
 
   @Override
-  public void close() {
+  public Procedure stop() {
     try {
       backup().store().close();
     } catch (IOException e) {
       log.warn("cannot close the store of backups: {}", FileFailure.describe(e));
     }
+    return Procedure.NOTHING;
   }
 
   @Override

@@ -491,7 +491,7 @@ public final class SimulatedCluster {
         new Node(
             environment,
             config(host.name(), host.shardCount()),
-            AllFeatures.create(),
+            AllFeatures.create(null),
             versions.getOrDefault(host.name(), ClusterVersion.LATEST),
             new Lifecycle.Listener() {
               @Override

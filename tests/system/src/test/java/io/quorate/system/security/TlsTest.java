@@ -15,6 +15,7 @@ import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.CertifiedKey;
 import io.quorate.environment.real.PemFiles;
 import io.quorate.node.TestTimeout;
+import io.quorate.node.admin.AdminFeature;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import java.io.IOException;
@@ -121,7 +122,7 @@ class TlsTest {
   }
 
   private String problems() {
-    return String.join("\n", cluster.node(1).running().problems());
+    return String.join("\n", AdminFeature.problemsOf(cluster.node(1).running().parts()));
   }
 
   private Certificate served() throws IOException {
