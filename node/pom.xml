@@ -27,15 +27,10 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-metadata</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-coordinator</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-cql</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
-    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
-    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.jr</groupId><artifactId>jackson-jr-objects</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -52,7 +47,6 @@
             <goals><goal>test-jar</goal></goals>
             <configuration>
               <includes>
-                <include>**/Browser*.class</include>
                 <include>**/TestTimeout*.class</include>
                 <include>**/RawClient*.class</include>
                 <include>**/Transcript*.class</include>

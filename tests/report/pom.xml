@@ -36,6 +36,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-cassandra-reader</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-kafka-connector</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-admin</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-backup</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-all</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version></dependency>

@@ -54,6 +54,7 @@
         <dependency><groupId>io.quorate</groupId><artifactId>quorate-commands</artifactId><version>${project.version}</version><scope>test</scope></dependency>
         <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.quorate</groupId><artifactId>quorate-admin</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <!-- MigrateFilesTest starts the reader. Its libraries stay out of this class path. -->
         <dependency>

@@ -20,8 +20,6 @@ import io.quorate.node.config.NodeConfig;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.core.RaftMetadataRing;
-import io.quorate.node.monitor.NodeFeature;
-import io.quorate.node.monitor.NodeParts;
 import io.quorate.node.ownership.Joining;
 import io.quorate.node.ownership.RivalProcesses;
 import io.quorate.node.state.Lifecycle;

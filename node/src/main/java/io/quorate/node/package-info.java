@@ -4,15 +4,11 @@
  * <p>Each package may use only those below it:
  *
  * <pre>
- * node             the node: its assembly, start and stop
- * node.admin       the admin port: HTTP, and the commands of administrators
- * node.monitor     metrics, problems, long-running tasks, the state of the disk
- * node.history     the metrics and the events of the past
- * node.api         the JSON of the admin port, as records
+ * node             the node: its assembly, start and stop, and the interface of its features
+ * node.disk        the state of the disk, and the files that the node must have
  * node.clients     the server for CQL clients
  * node.access      logins, and the audit log
  * node.repair      anti-entropy: repair rounds, and the refill of damaged rows
- * node.canary      rows with which the node tests the cluster
  * node.ownership   changes of ownership: joining, leaving, streaming
  * node.data        this node's part in the data ring: replica, coordinator, hints
  * node.metadata    this node's part in the metadata ring: votes, recovery, pauses
@@ -28,7 +24,8 @@
  *   <li>{@link io.quorate.node.Node}: reads the disk, and then becomes a {@link
  *       io.quorate.node.RunningNode}, which joins the cluster, serves clients, and leaves or stops.
  *   <li>{@code Assembly}: builds the parts of a node, and then its {@link
- *       io.quorate.node.monitor.NodeFeature features}.
+ *       io.quorate.node.NodeFeature features}. They get the parts as {@link
+ *       io.quorate.node.NodeParts}.
  *   <li>{@code NodeIdentity}: the host ID and the cluster, as stored on disk. {@code IdentityFile}
  *       records that the node has become a member or has left.
  *   <li>{@code StartReserve}: keeps disk space for the next start.

@@ -1,10 +1,10 @@
 package io.quorate.tools;
 
+import io.quorate.admin.api.ClusterAnswers.NodeStatus;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.OwnershipAnswers.Changes;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.real.PemFiles;
-import io.quorate.node.api.ClusterAnswers.NodeStatus;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.OwnershipAnswers.Changes;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.CommandFailed;

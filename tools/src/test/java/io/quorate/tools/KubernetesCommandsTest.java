@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.quorate.admin.api.Json;
+import io.quorate.admin.api.OwnershipAnswers.Changes;
 import io.quorate.environment.Endpoint;
-import io.quorate.node.api.Json;
-import io.quorate.node.api.OwnershipAnswers.Changes;
 import io.quorate.tools.cli.AdminClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;

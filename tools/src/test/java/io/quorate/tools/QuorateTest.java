@@ -3,8 +3,8 @@ package io.quorate.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.quorate.node.api.Json;
-import io.quorate.node.api.RingAnswers.Survey;
+import io.quorate.admin.api.Json;
+import io.quorate.admin.api.RingAnswers.Survey;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.nodetool.PartialAnswer;

@@ -1,9 +1,9 @@
 package io.quorate.all;
 
+import io.quorate.admin.AdminFeature;
 import io.quorate.backup.feature.BackupFeature;
-import io.quorate.node.admin.AdminFeature;
+import io.quorate.node.NodeFeature;
 import io.quorate.node.config.MachineCheck.Inspection;
-import io.quorate.node.monitor.NodeFeature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

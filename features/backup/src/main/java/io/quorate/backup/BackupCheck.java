@@ -1,10 +1,10 @@
 package io.quorate.backup;
 
+import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.metadata.KeptBackup;
-import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;

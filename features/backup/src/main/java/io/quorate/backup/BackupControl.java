@@ -1,5 +1,11 @@
 package io.quorate.backup;
 
+import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
+import io.quorate.admin.api.SnapshotAnswers.BackupProgress;
+import io.quorate.admin.api.SnapshotAnswers.BackupStatus;
+import io.quorate.admin.api.SnapshotAnswers.FailedBackup;
+import io.quorate.admin.api.SnapshotAnswers.ListedBackup;
+import io.quorate.admin.api.SnapshotAnswers.ScheduleStatus;
 import io.quorate.environment.Callback;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
@@ -13,12 +19,6 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup;
-import io.quorate.node.api.SnapshotAnswers.BackupManifest;
-import io.quorate.node.api.SnapshotAnswers.BackupProgress;
-import io.quorate.node.api.SnapshotAnswers.BackupStatus;
-import io.quorate.node.api.SnapshotAnswers.FailedBackup;
-import io.quorate.node.api.SnapshotAnswers.ListedBackup;
-import io.quorate.node.api.SnapshotAnswers.ScheduleStatus;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.state.Alert;

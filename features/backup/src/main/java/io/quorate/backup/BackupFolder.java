@@ -1,12 +1,12 @@
 package io.quorate.backup;
 
+import io.quorate.admin.api.Json;
+import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
+import io.quorate.admin.api.SnapshotAnswers.BackupNode;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.ObjectStore;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.KeptBackup;
-import io.quorate.node.api.Json;
-import io.quorate.node.api.SnapshotAnswers.BackupManifest;
-import io.quorate.node.api.SnapshotAnswers.BackupNode;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.io.IOException;

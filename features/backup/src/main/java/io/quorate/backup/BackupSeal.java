@@ -1,5 +1,7 @@
 package io.quorate.backup;
 
+import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
+import io.quorate.admin.api.SnapshotAnswers.BackupNode;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.ClusterMetadata;
@@ -8,8 +10,6 @@ import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.restore.SchemaRestore;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
-import io.quorate.node.api.SnapshotAnswers.BackupManifest;
-import io.quorate.node.api.SnapshotAnswers.BackupNode;
 import io.quorate.node.core.SavedSchema;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;

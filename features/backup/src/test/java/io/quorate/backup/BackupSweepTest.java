@@ -6,14 +6,14 @@ import static io.quorate.backup.BackupFixture.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
+import io.quorate.admin.api.SnapshotAnswers.BackupNode;
 import io.quorate.backup.ArchivedLogs.Part;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.KeptBackup;
-import io.quorate.node.api.SnapshotAnswers.BackupManifest;
-import io.quorate.node.api.SnapshotAnswers.BackupNode;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;

@@ -53,9 +53,10 @@ class ArchitectureTest {
               Map.entry("kafka", Set.of("protocol", "client")),
               Map.entry("migrate", Set.of("protocol", "client")),
               Map.entry("node", belowNodeAnd()),
-              Map.entry("backup", belowNodeAnd("node")),
-              Map.entry("all", belowNodeAnd("node", "backup")),
-              Map.entry("simulation", belowNodeAnd("node", "backup", "all"))));
+              Map.entry("admin", belowNodeAnd("node")),
+              Map.entry("backup", belowNodeAnd("node", "admin")),
+              Map.entry("all", belowNodeAnd("node", "admin", "backup")),
+              Map.entry("simulation", belowNodeAnd("node", "admin", "backup", "all"))));
 
   /**
    * The packages of the storage engine, from the lowest to the highest. Each may use only the ones
@@ -140,15 +141,21 @@ class ArchitectureTest {
           "io.quorate.node.metadata",
           "io.quorate.node.data",
           "io.quorate.node.ownership",
-          "io.quorate.node.canary",
           "io.quorate.node.repair",
           "io.quorate.node.access",
           "io.quorate.node.clients",
-          "io.quorate.node.api",
-          "io.quorate.node.history",
-          "io.quorate.node.monitor",
-          "io.quorate.node.admin",
+          "io.quorate.node.disk",
           "io.quorate.node");
+
+  /** The packages of the administration, in the same order. */
+  private static final List<String> ADMIN_PACKAGES =
+      List.of(
+          "io.quorate.admin.canary",
+          "io.quorate.admin.api",
+          "io.quorate.admin.history",
+          "io.quorate.admin.monitor",
+          "io.quorate.admin.http",
+          "io.quorate.admin");
 
   /** The packages of the backups, in the same order. */
   private static final List<String> BACKUP_PACKAGES =
@@ -333,6 +340,11 @@ class ArchitectureTest {
   @Test
   void packagesOfTheNodeUseOnlyLowerPackages() {
     useOnlyLowerPackages(NODE_PACKAGES);
+  }
+
+  @Test
+  void packagesOfTheFeaturesUseOnlyLowerPackages() {
+    useOnlyLowerPackages(ADMIN_PACKAGES);
     useOnlyLowerPackages(BACKUP_PACKAGES);
   }
 

@@ -3,6 +3,8 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.admin.api.Json;
+import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
 import io.quorate.backup.BackupControl;
 import io.quorate.backup.BackupParts;
 import io.quorate.backup.feature.BackupFeature;
@@ -21,8 +23,6 @@ import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableOptions;
-import io.quorate.node.api.Json;
-import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.state.Problem;
 import io.quorate.protocol.ConsistencyLevel;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.admin.AdminFeature;
+import io.quorate.admin.api.TransactionAnswers.TransactionLoad;
+import io.quorate.admin.monitor.TransactionStatus;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.roles.Access;
-import io.quorate.node.admin.AdminFeature;
-import io.quorate.node.api.TransactionAnswers.TransactionLoad;
-import io.quorate.node.monitor.TransactionStatus;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.cluster.Accounts;

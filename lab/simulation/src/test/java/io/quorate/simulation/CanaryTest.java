@@ -2,12 +2,12 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.AdminFeature;
+import io.quorate.admin.canary.CanaryReport;
+import io.quorate.admin.canary.CanaryReport.Result;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.node.admin.AdminFeature;
-import io.quorate.node.canary.CanaryReport;
-import io.quorate.node.canary.CanaryReport.Result;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -4,12 +4,12 @@ import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.api.ClusterAnswers.Combined;
+import io.quorate.admin.api.HistoryAnswers.Event;
+import io.quorate.admin.api.HistoryAnswers.MetricSeries;
+import io.quorate.admin.api.Json;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.node.api.ClusterAnswers.Combined;
-import io.quorate.node.api.HistoryAnswers.Event;
-import io.quorate.node.api.HistoryAnswers.MetricSeries;
-import io.quorate.node.api.Json;
 import io.quorate.raft.RaftRole;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.io.IOException;

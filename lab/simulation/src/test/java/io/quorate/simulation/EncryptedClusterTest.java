@@ -246,7 +246,7 @@ class EncryptedClusterTest {
         new PlantedMistake(
             "keys.IGNORES_THE_ARCHIVE",
             trial,
-            new Edit("node.admin.EncryptionApi", "backup.request().hasAllKeyspaces()", "false")),
+            new Edit("admin.http.EncryptionApi", "backup.request().hasAllKeyspaces()", "false")),
         new PlantedMistake(
             "keys.IGNORES_BACKUPS",
             trial,

@@ -18,7 +18,7 @@ import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
-import io.quorate.node.monitor.NodeParts;
+import io.quorate.node.NodeParts;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;

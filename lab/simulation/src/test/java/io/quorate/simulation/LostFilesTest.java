@@ -42,12 +42,12 @@ class LostFilesTest {
             "files.SYNC_OF_A_DELETED_LOG",
             PlantedMistake.Trial.ofTest(
                 () -> new LostFilesTest().noWriteToADeletedLogIsAcknowledged("")),
-            new Edit("node.monitor.WatchedFiles", "afterSync.run();", "")),
+            new Edit("node.disk.WatchedFiles", "afterSync.run();", "")),
         new PlantedMistake(
             "files.MISSING_IS_EMPTY",
             PlantedMistake.Trial.ofTest(
                 () -> new LostFilesTest().noStartTakesMissingForEmpty("TABLE")),
-            new Edit("node.monitor.Inventory", "identity(name) == null", "false")));
+            new Edit("node.disk.Inventory", "identity(name) == null", "false")));
   }
 
   private void write(int key) {

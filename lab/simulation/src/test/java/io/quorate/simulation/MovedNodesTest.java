@@ -3,12 +3,12 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.quorate.admin.AdminFeature;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.NodeIdentity;
-import io.quorate.node.admin.AdminFeature;
 import io.quorate.node.state.NodeState;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;

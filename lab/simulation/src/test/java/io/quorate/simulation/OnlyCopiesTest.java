@@ -5,6 +5,7 @@ import static io.quorate.protocol.ConsistencyLevel.ANY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.quorate.admin.AdminFeature;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.write.BatchLog;
@@ -15,7 +16,6 @@ import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Transition;
-import io.quorate.node.admin.AdminFeature;
 import io.quorate.node.data.DataParts;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.Mutant.Edit;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.admin.AdminFeature;
 import io.quorate.backup.BackupFolder;
 import io.quorate.backup.LogArchiver;
 import io.quorate.backup.feature.BackupFeature;
@@ -29,7 +30,6 @@ import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.Transition;
 import io.quorate.node.RunningNode;
-import io.quorate.node.admin.AdminFeature;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.state.NodeState;
 import io.quorate.protocol.ConsistencyLevel;

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.AdminFeature;
 import io.quorate.environment.Callback;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Invariant;
@@ -11,7 +12,6 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.InternalTable;
-import io.quorate.node.admin.AdminFeature;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.QueryParameters;

@@ -2,12 +2,12 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.AdminFeature;
+import io.quorate.admin.monitor.ProblemWatch;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.RunningNode;
-import io.quorate.node.admin.AdminFeature;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.monitor.ProblemWatch;
 import io.quorate.node.state.Problem;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.List;

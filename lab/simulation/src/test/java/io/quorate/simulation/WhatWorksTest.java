@@ -2,17 +2,17 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.api.Json;
+import io.quorate.admin.api.OverviewAnswers.ClusterOverview;
+import io.quorate.admin.api.OverviewAnswers.KeyspaceAvailability;
+import io.quorate.admin.api.OverviewAnswers.LevelShares;
+import io.quorate.admin.api.OverviewAnswers.WhatWorks;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
-import io.quorate.node.api.Json;
-import io.quorate.node.api.OverviewAnswers.ClusterOverview;
-import io.quorate.node.api.OverviewAnswers.KeyspaceAvailability;
-import io.quorate.node.api.OverviewAnswers.LevelShares;
-import io.quorate.node.api.OverviewAnswers.WhatWorks;
 import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;

@@ -3,6 +3,7 @@ package io.quorate.fuzz;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.luben.zstd.ZstdCompressCtx;
+import io.quorate.admin.api.Json;
 import io.quorate.backup.BackupFolder;
 import io.quorate.environment.DirectoryStore;
 import io.quorate.environment.Environment;
@@ -10,7 +11,6 @@ import io.quorate.environment.FileSystem;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.node.api.Json;
 import io.quorate.node.core.SavedSchema;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.block.BlockBuffers;

@@ -1,10 +1,10 @@
 package io.quorate.tools.cli;
 
+import io.quorate.admin.api.ClusterAnswers.NodeStatus;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.Json;
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
 import io.quorate.environment.Endpoint;
-import io.quorate.node.api.ClusterAnswers.NodeStatus;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.Json;
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -102,7 +102,7 @@ public final class AdminClient {
     }
   }
 
-  /** Sends {@code GET path} and returns the answer, a record of {@code io.quorate.node.api}. */
+  /** Sends {@code GET path} and returns the answer, a record of {@code io.quorate.admin.api}. */
   public <T> T get(String path, Class<T> type) {
     return get(path, Map.of(), type);
   }

@@ -1,10 +1,10 @@
 package io.quorate.tools.cluster;
 
 import io.netty.util.NetUtil;
+import io.quorate.admin.api.Json;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.PrivateFiles;
-import io.quorate.node.api.Json;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.OutputOption;
 import io.quorate.tools.cli.TextTable;

@@ -1,10 +1,10 @@
 package io.quorate.tools.cluster;
 
+import io.quorate.admin.api.ClusterAnswers.NodeStatus;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.OwnershipAnswers.Changes;
 import io.quorate.environment.Endpoint;
-import io.quorate.node.api.ClusterAnswers.NodeStatus;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
-import io.quorate.node.api.OwnershipAnswers.Changes;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.ownership.Streaming.Progress;
 import io.quorate.tools.cli.AdminClient;

@@ -1,6 +1,6 @@
 package io.quorate.tools.cluster;
 
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;

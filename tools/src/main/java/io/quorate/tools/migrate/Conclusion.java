@@ -1,7 +1,7 @@
 package io.quorate.tools.migrate;
 
+import io.quorate.admin.monitor.SomeNames;
 import io.quorate.migrate.schema.Remark;
-import io.quorate.node.monitor.SomeNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.quorate.tools.migrate;
 
+import io.quorate.admin.monitor.SomeNames;
 import io.quorate.migrate.files.ReaderProcess;
 import io.quorate.migrate.schema.ClusterFacts;
 import io.quorate.migrate.schema.Hidden;
-import io.quorate.node.monitor.SomeNames;
 import io.quorate.tools.migrate.FileTables.FileTable;
 import io.quorate.tools.migrate.Migration.MovedTable;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.quorate.tools.migrate;
 
+import io.quorate.admin.api.Json;
 import io.quorate.client.ServerException;
 import io.quorate.migrate.rows.CqlCluster;
 import io.quorate.migrate.rows.CqlRows;
@@ -12,7 +13,6 @@ import io.quorate.migrate.schema.Remark;
 import io.quorate.migrate.schema.Remark.Kind;
 import io.quorate.migrate.schema.SizeEstimates;
 import io.quorate.migrate.schema.TableDefinition;
-import io.quorate.node.api.Json;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;

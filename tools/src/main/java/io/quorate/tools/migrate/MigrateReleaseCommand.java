@@ -1,8 +1,8 @@
 package io.quorate.tools.migrate;
 
+import io.quorate.admin.api.Json;
 import io.quorate.environment.FileFailure;
 import io.quorate.migrate.schema.ClusterSchema;
-import io.quorate.node.api.Json;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

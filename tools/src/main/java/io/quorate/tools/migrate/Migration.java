@@ -1,5 +1,6 @@
 package io.quorate.tools.migrate;
 
+import io.quorate.admin.api.Json;
 import io.quorate.client.KeyspaceSchema.TableSchema;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
@@ -20,7 +21,6 @@ import io.quorate.migrate.schema.CqlWords;
 import io.quorate.migrate.schema.Hidden;
 import io.quorate.migrate.schema.Remark;
 import io.quorate.migrate.schema.TableDefinition;
-import io.quorate.node.api.Json;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.cli.Amounts;

@@ -1,8 +1,8 @@
 package io.quorate.tools.migrate;
 
+import io.quorate.admin.monitor.SomeNames;
 import io.quorate.migrate.schema.Remark;
 import io.quorate.migrate.schema.Remark.Kind;
-import io.quorate.node.monitor.SomeNames;
 import io.quorate.tools.cli.Amounts;
 import java.util.ArrayList;
 import java.util.Collection;

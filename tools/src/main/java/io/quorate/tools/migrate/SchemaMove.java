@@ -1,5 +1,6 @@
 package io.quorate.tools.migrate;
 
+import io.quorate.admin.api.Json;
 import io.quorate.migrate.schema.ClusterSchema;
 import io.quorate.migrate.schema.Leftovers;
 import io.quorate.migrate.schema.MigratedCluster;
@@ -12,7 +13,6 @@ import io.quorate.migrate.schema.SizeEstimates;
 import io.quorate.migrate.schema.TableDefinition;
 import io.quorate.migrate.schema.TargetChanges;
 import io.quorate.migrate.schema.TargetStatement;
-import io.quorate.node.api.Json;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.migrate.Migration.MovedTable;

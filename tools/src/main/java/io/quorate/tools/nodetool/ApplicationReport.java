@@ -1,6 +1,6 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.NodeAnswers.ClientList;
+import io.quorate.admin.api.NodeAnswers.ClientList;
 import io.quorate.node.clients.ClientBlocks.BlockedClients;
 import io.quorate.node.clients.ConnectedClient;
 import io.quorate.tools.cli.Amounts;

@@ -1,8 +1,8 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.ClusterAnswers.NodeStatus;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.SnapshotAnswers.AutoSnapshot;
+import io.quorate.admin.api.ClusterAnswers.NodeStatus;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.SnapshotAnswers.AutoSnapshot;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;

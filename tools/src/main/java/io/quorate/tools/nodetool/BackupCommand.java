@@ -1,11 +1,11 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.SnapshotAnswers.BackupManifest;
-import io.quorate.node.api.SnapshotAnswers.BackupStatus;
-import io.quorate.node.api.SnapshotAnswers.Backups;
-import io.quorate.node.api.SnapshotAnswers.FailedBackup;
-import io.quorate.node.api.SnapshotAnswers.Verified;
-import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
+import io.quorate.admin.api.SnapshotAnswers.BackupStatus;
+import io.quorate.admin.api.SnapshotAnswers.Backups;
+import io.quorate.admin.api.SnapshotAnswers.FailedBackup;
+import io.quorate.admin.api.SnapshotAnswers.Verified;
+import io.quorate.admin.api.TaskAnswers.Task;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.TimeSpan;

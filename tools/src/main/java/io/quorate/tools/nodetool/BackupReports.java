@@ -1,13 +1,13 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.SnapshotAnswers.BackupManifest;
-import io.quorate.node.api.SnapshotAnswers.BackupProgress;
-import io.quorate.node.api.SnapshotAnswers.BackupStatus;
-import io.quorate.node.api.SnapshotAnswers.Backups;
-import io.quorate.node.api.SnapshotAnswers.FailedBackup;
-import io.quorate.node.api.SnapshotAnswers.ListedBackup;
-import io.quorate.node.api.SnapshotAnswers.ScheduleStatus;
-import io.quorate.node.api.SnapshotAnswers.Verified;
+import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
+import io.quorate.admin.api.SnapshotAnswers.BackupProgress;
+import io.quorate.admin.api.SnapshotAnswers.BackupStatus;
+import io.quorate.admin.api.SnapshotAnswers.Backups;
+import io.quorate.admin.api.SnapshotAnswers.FailedBackup;
+import io.quorate.admin.api.SnapshotAnswers.ListedBackup;
+import io.quorate.admin.api.SnapshotAnswers.ScheduleStatus;
+import io.quorate.admin.api.SnapshotAnswers.Verified;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;
 import io.quorate.tools.cli.TimeSpan;

@@ -1,6 +1,6 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.OwnershipAnswers.Plan;
+import io.quorate.admin.api.OwnershipAnswers.Plan;
 import io.quorate.tools.cli.Launcher;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.RestoreAnswers.RestoreStatus;
-import io.quorate.node.api.RestoreAnswers.Restored;
+import io.quorate.admin.api.RestoreAnswers.RestoreStatus;
+import io.quorate.admin.api.RestoreAnswers.Restored;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;

@@ -1,9 +1,9 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.ClusterAnswers.NodeStatus;
-import io.quorate.node.api.ClusterAnswers.Repair;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.Json.Inline;
+import io.quorate.admin.api.ClusterAnswers.NodeStatus;
+import io.quorate.admin.api.ClusterAnswers.Repair;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.Json.Inline;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import java.util.ArrayList;

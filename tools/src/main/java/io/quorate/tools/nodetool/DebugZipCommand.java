@@ -1,10 +1,10 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.ClusterAnswers.NodeStatus;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.Json;
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
-import io.quorate.node.api.TableAnswers.TableSchema;
+import io.quorate.admin.api.ClusterAnswers.NodeStatus;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.Json;
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.TableAnswers.TableSchema;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.ClusterAnswers.Combined;
+import io.quorate.admin.api.NodeAnswers.Affected;
 import io.quorate.environment.Endpoint;
-import io.quorate.node.api.ClusterAnswers.Combined;
-import io.quorate.node.api.NodeAnswers.Affected;
 import io.quorate.tools.cli.CommandFailed;
 import java.util.Map;
 import java.util.Objects;

@@ -2,10 +2,10 @@ package io.quorate.tools.nodetool;
 
 import static io.quorate.tools.cli.Amounts.bytes;
 
-import io.quorate.node.api.CheckupAnswers.Checkup;
-import io.quorate.node.api.CheckupAnswers.NodeSizes;
-import io.quorate.node.api.OverviewAnswers.SeenProblem;
-import io.quorate.node.monitor.SomeNames;
+import io.quorate.admin.api.CheckupAnswers.Checkup;
+import io.quorate.admin.api.CheckupAnswers.NodeSizes;
+import io.quorate.admin.api.OverviewAnswers.SeenProblem;
+import io.quorate.admin.monitor.SomeNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

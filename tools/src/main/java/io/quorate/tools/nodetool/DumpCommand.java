@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.TableAnswers.TableDefinition;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.encrypted.EncryptedFiles;
@@ -7,7 +8,6 @@ import io.quorate.environment.encrypted.KeySource;
 import io.quorate.environment.real.RealEnvironment;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.api.TableAnswers.TableDefinition;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.InvalidValueException;
 import io.quorate.sstable.OfflineScan;

@@ -1,9 +1,9 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.NodeAnswers.EncryptionStatus;
-import io.quorate.node.api.NodeAnswers.KeyState;
-import io.quorate.node.api.NodeAnswers.KeyUse;
-import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.admin.api.NodeAnswers.EncryptionStatus;
+import io.quorate.admin.api.NodeAnswers.KeyState;
+import io.quorate.admin.api.NodeAnswers.KeyUse;
+import io.quorate.admin.api.TaskAnswers.Task;
 import io.quorate.node.keys.Encryption;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;

@@ -1,7 +1,7 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.ClusterAnswers.MissingNode;
-import io.quorate.node.api.HistoryAnswers.Event;
+import io.quorate.admin.api.ClusterAnswers.MissingNode;
+import io.quorate.admin.api.HistoryAnswers.Event;
 import io.quorate.tools.cli.TextTable;
 import java.time.Instant;
 import java.time.ZoneId;

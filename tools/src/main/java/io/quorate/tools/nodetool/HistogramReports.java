@@ -1,8 +1,8 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.TableAnswers.Distribution;
-import io.quorate.node.api.TableAnswers.RequestDistributions;
-import io.quorate.node.api.TableAnswers.TableDistributions;
+import io.quorate.admin.api.TableAnswers.Distribution;
+import io.quorate.admin.api.TableAnswers.RequestDistributions;
+import io.quorate.admin.api.TableAnswers.TableDistributions;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.RingAnswers.Recovered;
-import io.quorate.node.api.RingAnswers.Survey;
+import io.quorate.admin.api.RingAnswers.Recovered;
+import io.quorate.admin.api.RingAnswers.Survey;
 import io.quorate.tools.cli.CommandFailed;
 import java.util.Map;
 import picocli.CommandLine.Command;

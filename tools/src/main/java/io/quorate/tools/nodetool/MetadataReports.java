@@ -1,10 +1,10 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.RingAnswers.MemberState;
-import io.quorate.node.api.RingAnswers.RaftMember;
-import io.quorate.node.api.RingAnswers.RaftState;
-import io.quorate.node.api.RingAnswers.Recovered;
-import io.quorate.node.api.RingAnswers.Survey;
+import io.quorate.admin.api.RingAnswers.MemberState;
+import io.quorate.admin.api.RingAnswers.RaftMember;
+import io.quorate.admin.api.RingAnswers.RaftState;
+import io.quorate.admin.api.RingAnswers.Recovered;
+import io.quorate.admin.api.RingAnswers.Survey;
 import io.quorate.raft.PeerId;
 import io.quorate.tools.cli.TextTable;
 import io.quorate.tools.nodetool.Reports.Lines;

@@ -1,8 +1,8 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.ClusterAnswers.Combined;
+import io.quorate.admin.api.Json;
 import io.quorate.environment.Endpoint;
-import io.quorate.node.api.ClusterAnswers.Combined;
-import io.quorate.node.api.Json;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.util.ArrayList;

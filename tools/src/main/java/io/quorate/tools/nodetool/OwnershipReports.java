@@ -1,10 +1,10 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.OwnershipAnswers.Change;
-import io.quorate.node.api.OwnershipAnswers.Changes;
-import io.quorate.node.api.OwnershipAnswers.Participant;
-import io.quorate.node.api.OwnershipAnswers.Plan;
-import io.quorate.node.api.OwnershipAnswers.Waiting;
+import io.quorate.admin.api.OwnershipAnswers.Change;
+import io.quorate.admin.api.OwnershipAnswers.Changes;
+import io.quorate.admin.api.OwnershipAnswers.Participant;
+import io.quorate.admin.api.OwnershipAnswers.Plan;
+import io.quorate.admin.api.OwnershipAnswers.Waiting;
 import io.quorate.node.ownership.OwnershipPlan;
 import io.quorate.node.ownership.Streaming.Progress;
 import io.quorate.tools.cli.Amounts;

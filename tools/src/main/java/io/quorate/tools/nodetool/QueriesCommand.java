@@ -1,7 +1,7 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.ClusterAnswers.Combined;
-import io.quorate.node.api.NodeAnswers.RunningQuery;
+import io.quorate.admin.api.ClusterAnswers.Combined;
+import io.quorate.admin.api.NodeAnswers.RunningQuery;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
 import java.util.Map;

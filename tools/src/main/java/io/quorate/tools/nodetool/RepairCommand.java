@@ -1,6 +1,6 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
 import io.quorate.tools.nodetool.TableCommands.TableArguments;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

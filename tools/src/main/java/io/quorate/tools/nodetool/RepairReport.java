@@ -1,9 +1,9 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.ClusterAnswers.AbsentNode;
-import io.quorate.node.api.ClusterAnswers.Held;
-import io.quorate.node.api.ClusterAnswers.Repair;
-import io.quorate.node.api.ClusterAnswers.Status;
+import io.quorate.admin.api.ClusterAnswers.AbsentNode;
+import io.quorate.admin.api.ClusterAnswers.Held;
+import io.quorate.admin.api.ClusterAnswers.Repair;
+import io.quorate.admin.api.ClusterAnswers.Status;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.nodetool.ClusterStatus.View;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.ClusterAnswers.NodeStatus;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.RestoreAnswers.RestorableSpan;
-import io.quorate.node.api.RestoreAnswers.RestorableTimes;
-import io.quorate.node.api.RestoreAnswers.RestoreStatus;
-import io.quorate.node.api.RestoreAnswers.Restored;
+import io.quorate.admin.api.ClusterAnswers.NodeStatus;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.RestoreAnswers.RestorableSpan;
+import io.quorate.admin.api.RestoreAnswers.RestorableTimes;
+import io.quorate.admin.api.RestoreAnswers.RestoreStatus;
+import io.quorate.admin.api.RestoreAnswers.Restored;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.PrintWriter;

@@ -2,13 +2,13 @@ package io.quorate.tools.nodetool;
 
 import static io.quorate.tools.nodetool.Reports.cut;
 
+import io.quorate.admin.api.NodeAnswers.ClientList;
+import io.quorate.admin.api.NodeAnswers.PendingHints;
+import io.quorate.admin.api.NodeAnswers.ShardLoad;
+import io.quorate.admin.api.NodeAnswers.ShardRequests;
+import io.quorate.admin.api.NodeAnswers.Threads;
+import io.quorate.admin.api.TaskAnswers.EndedCompaction;
 import io.quorate.environment.Background;
-import io.quorate.node.api.NodeAnswers.ClientList;
-import io.quorate.node.api.NodeAnswers.PendingHints;
-import io.quorate.node.api.NodeAnswers.ShardLoad;
-import io.quorate.node.api.NodeAnswers.ShardRequests;
-import io.quorate.node.api.NodeAnswers.Threads;
-import io.quorate.node.api.TaskAnswers.EndedCompaction;
 import io.quorate.node.clients.ConnectedClient;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;

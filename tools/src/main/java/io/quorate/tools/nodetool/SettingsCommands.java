@@ -1,9 +1,9 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.ClusterAnswers.NodeStatus;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers.ChangedSetting;
 import io.quorate.cql.system.SettingsTable.Setting;
-import io.quorate.node.api.ClusterAnswers.NodeStatus;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.NodeAnswers.ChangedSetting;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.AtOnce;
 import io.quorate.tools.cli.CommandFailed;

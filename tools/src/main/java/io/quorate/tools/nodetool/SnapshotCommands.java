@@ -1,12 +1,12 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.SnapshotAnswers.Cleared;
+import io.quorate.admin.api.SnapshotAnswers.Contents;
+import io.quorate.admin.api.SnapshotAnswers.Created;
+import io.quorate.admin.api.SnapshotAnswers.Exported;
+import io.quorate.admin.api.SnapshotAnswers.ListedSnapshot;
+import io.quorate.admin.api.SnapshotAnswers.Verified;
 import io.quorate.backup.BackupId;
-import io.quorate.node.api.SnapshotAnswers.Cleared;
-import io.quorate.node.api.SnapshotAnswers.Contents;
-import io.quorate.node.api.SnapshotAnswers.Created;
-import io.quorate.node.api.SnapshotAnswers.Exported;
-import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
-import io.quorate.node.api.SnapshotAnswers.Verified;
 import io.quorate.sstable.snapshot.SnapshotImport.Imported;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.TimeSpan;

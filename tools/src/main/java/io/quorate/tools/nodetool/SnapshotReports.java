@@ -1,12 +1,12 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.RestoreAnswers.Restored;
-import io.quorate.node.api.SnapshotAnswers.Contents;
-import io.quorate.node.api.SnapshotAnswers.Created;
-import io.quorate.node.api.SnapshotAnswers.Exported;
-import io.quorate.node.api.SnapshotAnswers.Intact;
-import io.quorate.node.api.SnapshotAnswers.ListedSnapshot;
-import io.quorate.node.api.SnapshotAnswers.Verified;
+import io.quorate.admin.api.RestoreAnswers.Restored;
+import io.quorate.admin.api.SnapshotAnswers.Contents;
+import io.quorate.admin.api.SnapshotAnswers.Created;
+import io.quorate.admin.api.SnapshotAnswers.Exported;
+import io.quorate.admin.api.SnapshotAnswers.Intact;
+import io.quorate.admin.api.SnapshotAnswers.ListedSnapshot;
+import io.quorate.admin.api.SnapshotAnswers.Verified;
 import io.quorate.sstable.snapshot.SnapshotImport.Imported;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;

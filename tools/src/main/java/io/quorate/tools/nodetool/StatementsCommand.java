@@ -1,11 +1,11 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.OverviewAnswers.Advice;
+import io.quorate.admin.api.OverviewAnswers.ClientShare;
+import io.quorate.admin.api.OverviewAnswers.PartitionShare;
+import io.quorate.admin.api.OverviewAnswers.StatementList;
+import io.quorate.admin.api.OverviewAnswers.StatementLoad;
 import io.quorate.environment.Endpoint;
-import io.quorate.node.api.OverviewAnswers.Advice;
-import io.quorate.node.api.OverviewAnswers.ClientShare;
-import io.quorate.node.api.OverviewAnswers.PartitionShare;
-import io.quorate.node.api.OverviewAnswers.StatementList;
-import io.quorate.node.api.OverviewAnswers.StatementLoad;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.TextTable;

@@ -1,9 +1,9 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.ClusterAnswers.NodeStatus;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.monitor.SomeNames;
 import io.quorate.environment.Endpoint;
-import io.quorate.node.api.ClusterAnswers.NodeStatus;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.monitor.SomeNames;
 import io.quorate.raft.PeerId;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;

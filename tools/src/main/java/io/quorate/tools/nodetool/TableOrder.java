@@ -1,8 +1,8 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.TableAnswers.TableActivity;
-import io.quorate.node.api.TableAnswers.TableInfo;
-import io.quorate.node.api.TableAnswers.TableSize;
+import io.quorate.admin.api.TableAnswers.TableActivity;
+import io.quorate.admin.api.TableAnswers.TableInfo;
+import io.quorate.admin.api.TableAnswers.TableSize;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

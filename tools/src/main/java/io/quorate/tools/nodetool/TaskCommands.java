@@ -1,6 +1,6 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.admin.api.TaskAnswers.Task;
 import io.quorate.tools.cli.AdminClient;
 import java.util.Arrays;
 import java.util.List;

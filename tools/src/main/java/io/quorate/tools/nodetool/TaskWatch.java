@@ -1,7 +1,7 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.Json;
-import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.admin.api.Json;
+import io.quorate.admin.api.TaskAnswers.Task;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;

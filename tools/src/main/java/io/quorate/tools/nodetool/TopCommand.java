@@ -1,6 +1,6 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.OverviewAnswers.ClusterOverview;
+import io.quorate.admin.api.OverviewAnswers.ClusterOverview;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.UserTerminal;

@@ -1,7 +1,7 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.node.api.TransactionAnswers.ContendedPartition;
-import io.quorate.node.api.TransactionAnswers.TransactionLoad;
+import io.quorate.admin.api.TransactionAnswers.ContendedPartition;
+import io.quorate.admin.api.TransactionAnswers.TransactionLoad;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;
 

@@ -1,13 +1,13 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.OverviewAnswers.SeenProblem;
+import io.quorate.admin.api.OwnershipAnswers.Begun;
+import io.quorate.admin.api.OwnershipAnswers.Change;
+import io.quorate.admin.api.OwnershipAnswers.Changes;
+import io.quorate.admin.api.OwnershipAnswers.Participant;
 import io.quorate.environment.Endpoint;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
-import io.quorate.node.api.OverviewAnswers.SeenProblem;
-import io.quorate.node.api.OwnershipAnswers.Begun;
-import io.quorate.node.api.OwnershipAnswers.Change;
-import io.quorate.node.api.OwnershipAnswers.Changes;
-import io.quorate.node.api.OwnershipAnswers.Participant;
 import io.quorate.node.ownership.Streaming.Progress;
 import io.quorate.node.state.Alert;
 import io.quorate.tools.cli.AdminClient;

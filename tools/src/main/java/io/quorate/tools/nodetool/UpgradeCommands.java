@@ -1,8 +1,8 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.ClusterAnswers.Upgrade;
+import io.quorate.admin.monitor.SomeNames;
 import io.quorate.environment.Endpoint;
-import io.quorate.node.api.ClusterAnswers.Upgrade;
-import io.quorate.node.monitor.SomeNames;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;

@@ -1,11 +1,11 @@
 package io.quorate.tools.shell;
 
+import io.quorate.admin.api.ClusterAnswers.GossipState;
+import io.quorate.admin.api.ClusterAnswers.InitProgress;
+import io.quorate.admin.api.ClusterAnswers.InitState;
+import io.quorate.admin.api.ClusterAnswers.Status;
 import io.quorate.client.SessionBuilder;
 import io.quorate.environment.FileFailure;
-import io.quorate.node.api.ClusterAnswers.GossipState;
-import io.quorate.node.api.ClusterAnswers.InitProgress;
-import io.quorate.node.api.ClusterAnswers.InitState;
-import io.quorate.node.api.ClusterAnswers.Status;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.ClientCredentials;

@@ -3,7 +3,7 @@ package io.quorate.tools.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.LocalLogin;

@@ -2,11 +2,11 @@ package io.quorate.tools.nodetool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.OwnershipAnswers.Change;
-import io.quorate.node.api.OwnershipAnswers.Changes;
-import io.quorate.node.api.OwnershipAnswers.Participant;
-import io.quorate.node.api.OwnershipAnswers.Plan;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.OwnershipAnswers.Change;
+import io.quorate.admin.api.OwnershipAnswers.Changes;
+import io.quorate.admin.api.OwnershipAnswers.Participant;
+import io.quorate.admin.api.OwnershipAnswers.Plan;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,8 @@
 package io.quorate.tools.nodetool;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.quorate.admin.api.Json;
 import io.quorate.environment.Endpoint;
-import io.quorate.node.api.Json;
 import io.quorate.raft.PeerId;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;

@@ -2,15 +2,15 @@ package io.quorate.tools.nodetool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.api.ClusterAnswers.Description;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
-import io.quorate.node.api.OverviewAnswers.ClusterOverview;
-import io.quorate.node.api.RingAnswers.RaftState;
-import io.quorate.node.api.RingAnswers.Recovered;
-import io.quorate.node.api.RingAnswers.Survey;
-import io.quorate.node.api.TaskAnswers.Compactions;
-import io.quorate.node.api.TaskAnswers.Task;
+import io.quorate.admin.api.ClusterAnswers.Description;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.OverviewAnswers.ClusterOverview;
+import io.quorate.admin.api.RingAnswers.RaftState;
+import io.quorate.admin.api.RingAnswers.Recovered;
+import io.quorate.admin.api.RingAnswers.Survey;
+import io.quorate.admin.api.TaskAnswers.Compactions;
+import io.quorate.admin.api.TaskAnswers.Task;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

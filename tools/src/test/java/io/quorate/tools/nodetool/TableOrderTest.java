@@ -2,10 +2,10 @@ package io.quorate.tools.nodetool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.api.Json;
-import io.quorate.node.api.TableAnswers.TableActivity;
-import io.quorate.node.api.TableAnswers.TableInfo;
-import io.quorate.node.api.TableAnswers.TableSize;
+import io.quorate.admin.api.Json;
+import io.quorate.admin.api.TableAnswers.TableActivity;
+import io.quorate.admin.api.TableAnswers.TableInfo;
+import io.quorate.admin.api.TableAnswers.TableSize;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;

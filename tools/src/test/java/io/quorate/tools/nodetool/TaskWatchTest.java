@@ -3,9 +3,9 @@ package io.quorate.tools.nodetool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.quorate.node.api.Json;
-import io.quorate.node.api.TaskAnswers.Task;
-import io.quorate.node.api.TaskAnswers.Work;
+import io.quorate.admin.api.Json;
+import io.quorate.admin.api.TaskAnswers.Task;
+import io.quorate.admin.api.TaskAnswers.Work;
 import io.quorate.tools.cli.AdminClient;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,8 +2,8 @@ package io.quorate.tools.nodetool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.api.TransactionAnswers.ContendedPartition;
-import io.quorate.node.api.TransactionAnswers.TransactionLoad;
+import io.quorate.admin.api.TransactionAnswers.ContendedPartition;
+import io.quorate.admin.api.TransactionAnswers.TransactionLoad;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.Json;
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
-import io.quorate.node.api.OverviewAnswers.SeenProblem;
-import io.quorate.node.api.OwnershipAnswers.Begun;
-import io.quorate.node.api.OwnershipAnswers.Changes;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.Json;
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.OverviewAnswers.SeenProblem;
+import io.quorate.admin.api.OwnershipAnswers.Begun;
+import io.quorate.admin.api.OwnershipAnswers.Changes;
 import io.quorate.node.state.Alert;
 import io.quorate.tools.Quorate;
 import java.io.IOException;

@@ -1,5 +1,11 @@
 package io.quorate.backup.feature;
 
+import io.quorate.admin.api.RestoreAnswers.Backdated;
+import io.quorate.admin.api.SnapshotAnswers.Backups;
+import io.quorate.admin.http.AdminServer;
+import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.LaterSteps;
 import io.quorate.backup.BackupControl;
 import io.quorate.backup.BackupLeader;
 import io.quorate.cql.request.BackdatedWrites;
@@ -9,12 +15,6 @@ import io.quorate.environment.Done;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupSchedule;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.admin.AdminServer;
-import io.quorate.node.admin.AdminServer.Reply;
-import io.quorate.node.admin.AdminServer.Request;
-import io.quorate.node.admin.LaterSteps;
-import io.quorate.node.api.RestoreAnswers.Backdated;
-import io.quorate.node.api.SnapshotAnswers.Backups;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.SnapshotContents;
 import java.util.Objects;

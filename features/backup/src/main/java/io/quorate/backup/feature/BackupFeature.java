@@ -1,18 +1,18 @@
 package io.quorate.backup.feature;
 
+import io.quorate.admin.http.AdminServer;
+import io.quorate.admin.http.FeatureWithRoutes;
+import io.quorate.admin.monitor.Metrics;
+import io.quorate.admin.monitor.MonitoredFeature;
 import io.quorate.backup.BackupParts;
 import io.quorate.backup.LogArchiver;
 import io.quorate.backup.restore.RestoreParts;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.KeptBackup;
-import io.quorate.node.admin.AdminServer;
-import io.quorate.node.admin.FeatureWithRoutes;
+import io.quorate.node.NodeParts;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
-import io.quorate.node.monitor.Metrics;
-import io.quorate.node.monitor.MonitoredFeature;
-import io.quorate.node.monitor.NodeParts;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.Problem;
 import java.io.IOException;

@@ -3,6 +3,8 @@ package io.quorate.backup.restore;
 import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.fail;
 
+import io.quorate.admin.api.RestoreAnswers.RestoreStatus;
+import io.quorate.admin.api.RestoreAnswers.Restored;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ChangeOutcome;
@@ -13,8 +15,6 @@ import io.quorate.metadata.Restore.Step;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
-import io.quorate.node.api.RestoreAnswers.RestoreStatus;
-import io.quorate.node.api.RestoreAnswers.Restored;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.sstable.table.StorageTask;

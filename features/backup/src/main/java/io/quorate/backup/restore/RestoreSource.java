@@ -1,5 +1,7 @@
 package io.quorate.backup.restore;
 
+import io.quorate.admin.api.RestoreAnswers.RestorePlan;
+import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
 import io.quorate.backup.ArchivedLogs;
 import io.quorate.backup.BackupFolder;
 import io.quorate.backup.BackupId;
@@ -21,8 +23,6 @@ import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.api.RestoreAnswers.RestorePlan;
-import io.quorate.node.api.SnapshotAnswers.BackupManifest;
 import io.quorate.node.core.SavedSchema;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.RemovedWrites;

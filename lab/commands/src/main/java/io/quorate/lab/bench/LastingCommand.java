@@ -1,11 +1,11 @@
 package io.quorate.lab.bench;
 
+import io.quorate.admin.api.Json;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.lab.bench.LastingResult.Cost;
 import io.quorate.lab.bench.LastingResult.Operation;
 import io.quorate.lab.bench.LastingResult.Span;
-import io.quorate.node.api.Json;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;

@@ -1,6 +1,6 @@
 package io.quorate.lab.bench;
 
-import io.quorate.node.api.Json;
+import io.quorate.admin.api.Json;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;

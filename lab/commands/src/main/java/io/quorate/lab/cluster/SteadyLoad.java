@@ -1,13 +1,13 @@
 package io.quorate.lab.cluster;
 
+import io.quorate.admin.api.Json.Named;
+import io.quorate.admin.api.Json.Omitted;
 import io.quorate.client.PreparedStatement;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
-import io.quorate.node.api.Json.Named;
-import io.quorate.node.api.Json.Omitted;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.Pause;

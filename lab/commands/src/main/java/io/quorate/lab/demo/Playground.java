@@ -1,11 +1,11 @@
 package io.quorate.lab.demo;
 
+import io.quorate.admin.api.ClusterAnswers.RingToken;
 import io.quorate.client.Statement;
 import io.quorate.lab.cluster.FaultProxy;
 import io.quorate.lab.cluster.FaultProxy.Link;
 import io.quorate.lab.demo.PlaygroundNode.Action;
 import io.quorate.lab.demo.PlaygroundNode.Phase;
-import io.quorate.node.api.ClusterAnswers.RingToken;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;

@@ -1,15 +1,15 @@
 package io.quorate.lab.demo;
 
+import io.quorate.admin.api.ClusterAnswers.NodeStatus;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.RingAnswers.RecentLog;
 import io.quorate.client.ConnectionException;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
-import io.quorate.node.api.ClusterAnswers.NodeStatus;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
-import io.quorate.node.api.RingAnswers.RecentLog;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.AdminClient;

@@ -1,13 +1,13 @@
 package io.quorate.lab.demo;
 
+import io.quorate.admin.api.NodeAnswers.DeletedHints;
+import io.quorate.admin.api.RingAnswers.DescribedEntry;
+import io.quorate.admin.api.RingAnswers.ElectionTimer;
+import io.quorate.admin.api.RingAnswers.RecentLog;
+import io.quorate.admin.api.TableAnswers.Endpoints;
 import io.quorate.client.Statement;
 import io.quorate.lab.demo.Playground.Layout;
 import io.quorate.lab.demo.PlaygroundNode.Phase;
-import io.quorate.node.api.NodeAnswers.DeletedHints;
-import io.quorate.node.api.RingAnswers.DescribedEntry;
-import io.quorate.node.api.RingAnswers.ElectionTimer;
-import io.quorate.node.api.RingAnswers.RecentLog;
-import io.quorate.node.api.TableAnswers.Endpoints;
 import io.quorate.tools.cli.AtOnce;
 import io.quorate.tools.cli.CommandFailed;
 import java.time.Duration;

@@ -1,5 +1,9 @@
 package io.quorate.lab.demo;
 
+import io.quorate.admin.api.ClusterAnswers.NodeStatus;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers.HintCounts;
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
 import io.quorate.client.ConnectionException;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
@@ -8,10 +12,6 @@ import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
 import io.quorate.lab.cluster.SteadyLoad;
-import io.quorate.node.api.ClusterAnswers.NodeStatus;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.NodeAnswers.HintCounts;
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.tools.cli.CommandFailed;

@@ -1,10 +1,10 @@
 package io.quorate.lab.drill;
 
+import io.quorate.admin.api.Json;
+import io.quorate.admin.api.SnapshotAnswers.BackupStatus;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.environment.real.PrivateFiles;
-import io.quorate.node.api.Json;
-import io.quorate.node.api.SnapshotAnswers.BackupStatus;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.Pause;

@@ -1,9 +1,9 @@
 package io.quorate.lab.drill;
 
+import io.quorate.admin.api.ClusterAnswers.Description;
+import io.quorate.admin.api.ClusterAnswers.RingToken;
 import io.quorate.lab.cluster.SteadyLoad;
 import io.quorate.lab.drill.EventLog.EventType;
-import io.quorate.node.api.ClusterAnswers.Description;
-import io.quorate.node.api.ClusterAnswers.RingToken;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cluster.NodeDirectory;

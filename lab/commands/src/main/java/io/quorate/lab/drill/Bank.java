@@ -1,9 +1,9 @@
 package io.quorate.lab.drill;
 
+import io.quorate.admin.api.Json;
+import io.quorate.admin.api.SnapshotAnswers.BackupStatus;
 import io.quorate.client.Session;
 import io.quorate.lab.cluster.FaultProxy;
-import io.quorate.node.api.Json;
-import io.quorate.node.api.SnapshotAnswers.BackupStatus;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;

@@ -2,13 +2,13 @@ package io.quorate.lab.drill;
 
 import static io.quorate.protocol.ConsistencyLevel.LOCAL_QUORUM;
 
+import io.quorate.admin.api.OverviewAnswers.SeenProblem;
 import io.quorate.client.Session;
 import io.quorate.lab.cluster.Bottleneck;
 import io.quorate.lab.cluster.FaultProxy;
 import io.quorate.lab.cluster.FaultProxy.Link;
 import io.quorate.lab.cluster.SteadyLoad;
 import io.quorate.lab.cluster.SteadyLoad.Write;
-import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.state.Alert;
 import io.quorate.tools.cli.Pause;

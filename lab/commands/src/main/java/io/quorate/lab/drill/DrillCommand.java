@@ -1,9 +1,9 @@
 package io.quorate.lab.drill;
 
+import io.quorate.admin.api.Json;
 import io.quorate.client.ConnectionException;
 import io.quorate.client.ServerException;
 import io.quorate.lab.cluster.SteadyLoad;
-import io.quorate.node.api.Json;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.OutputOption;

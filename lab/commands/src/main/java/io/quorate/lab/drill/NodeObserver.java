@@ -1,8 +1,8 @@
 package io.quorate.lab.drill;
 
+import io.quorate.admin.api.ClusterAnswers.GossipState;
+import io.quorate.admin.api.RingAnswers.RaftState;
 import io.quorate.lab.drill.EventLog.EventType;
-import io.quorate.node.api.ClusterAnswers.GossipState;
-import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;

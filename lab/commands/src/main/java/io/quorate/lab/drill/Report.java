@@ -1,8 +1,8 @@
 package io.quorate.lab.drill;
 
+import io.quorate.admin.api.Json.Named;
 import io.quorate.lab.cluster.SteadyLoad;
 import io.quorate.lab.drill.EventLog.Event;
-import io.quorate.node.api.Json.Named;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;
 import java.io.PrintWriter;

@@ -2,11 +2,11 @@ package io.quorate.lab.drill;
 
 import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 
+import io.quorate.admin.api.TransactionAnswers.TransactionLoad;
 import io.quorate.client.Session;
 import io.quorate.environment.real.Impairment;
 import io.quorate.lab.cluster.SteadyLoad;
 import io.quorate.lab.cluster.SteadyLoad.Write;
-import io.quorate.node.api.TransactionAnswers.TransactionLoad;
 import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.time.Duration;

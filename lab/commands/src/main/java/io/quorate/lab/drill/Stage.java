@@ -1,5 +1,9 @@
 package io.quorate.lab.drill;
 
+import io.quorate.admin.api.ClusterAnswers.NodeStatus;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.RingAnswers.RaftState;
 import io.quorate.client.NodeListener;
 import io.quorate.client.PreparedStatement;
 import io.quorate.client.ResultPage;
@@ -10,10 +14,6 @@ import io.quorate.lab.cluster.SteadyLoad;
 import io.quorate.lab.cluster.SteadyLoad.Write;
 import io.quorate.lab.drill.EventLog.Event;
 import io.quorate.lab.drill.EventLog.EventType;
-import io.quorate.node.api.ClusterAnswers.NodeStatus;
-import io.quorate.node.api.ClusterAnswers.Status;
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
-import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;

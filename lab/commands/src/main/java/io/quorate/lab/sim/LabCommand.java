@@ -1,7 +1,7 @@
 package io.quorate.lab.sim;
 
+import io.quorate.admin.api.Json;
 import io.quorate.environment.FileFailure;
-import io.quorate.node.api.Json;
 import io.quorate.simulation.lab.DatacenterLab;
 import io.quorate.simulation.lab.DatacenterReport;
 import io.quorate.simulation.lab.Lab;

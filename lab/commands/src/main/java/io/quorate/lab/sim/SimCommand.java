@@ -2,7 +2,7 @@ package io.quorate.lab.sim;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.quorate.node.api.Json;
+import io.quorate.admin.api.Json;
 import io.quorate.simulation.FaultReduction;
 import io.quorate.simulation.FaultSelection;
 import io.quorate.simulation.Recipe;

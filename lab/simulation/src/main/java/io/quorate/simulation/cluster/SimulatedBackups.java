@@ -1,5 +1,7 @@
 package io.quorate.simulation.cluster;
 
+import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
+import io.quorate.admin.api.SnapshotAnswers.BackupNode;
 import io.quorate.backup.BackupControl;
 import io.quorate.backup.BackupFolder;
 import io.quorate.backup.feature.BackupFeature;
@@ -15,8 +17,6 @@ import io.quorate.metadata.BackupState;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.node.RunningNode;
-import io.quorate.node.api.SnapshotAnswers.BackupManifest;
-import io.quorate.node.api.SnapshotAnswers.BackupNode;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.snapshot.Exports;

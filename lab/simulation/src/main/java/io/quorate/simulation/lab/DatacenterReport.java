@@ -1,6 +1,6 @@
 package io.quorate.simulation.lab;
 
-import io.quorate.node.api.Json.Named;
+import io.quorate.admin.api.Json.Named;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.List;

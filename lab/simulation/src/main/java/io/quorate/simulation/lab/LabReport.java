@@ -1,7 +1,7 @@
 package io.quorate.simulation.lab;
 
-import io.quorate.node.api.Json.Named;
-import io.quorate.node.api.Json.Omitted;
+import io.quorate.admin.api.Json.Named;
+import io.quorate.admin.api.Json.Omitted;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,7 @@
 package io.quorate.simulation.lab;
 
 import com.sun.management.ThreadMXBean;
+import io.quorate.admin.api.Json.Named;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
@@ -8,7 +9,6 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.Replication;
-import io.quorate.node.api.Json.Named;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;

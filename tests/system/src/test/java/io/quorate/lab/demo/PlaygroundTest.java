@@ -3,13 +3,13 @@ package io.quorate.lab.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.admin.Browser;
 import io.quorate.client.ServerException;
 import io.quorate.client.Statement;
 import io.quorate.lab.demo.Playground.Layout;
 import io.quorate.lab.demo.PlaygroundRing.NodeView;
 import io.quorate.lab.demo.PlaygroundRing.RaftView;
 import io.quorate.lab.demo.PlaygroundRing.RowKey;
-import io.quorate.node.Browser;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestLauncher;

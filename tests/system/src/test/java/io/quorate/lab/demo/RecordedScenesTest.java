@@ -3,8 +3,8 @@ package io.quorate.lab.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.quorate.node.Browser;
-import io.quorate.node.api.Json;
+import io.quorate.admin.Browser;
+import io.quorate.admin.api.Json;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestLauncher;
 import io.quorate.tools.cluster.LocalCluster;

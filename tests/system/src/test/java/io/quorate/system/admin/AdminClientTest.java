@@ -3,8 +3,8 @@ package io.quorate.system.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.TestTimeout;
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.system.SharedNode;
 import io.quorate.tools.cli.AdminClient;
 import java.util.UUID;

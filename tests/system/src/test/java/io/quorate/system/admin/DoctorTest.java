@@ -2,9 +2,9 @@ package io.quorate.system.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.api.CheckupAnswers.Checkup;
+import io.quorate.admin.api.OverviewAnswers.SeenProblem;
 import io.quorate.node.TestTimeout;
-import io.quorate.node.api.CheckupAnswers.Checkup;
-import io.quorate.node.api.OverviewAnswers.SeenProblem;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;

@@ -2,10 +2,10 @@ package io.quorate.system.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.api.RingAnswers.RaftState;
 import io.quorate.client.Session;
 import io.quorate.lab.AllCommands;
 import io.quorate.node.TestTimeout;
-import io.quorate.node.api.RingAnswers.RaftState;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
 import io.quorate.system.TestLauncher;

@@ -5,7 +5,7 @@ import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.config.ProgrammaticDriverConfigLoaderBuilder;
-import io.quorate.node.Browser;
+import io.quorate.admin.Browser;
 import io.quorate.node.TestTimeout;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;

@@ -1,7 +1,7 @@
 package io.quorate.system.migration;
 
+import io.quorate.admin.api.Json;
 import io.quorate.migrate.schema.Catalog;
-import io.quorate.node.api.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

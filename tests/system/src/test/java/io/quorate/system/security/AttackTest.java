@@ -515,7 +515,7 @@ class AttackTest {
     Set<String> paths = new TreeSet<>();
     try (Stream<Path> sources =
         Stream.concat(
-            Files.list(Path.of("../../node/src/main/java/io/quorate/node/admin")),
+            Files.list(Path.of("../../features/admin/src/main/java/io/quorate/admin/http")),
             Files.list(Path.of("../../features/backup/src/main/java/io/quorate/backup/feature")))) {
       for (Path source : sources.toList()) {
         Pattern.compile("/v1/[a-z/]+")

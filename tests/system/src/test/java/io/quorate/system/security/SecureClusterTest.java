@@ -3,8 +3,8 @@ package io.quorate.system.security;
 import static io.quorate.system.Clients.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
 import io.quorate.client.Session;
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.system.Clients;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestLauncher;

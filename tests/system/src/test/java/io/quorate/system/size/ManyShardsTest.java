@@ -2,12 +2,12 @@ package io.quorate.system.size;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.api.CheckupAnswers.Checkup;
 import io.quorate.client.PreparedStatement;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.environment.real.Impairment;
 import io.quorate.node.TestTimeout;
-import io.quorate.node.api.CheckupAnswers.Checkup;
 import io.quorate.node.config.Machine;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;

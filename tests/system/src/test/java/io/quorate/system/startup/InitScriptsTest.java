@@ -2,7 +2,7 @@ package io.quorate.system.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.api.ClusterAnswers.InitProgress;
+import io.quorate.admin.api.ClusterAnswers.InitProgress;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
 import io.quorate.tools.cli.AdminClient.Answer;

@@ -6,6 +6,7 @@ import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.api.Json;
 import io.quorate.backup.BackupFolder;
 import io.quorate.client.ChangeFeed;
 import io.quorate.client.FeedPage;
@@ -15,7 +16,6 @@ import io.quorate.environment.DirectoryStore;
 import io.quorate.environment.Environment;
 import io.quorate.environment.real.RealEnvironment;
 import io.quorate.node.TestTimeout;
-import io.quorate.node.api.Json;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;

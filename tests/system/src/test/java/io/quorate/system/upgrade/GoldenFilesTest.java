@@ -7,11 +7,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
 import io.quorate.client.Session;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.node.TestTimeout;
-import io.quorate.node.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.system.Clients;

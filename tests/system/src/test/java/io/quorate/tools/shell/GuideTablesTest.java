@@ -2,10 +2,10 @@ package io.quorate.tools.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.history.EventKind;
 import io.quorate.lab.AllCommands;
 import io.quorate.metadata.ClusterVersion;
 import io.quorate.node.access.AuditEvent;
-import io.quorate.node.history.EventKind;
 import io.quorate.system.Clients;
 import io.quorate.tools.copy.CopyOption;
 import io.quorate.tools.copy.CsvFormat;

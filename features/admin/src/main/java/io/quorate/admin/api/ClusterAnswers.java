@@ -1,0 +1,170 @@
+package io.quorate.admin.api;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.raft.PeerId;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The answers about the cluster, as one node sees it. A status is UP or DOWN. */
+public interface ClusterAnswers {
+
+  /** {@code /v1/status}. The host ID, the state and the problems are of the answering node. */
+  record Status(
+      String cluster,
+      UUID hostId,
+      String nodeState,
+      long epoch,
+      @Nullable PeerId metadataLeader,
+      List<NodeStatus> nodes,
+      Repair repair,
+      List<String> problems) {}
+
+  /**
+   * A sick node has a trouble: {@code SLOW_DISK}, {@code REFUSING_DISK}, {@code STALLED_DISK},
+   * {@code SLOW_NODE} or {@code WRONG_CLOCK}.
+   */
+  record NodeStatus(
+      UUID hostId,
+      Endpoint address,
+      Endpoint nativeAddress,
+      String datacenter,
+      String rack,
+      String status,
+      String state,
+      String role,
+      long loadBytes,
+      long metadataEpoch,
+      int tokens,
+      double owns,
+      String releaseVersion,
+      @Nullable String trouble) {
+    public boolean isUp() {
+      return status.equals("UP");
+    }
+  }
+
+  /**
+   * The state of the repair rounds.
+   *
+   * @param equalUntilMillis all replicas have the writes up to this time; null before the first
+   *     round
+   * @param waitsFor hosts that the round waits for
+   * @param reason the event that the answering node waits for
+   * @param held the token ranges that keep their tombstones for longer; null if there are none
+   * @param waitsForHints whether the purge of all ranges waits for hints and logged batches
+   */
+  record Repair(
+      @Nullable Long equalUntilMillis,
+      long lagSeconds,
+      @Nullable Long purgedUntilMillis,
+      long round,
+      String step,
+      List<String> waitsFor,
+      @Nullable String reason,
+      List<AbsentNode> absent,
+      @Nullable Held held,
+      long differences,
+      long unexpectedDifferences,
+      long comparedBytes,
+      @Nullable Boolean waitsForHints) {}
+
+  /**
+   * The token ranges that wait for a comparison, mostly because they move or have moved.
+   *
+   * @param share their part of the tokens, from 0 to 1, in the keyspace that has most of them
+   * @param purgedUntilMillis the least of their horizons; null if one keeps all tombstones
+   */
+  record Held(double share, @Nullable Long purgedUntilMillis) {}
+
+  /** A node that was left out of the rounds, and may lack writes. */
+  record AbsentNode(UUID hostId, String address, @Nullable Long completeUntilMillis) {}
+
+  /** An element of {@code /v1/ring}. It has replicas if the request names a keyspace. */
+  record RingToken(
+      String token,
+      UUID hostId,
+      Endpoint address,
+      String datacenter,
+      String rack,
+      String status,
+      String state,
+      @Nullable List<Endpoint> replicas) {}
+
+  /** {@code /v1/describecluster}. */
+  record Description(
+      String name,
+      String partitioner,
+      long epoch,
+      List<String> transitions,
+      UUID schemaVersion,
+      Map<String, List<Endpoint>> schemaVersions,
+      List<String> features,
+      Map<String, Map<String, String>> keyspaces) {}
+
+  /**
+   * {@code /v1/upgrade}.
+   *
+   * @param state {@code MIXED} while the nodes run different versions, {@code UPGRADED} when the
+   *     upgrade can be finalized, and otherwise {@code FINAL}
+   * @param versions the nodes by the version with which they have last started
+   * @param features the features that are on
+   * @param pendingFeatures the features that some nodes support, and that are still off
+   */
+  record Upgrade(
+      String state,
+      Map<String, List<Endpoint>> versions,
+      List<String> features,
+      List<String> pendingFeatures) {}
+
+  /**
+   * {@code /v1/init-scripts}.
+   *
+   * @param epoch of the last change; 0 if there was none
+   * @param own whether the last change came through the answering node
+   * @param place the file that runs, or the {@code FILE:LINE} at which the scripts have stopped
+   */
+  record InitProgress(InitState state, long epoch, boolean own, String place, String description) {}
+
+  /** The states of the init scripts. They are skipped in a cluster that was in use before them. */
+  enum InitState {
+    DUE,
+    RUNNING,
+    STOPPED,
+    DONE,
+    SKIPPED;
+
+    public boolean isFinal() {
+      return this == DONE || this == SKIPPED;
+    }
+  }
+
+  /** An element of {@code /v1/gossip}. The address is empty while it is unknown. */
+  record GossipState(
+      UUID hostId,
+      String address,
+      boolean alive,
+      boolean suspect,
+      double phi,
+      long generation,
+      long heartbeat,
+      List<String> attributes) {}
+
+  /** {@code /v1/epoch}. */
+  record Epochs(long epoch, long ownershipEpoch, boolean ownershipIsChanging) {}
+
+  /**
+   * The answer of a route below {@code /v1/cluster}.
+   *
+   * @param nodes the number of nodes that the request is for
+   * @param answered the number of nodes whose answers are in the result
+   * @param missing some of the other nodes
+   */
+  record Combined(int nodes, int answered, List<MissingNode> missing, Object result) {}
+
+  record MissingNode(Endpoint node, String why) {}
+
+  /** A row in the answer of a node, such as one of its clients. */
+  record OnNode(Endpoint node, @Json.Inline Record row) {}
+}

@@ -1,0 +1,88 @@
+package io.quorate.admin.http;
+
+import io.quorate.admin.history.NodeHistory;
+import io.quorate.admin.monitor.FeedStatus;
+import io.quorate.admin.monitor.ProblemWatch;
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Environment;
+import io.quorate.environment.Network;
+import io.quorate.environment.TlsMode;
+import io.quorate.node.NodeParts;
+import io.quorate.node.clients.Clients;
+import io.quorate.node.config.MachineCheck.Inspection;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.ownership.OwnershipParts;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The port for administrators: JSON over HTTP, used by {@code nodetool} and by monitoring, and the
+ * console for browsers. Each class below handles the requests that its comment lists.
+ */
+public final class AdminPort {
+  /** The time that the reply to {@code POST /v1/stop} gets before its connection closes. */
+  private static final long REPLY_NANOS = 500_000_000;
+
+  private final Environment environment;
+  private final AdminServer server;
+  private Network.@Nullable Listener listener;
+
+  /**
+   * @param machine checks the machine, and blocks; null if the node has no process of its own
+   */
+  public AdminPort(
+      NodeParts parts, ProblemWatch problems, NodeHistory history, @Nullable Inspection machine) {
+    Consumer<Runnable> drain = parts.drain();
+    NodeCore node = parts.core();
+    Clients clients = parts.clients().server();
+    OwnershipParts ownership = parts.ownership();
+    this.environment = node.environment();
+    AdminAccess access = new AdminAccess(parts.access().authenticator(), parts.access().audit());
+    this.server =
+        new AdminServer(
+            environment.shards().count(), node.config().addresses().adminHostNames(), access);
+    new StatusApi(parts, problems, machine == null ? () -> 0 : machine::lostLogLines).addTo(server);
+    server.post(
+        "/v1/drain", (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
+    server.post(
+        "/v1/stop",
+        (request, reply) ->
+            drain.accept(() -> {
+              reply.accept(AdminServer.Reply.EMPTY);
+              environment.shards().get(0).schedule(REPLY_NANOS, node.life()::requestExit);
+            }));
+    ClusterRoutes cluster = new ClusterRoutes(node, problems.thread(), server);
+    new HealthApi(parts, new Reachability(node, cluster)).addTo(server);
+    new OverviewApi(parts, problems).addTo(server, cluster);
+    new HistoryApi(environment.clock(), parts.data().clock(), history, problems.thread())
+        .addTo(cluster);
+    new CheckupApi(node, parts.watch(), problems, machine).addTo(cluster);
+    new ClientsApi(node, clients).addTo(server, cluster);
+    server.postStatement("/v1/query", new QueryApi(node, clients, parts.clients().tracing()));
+    new ThreadsApi(node, clients).addTo(server);
+    new SettingsApi(node, parts.data().coordinator()).addTo(server);
+    new InitScriptsApi(node).addTo(server);
+    new UpgradeApi(node).addTo(server);
+    new TablesApi(node).addTo(server);
+    new PartitionsApi(node, parts.data().serial()).addTo(cluster);
+    new HistogramsApi(node, clients).addTo(server);
+    new MaintenanceApi(node, ownership.rebuild(), parts.repair().tables(), parts.data().erasure())
+        .addTo(server, cluster);
+    EncryptionApi.addTo(server, node, parts.encryption());
+    new OwnershipApi(node, ownership.rebuild(), ownership.transitions(), new FeedStatus(parts))
+        .addTo(server);
+    new MetadataRingApi(node, parts.metadataRing().recovery()).addTo(server);
+    parts.features(FeatureWithRoutes.class).forEach(feature -> feature.addRoutes(server));
+  }
+
+  public void listen(Endpoint endpoint, TlsMode tls) throws IOException {
+    listener = server.listen(environment.network(), endpoint, tls);
+  }
+
+  public void close() {
+    if (listener != null) {
+      listener.close();
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.quorate.admin.http;
+
+import io.quorate.admin.api.CheckupAnswers.NodeCheckup;
+import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.admin.monitor.Checklist;
+import io.quorate.admin.monitor.ProblemWatch;
+import io.quorate.node.config.MachineCheck.Inspection;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.disk.StorageWatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The production checklist, for {@code nodetool doctor}.
+ *
+ * <pre>
+ *   GET  /v1/checkup    the problems of all nodes and of the cluster, and what to change
+ * </pre>
+ */
+final class CheckupApi {
+  private static final int MAX_WAITING = 16;
+
+  private final NodeCore node;
+  private final StorageWatch watch;
+  private final ProblemWatch problems;
+  private final @Nullable Inspection machine;
+
+  CheckupApi(
+      NodeCore node, StorageWatch watch, ProblemWatch problems, @Nullable Inspection machine) {
+    this.node = node;
+    this.watch = watch;
+    this.problems = problems;
+    this.machine = machine;
+  }
+
+  void addTo(ClusterRoutes cluster) {
+    // The checks of the machine block, perhaps at a network file system that does not answer.
+    Executor thread =
+        machine == null ? problems.thread() : node.environment().background().serial("checkup");
+    AtomicInteger waiting = new AtomicInteger();
+    cluster.collect(
+        "/v1/checkup",
+        "own-checkup",
+        (request, reply) -> {
+          if (waiting.incrementAndGet() > MAX_WAITING) {
+            waiting.decrementAndGet();
+            reply.accept(Reply.error(503, "earlier checks of its disks have not ended"));
+            return;
+          }
+          thread.execute(() -> {
+            try {
+              reply.accept(Reply.json(checkNode()));
+            } finally {
+              waiting.decrementAndGet();
+            }
+          });
+        },
+        NodeCheckup.class,
+        (heard, _) -> Checklist.ofCluster(node.metadata(), heard, node.clock().wallMillis()));
+  }
+
+  private NodeCheckup checkNode() {
+    return Checklist.ofNode(node, watch, problems.all(), machine);
+  }
+}

@@ -1,0 +1,181 @@
+package io.quorate.admin.http;
+
+import io.quorate.admin.api.NodeAnswers.Affected;
+import io.quorate.admin.api.NodeAnswers.ClientList;
+import io.quorate.admin.api.NodeAnswers.RunningQuery;
+import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.ClusterRoutes.Action;
+import io.quorate.environment.Shard;
+import io.quorate.metadata.roles.Access;
+import io.quorate.node.clients.ClientBlocks;
+import io.quorate.node.clients.ClientBlocks.BlockedClients;
+import io.quorate.node.clients.ClientFilter;
+import io.quorate.node.clients.Clients;
+import io.quorate.node.clients.ConnectedClient;
+import io.quorate.node.clients.RunningRequest;
+import io.quorate.node.core.NodeCore;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The CQL clients of this node, and the port that they connect to.
+ *
+ * <pre>
+ *   GET  /v1/clients?count=     the busiest open connections, and whether the port is open
+ *   GET  /v1/cluster/clients    the busiest connections of all nodes
+ *   POST /v1/clients/refuse     closes the port and all connections, until the node restarts
+ *   POST /v1/clients/accept     opens the port again
+ *
+ *   GET  /v1/queries?count=     the requests that have been running longest; also below /v1/cluster
+ *   GET  /v1/blocked-clients    the blocks that are in force; also below /v1/cluster
+ *   POST /v1/cluster/cancel-query?id=
+ *   POST /v1/cluster/disconnect?application=&amp;role=&amp;host=&amp;port=&amp;block_seconds=
+ *   POST /v1/cluster/unblock?application=&amp;role=&amp;host=
+ * </pre>
+ */
+final class ClientsApi {
+  private static final Logger log = LoggerFactory.getLogger(ClientsApi.class);
+
+  private final Shard firstShard;
+  private final NodeCore node;
+  private final Clients clients;
+
+  ClientsApi(NodeCore node, Clients clients) {
+    this.firstShard = node.shard();
+    this.node = node;
+    this.clients = clients;
+  }
+
+  void addTo(AdminServer server, ClusterRoutes cluster) {
+    cluster.get(
+        "clients",
+        this::list,
+        ClientList.class,
+        (request, nodes) ->
+            new TopRows<>(request, nodes, ClientList::connections, ConnectedClient::requests));
+    cluster.get(
+        "queries",
+        (request, reply) ->
+            clients.running(
+                request.count(Integer.MAX_VALUE),
+                running -> reply.accept(Reply.json(describe(running, request)))),
+        RunningQuery[].class,
+        (request, nodes) ->
+            new TopRows<RunningQuery[], RunningQuery>(
+                request, nodes, List::of, RunningQuery::runningMicros));
+    cluster.get(
+        "blocked-clients",
+        AdminServer.json(_ -> clients.blocks().all()),
+        BlockedClients[].class,
+        (request, nodes) ->
+            new TopRows<BlockedClients[], BlockedClients>(
+                request, nodes, List::of, BlockedClients::remainingSeconds));
+    cluster.post("cancel-query", RunningQuery[].class, this::cancel);
+    cluster.post("disconnect", Affected[].class, this::disconnect);
+    cluster.post("unblock", Affected[].class, this::unblock);
+    // The node starts and drains on the first shard too, so its state cannot change meanwhile.
+    server.post("/v1/clients/refuse", (request, reply) -> firstShard.execute(() -> refuse(reply)));
+    server.post(
+        "/v1/clients/accept", (request, reply) -> firstShard.execute(() -> reply.accept(accept())));
+  }
+
+  private List<RunningQuery> describe(List<RunningRequest> running, Request request) {
+    Access viewer = request.viewer(node);
+    return running.stream()
+        .map(each ->
+            new RunningQuery(
+                each.id(),
+                each.runningMicros(),
+                each.client(),
+                each.port(),
+                each.kind(),
+                each.statement(),
+                each.partition() == null ? null : each.partition().text(node.metadata(), viewer),
+                each.isCancellable()))
+        .toList();
+  }
+
+  private Action<RunningQuery> cancel(Request request) {
+    String id = request.required("id");
+    return result -> clients.cancel(id, found -> result.accept(describe(found, request)));
+  }
+
+  private Action<Affected> disconnect(Request request) {
+    ClientFilter filter = filter(request);
+    int port = request.count("port", 0);
+    long blockSeconds = request.number("block_seconds", 0);
+    ClientBlocks.checkDuration(blockSeconds);
+    if (port != 0 && blockSeconds > 0) {
+      throw new IllegalArgumentException(
+          "a client reconnects from another port; to block it, omit the port");
+    }
+    return result -> {
+      if (blockSeconds > 0) {
+        clients.blocks().add(filter, blockSeconds);
+        log.info("clients with {} are blocked for {} s", filter, blockSeconds);
+      }
+      clients.disconnect(filter, port, closed -> result.accept(List.of(new Affected(closed))));
+    };
+  }
+
+  private Action<Affected> unblock(Request request) {
+    ClientFilter filter = filter(request);
+    return result -> result.accept(List.of(new Affected(clients.blocks().lift(filter))));
+  }
+
+  private static ClientFilter filter(Request request) {
+    String host = request.parameter("host");
+    return new ClientFilter(
+        request.parameter("application"),
+        request.parameter("role"),
+        host == null ? null : InetAddress.ofLiteral(host).getHostAddress());
+  }
+
+  private void refuse(Consumer<Reply> reply) {
+    if (node.life().isNormal()) {
+      clients.drain(() -> reply.accept(Reply.EMPTY));
+    } else { // it may be about to open the port
+      reply.accept(Reply.error(409, "this node is " + node.life().state()));
+    }
+  }
+
+  private Reply accept() {
+    if (node.config().isWitness()) {
+      return Reply.error(409, "this node is a witness, which serves no clients");
+    }
+    if (!node.life().isNormal()) {
+      return Reply.error(
+          409, "this node is " + node.life().state() + "; it serves clients after a restart");
+    }
+    try {
+      clients.listen();
+      return Reply.EMPTY;
+    } catch (IOException e) {
+      return Reply.error(409, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void list(Request request, Consumer<Reply> reply) {
+    int count = request.count(Integer.MAX_VALUE);
+    clients.describe(open ->
+        reply.accept(
+            Reply.json(
+                new ClientList(
+                    clients.isListening(), busiest(open, count), clients.blocks().all()))));
+  }
+
+  private static List<ConnectedClient> busiest(List<ConnectedClient> all, int count) {
+    return all.size() <= count
+        ? all
+        : all.stream()
+            .sorted(Comparator.comparingLong(ConnectedClient::requests).reversed())
+            .limit(count)
+            .toList();
+  }
+}

@@ -1,0 +1,508 @@
+package io.quorate.admin.http;
+
+import io.netty.buffer.ByteBuf;
+import io.quorate.admin.api.ClusterAnswers.Combined;
+import io.quorate.admin.api.ClusterAnswers.MissingNode;
+import io.quorate.admin.api.ClusterAnswers.OnNode;
+import io.quorate.admin.api.Json;
+import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Route;
+import io.quorate.admin.monitor.CollectedAnswers;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.environment.Callback;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.roles.Access;
+import io.quorate.node.core.NodeCore;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers a request of the admin port for the whole cluster. For {@code GET /v1/cluster/NAME}, this
+ * node sends {@code GET /v1/NAME} to each node through the connections between nodes, and combines
+ * the answers. The parameter {@code node} limits this to the node with that address.
+ *
+ * <pre>
+ *   request  := {"route": NAME, "parameters": {"count": "20"}, "role": "monitoring"}
+ *   response := the JSON that the route replies
+ * </pre>
+ *
+ * <p>Nodes of different versions work together. A node ignores unknown fields and parameters, and
+ * refuses an unknown route. A result names the nodes that it lacks.
+ *
+ * <p>The cost is limited in a large cluster. Nothing is sent while nobody looks. Only {@link
+ * #WINDOW} nodes are asked at a time. Equal reads of one role share their result for a second, and
+ * 10 ms longer for each node.
+ *
+ * <p>Each node has one second to answer. A node that did not answer last time is awaited for a
+ * fifth of a second only, so that a node that hangs does not delay each request.
+ *
+ * <p>Other nodes can call only the routes that were added here, none of which changes stored data.
+ * The asking node has checked that the role has its permission for all nodes.
+ *
+ * <p>The rounds are owned by the thread for metrics. Messages are sent on the first shard.
+ */
+final class ClusterRoutes {
+  private static final int WINDOW = 64;
+  private static final int MAX_ROUNDS_OF_A_ROUTE = 16;
+  private static final int MAX_NAMED_MISSING = 20;
+  private static final int MAX_MESSAGE_BYTES = 1 << 20;
+
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The wait for a node that has been silent. The round trip is added to both waits. */
+  private static final long SHORT_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** A single slow answer is no problem. */
+  private static final int SILENT_ROUNDS = 3;
+
+  /** After this time without a request, silent nodes are awaited again. */
+  private static final long FORGET_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** No node is asked later than this, so that the console gets an answer within its 5 s. */
+  private static final long LAST_QUESTION_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long FRESH_NANOS_A_NODE = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private final Executor thread;
+  private final NodeCore node;
+  private final AdminServer server;
+
+  /** The routes of this node, by name. Complete before the messaging starts. */
+  private final Map<String, Route> routes = new TreeMap<>();
+
+  /** Combines the answers of nodes as they arrive. */
+  interface Merge<T> {
+    /** Returns the parameters for the next node. */
+    Map<String, String> nextParameters();
+
+    /**
+     * @throws IllegalArgumentException if the answer is invalid
+     */
+    void add(NodeInfo from, T answer);
+
+    Object result();
+  }
+
+  /** The message to a node, as JSON. The response is the body of the route's reply. */
+  private record Question(String route, Map<String, String> parameters, @Nullable String role) {}
+
+  /** Registers a message handler, so it must be created before the messaging starts. */
+  ClusterRoutes(NodeCore node, Executor thread, AdminServer server) {
+    this.thread = thread;
+    this.node = node;
+    this.server = server;
+    node.internode()
+        .onRequest(
+            Verb.ADMIN_QUESTION,
+            payload -> parse(text(payload), Question.class),
+            (from, epoch, deadline, question, reply) ->
+                answer(
+                    question,
+                    Callback.<String, String>of(body -> send(reply, body), reply::failed)
+                        .on(node.shard())));
+  }
+
+  /**
+   * Adds {@code GET /v1/NAME} and {@code GET /v1/cluster/NAME}.
+   *
+   * @param route answers for this node
+   * @param type the type of the route's answer
+   * @param merge begins the result for a request and a number of nodes
+   */
+  <T> void get(
+      String name, Route route, Class<T> type, BiFunction<Request, Integer, Merge<T>> merge) {
+    routes.put(name, route);
+    Topic<T> topic = new Topic<>(name, type);
+    server.get("/v1/" + name, route);
+    server.get(
+        "/v1/cluster/" + name,
+        (request, reply) -> {
+          List<NodeInfo> nodes = chosen(request.parameter("node"));
+          Merge<T> merged = merge.apply(request, nodes.size());
+          Round<T> round = new Round<>(topic, request, nodes, merged, Round::combined);
+          String key = Json.write(new TreeMap<>(request.parameters())) + request.role();
+          thread.execute(() -> topic.join(key, round, reply));
+        });
+  }
+
+  /**
+   * Adds {@code POST /v1/cluster/NAME}, a command that each node executes. The result has the rows
+   * of all answers.
+   *
+   * @param command checks the parameters, and returns the action of one node
+   */
+  <R extends Record> void post(String name, Class<R[]> type, Function<Request, Action<R>> command) {
+    Route route =
+        (request, reply) -> command.apply(request).run(rows -> reply.accept(Reply.json(rows)));
+    routes.put(name, route);
+    server.post(
+        "/v1/cluster/" + name,
+        (request, reply) -> {
+          Action<R> _ = command.apply(request); // one error, instead of one from each node
+          Round<R[]> round =
+              new Round<>(
+                  new Topic<>(name, type),
+                  request,
+                  chosen(request.parameter("node")),
+                  new AllRows<R>(request, new ArrayList<>()),
+                  Round::combined);
+          thread.execute(() -> round.start(reply));
+        });
+  }
+
+  /** The part of a command that one node executes. */
+  interface Action<R> {
+    void run(Consumer<List<R>> result);
+  }
+
+  private record AllRows<R extends Record>(Request request, List<OnNode> result)
+      implements Merge<R[]> {
+    @Override
+    public Map<String, String> nextParameters() {
+      Map<String, String> parameters = new TreeMap<>();
+      request.parameters().keySet().forEach(name -> parameters.put(name, request.required(name)));
+      return parameters;
+    }
+
+    @Override
+    public void add(NodeInfo from, R[] rows) {
+      Stream.of(rows).forEach(row -> result.add(new OnNode(from.internode(), row)));
+    }
+  }
+
+  /**
+   * Adds a route without parameters whose result needs the answers of all nodes at once.
+   *
+   * @param name the name of the question between nodes
+   * @param route answers for this node
+   * @param result gets the answers and the permissions of the viewer, on the thread for metrics
+   */
+  <T> void collect(
+      String path,
+      String name,
+      Route route,
+      Class<T> type,
+      BiFunction<CollectedAnswers<T>, Access, Object> result) {
+    routes.put(name, route);
+    Topic<T> topic = new Topic<>(name, type);
+    server.get(
+        path,
+        (request, reply) ->
+            thread.execute(() -> {
+              ByHostId<T> all = new ByHostId<>(new TreeMap<>());
+              Function<Round<T>, Object> ofRound =
+                  round ->
+                      result.apply(
+                          new CollectedAnswers<>(all.result(), round.refusals, topic.silent()),
+                          request.viewer(node));
+              topic.join(
+                  request.role(), new Round<>(topic, request, chosen(null), all, ofRound), reply);
+            }));
+  }
+
+  private record ByHostId<T>(Map<UUID, T> result) implements Merge<T> {
+    @Override
+    public Map<String, String> nextParameters() {
+      return Map.of();
+    }
+
+    @Override
+    public void add(NodeInfo from, T answer) {
+      result.put(from.hostId(), answer);
+    }
+  }
+
+  /** Returns all nodes with this one first, or the node with an address. */
+  private List<NodeInfo> chosen(@Nullable String address) {
+    List<NodeInfo> nodes = new ArrayList<>(List.of(node.self()));
+    node.metadata().members().stream()
+        .filter(member -> !member.hostId().equals(node.hostId()))
+        .sorted(Comparator.comparing(member -> member.internode().toString()))
+        .forEach(nodes::add);
+    if (address != null) {
+      nodes.removeIf(each ->
+          !address.equals(each.internode().toString()) && !address.equals(each.internode().host()));
+      if (nodes.isEmpty()) {
+        throw new IllegalArgumentException("no node has the address " + address);
+      }
+    }
+    return nodes;
+  }
+
+  /** Runs a route of this node. Called on a shard. The answer may come on any thread. */
+  private void answer(Question question, Callback<String, String> answer) {
+    Route route = routes.get(question.route());
+    if (route == null) {
+      answer.failed(unknown(question.route()));
+      return;
+    }
+    Map<String, List<String>> parameters = new TreeMap<>();
+    question.parameters().forEach((name, value) -> parameters.put(name, List.of(value)));
+    try {
+      route.handle(
+          new Request(parameters, Objects.requireNonNullElse(question.role(), "")),
+          reply -> {
+            if (reply.status() == 200) {
+              answer.succeeded(reply.body());
+            } else {
+              answer.failed(reply.body().strip());
+            }
+          });
+    } catch (IllegalArgumentException e) {
+      answer.failed(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Returns the refusal of a node that lacks a route. */
+  private static String unknown(String route) {
+    return "route " + route + " is unknown to this version";
+  }
+
+  private static void send(Internode.Reply reply, String body) {
+    ByteBuf response = reply.begin(body.length());
+    response.writeCharSequence(body, StandardCharsets.UTF_8);
+    reply.send(response);
+  }
+
+  /** Adds a route that only other nodes call. */
+  void addForNodes(String name, Route route) {
+    routes.put(name, route);
+  }
+
+  /** Calls a route of {@link #addForNodes} at another node. The answer may never come. */
+  void ask(
+      NodeInfo to, String name, Map<String, String> parameters, Callback<String, String> answer) {
+    ask(to, new Question(name, parameters, null), answer);
+  }
+
+  /** Asks a node. Called on the first shard. The answer may come on any thread, or never. */
+  private void ask(NodeInfo to, Question question, Callback<String, String> answer) {
+    if (to.hostId().equals(node.hostId())) {
+      answer(question, answer);
+      return;
+    }
+    node.internode()
+        .ask(
+            to.address(),
+            Verb.ADMIN_QUESTION,
+            out -> out.writeCharSequence(Json.write(question), StandardCharsets.UTF_8),
+            node.internode().epoch(),
+            node.clock().nanos() + TIMEOUT_NANOS + node.internode().peers().roundTripNanos(to),
+            ClusterRoutes::text,
+            Callback.of(
+                answer::succeeded,
+                refusal -> {
+                  if (!refusal.isTimeout()) {
+                    answer.failed(refusal.why());
+                  }
+                }));
+  }
+
+  private static String text(ByteBuf payload) {
+    if (payload.readableBytes() > MAX_MESSAGE_BYTES) {
+      throw new IllegalArgumentException(payload.readableBytes() + " bytes are too many");
+    }
+    return Internode.text(payload);
+  }
+
+  private static <T> T parse(String json, Class<T> type) {
+    try {
+      return Json.read(json, type);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  /** The requests for one route. */
+  private final class Topic<T> {
+    private final String name;
+    private final Class<T> type;
+
+    /** The rounds that run or are fresh, by their parameters. */
+    private final Map<String, Round<T>> rounds = new TreeMap<>();
+
+    /** The number of rounds in a row that a node has not answered. */
+    private final Map<UUID, Integer> silentRounds = new TreeMap<>();
+
+    private long lastRequestNanos = node.clock().nanos();
+
+    Topic(String name, Class<T> type) {
+      this.name = name;
+      this.type = type;
+    }
+
+    void join(String key, Round<T> unlessShared, Consumer<Reply> reply) {
+      if (node.clock().nanos() - lastRequestNanos > FORGET_NANOS) {
+        silentRounds.clear();
+      }
+      lastRequestNanos = node.clock().nanos();
+      rounds.values().removeIf(Round::isOld);
+      Round<T> round = rounds.get(key);
+      if (round != null) {
+        round.whenOver(reply);
+      } else if (rounds.size() >= MAX_ROUNDS_OF_A_ROUTE) {
+        reply.accept(Reply.error(429, "too many different requests for the cluster; try again"));
+      } else {
+        rounds.put(key, unlessShared);
+        unlessShared.start(reply);
+      }
+    }
+
+    Set<UUID> silent() {
+      Set<UUID> silent = new TreeSet<>(silentRounds.keySet());
+      silent.removeIf(hostId -> silentRounds.getOrDefault(hostId, 0) < SILENT_ROUNDS);
+      return silent;
+    }
+  }
+
+  /** One request to some nodes. */
+  private final class Round<T> {
+    private final Topic<T> topic;
+    private final String role;
+    private final Merge<T> merge;
+    private final Function<Round<T>, Object> describe;
+    private final int nodes;
+    private final Queue<NodeInfo> unasked;
+    private final long beganNanos = node.clock().nanos();
+    private final List<Consumer<Reply>> waiting = new ArrayList<>();
+    private final Set<UUID> awaited = new TreeSet<>();
+    private final List<MissingNode> missing = new ArrayList<>();
+    private final Map<UUID, String> refusals = new TreeMap<>();
+    private int answered;
+    private @Nullable Reply result;
+
+    /**
+     * @param describe returns the body of the reply when the round is over
+     */
+    Round(
+        Topic<T> topic,
+        Request request,
+        List<NodeInfo> nodes,
+        Merge<T> merge,
+        Function<Round<T>, Object> describe) {
+      this.topic = topic;
+      this.role = request.role();
+      this.merge = merge;
+      this.describe = describe;
+      this.nodes = nodes.size();
+      this.unasked = new ArrayDeque<>(nodes);
+    }
+
+    void start(Consumer<Reply> reply) {
+      whenOver(reply);
+      askMore();
+    }
+
+    Combined combined() {
+      return new Combined(nodes, answered, missing, merge.result());
+    }
+
+    boolean isOld() {
+      return awaited.isEmpty()
+          && node.clock().nanos() - beganNanos >= FRESH_NANOS + nodes * FRESH_NANOS_A_NODE;
+    }
+
+    void whenOver(Consumer<Reply> reply) {
+      if (result == null) {
+        waiting.add(reply);
+      } else {
+        reply.accept(result);
+      }
+    }
+
+    void askMore() {
+      while (awaited.size() < WINDOW && !unasked.isEmpty()) {
+        NodeInfo next = unasked.remove();
+        if (!node.isAlive(next.hostId())) {
+          lacks(next, "down");
+        } else if (node.clock().nanos() - beganNanos > LAST_QUESTION_NANOS) {
+          lacks(next, "there was no time left to ask it");
+        } else {
+          await(next);
+        }
+      }
+      if (awaited.isEmpty()) {
+        Reply reply = Reply.json(describe.apply(this));
+        result = reply;
+        waiting.forEach(each -> each.accept(reply));
+        waiting.clear();
+      }
+    }
+
+    private void await(NodeInfo next) {
+      awaited.add(next.hostId());
+      Question question = new Question(topic.name, merge.nextParameters(), role);
+      Callback<String, String> answer =
+          Callback.of(
+              body -> thread.execute(() -> heard(next, () -> add(next, body))),
+              why -> thread.execute(() -> heard(next, () -> refused(next, why))));
+      long timeoutNanos =
+          (topic.silentRounds.containsKey(next.hostId()) ? SHORT_TIMEOUT_NANOS : TIMEOUT_NANOS)
+              + Math.min(node.internode().peers().roundTripNanos(next), TIMEOUT_NANOS);
+      node.shard()
+          .execute(() -> {
+            ask(next, question, answer);
+            node.shard().schedule(timeoutNanos, () -> thread.execute(() -> expired(next)));
+          });
+    }
+
+    /** An answer that is too late for this round still shows that the node is not silent. */
+    private void heard(NodeInfo from, Runnable use) {
+      topic.silentRounds.remove(from.hostId());
+      if (awaited.remove(from.hostId())) {
+        use.run();
+        askMore();
+      }
+    }
+
+    private void expired(NodeInfo asked) {
+      if (awaited.remove(asked.hostId())) {
+        topic.silentRounds.merge(asked.hostId(), 1, Integer::sum);
+        lacks(asked, ReplicaRefusal.NO_ANSWER.why());
+        askMore();
+      }
+    }
+
+    private void add(NodeInfo from, String body) {
+      try {
+        merge.add(from, parse(body, topic.type));
+        answered++;
+      } catch (IllegalArgumentException e) {
+        refused(from, "its answer is invalid: " + e.getMessage());
+      }
+    }
+
+    private void refused(NodeInfo from, String why) {
+      refusals.put(from.hostId(), why);
+      lacks(from, why);
+    }
+
+    private void lacks(NodeInfo silent, String why) {
+      if (missing.size() < MAX_NAMED_MISSING) {
+        missing.add(new MissingNode(silent.internode(), why));
+      }
+    }
+  }
+}

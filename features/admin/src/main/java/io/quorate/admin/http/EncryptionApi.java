@@ -1,0 +1,217 @@
+package io.quorate.admin.http;
+
+import io.quorate.admin.api.NodeAnswers.EncryptionStatus;
+import io.quorate.admin.api.NodeAnswers.KeyState;
+import io.quorate.admin.api.NodeAnswers.KeyUse;
+import io.quorate.admin.api.TaskAnswers.StartedTasks;
+import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.environment.Callback;
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.encrypted.MasterKeys;
+import io.quorate.metadata.BackupState;
+import io.quorate.metadata.KeptBackup;
+import io.quorate.node.config.BackupConfig;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.keys.DataFiles.Area;
+import io.quorate.node.keys.Encryption;
+import io.quorate.node.keys.Encryption.Amount;
+import io.quorate.node.keys.Encryption.Group;
+import io.quorate.node.state.Tasks;
+import io.quorate.sstable.table.StorageTask;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encryption at rest. The POST requests answer at once, with the IDs of their tasks.
+ *
+ * <pre>
+ *   GET  /v1/encryption           the keys, and the files under each of them
+ *   POST /v1/encryption/rotate    reads the keys again, and puts all files under the last one
+ *   POST /v1/encryption/rewrite   rewrites the SSTables that are not encrypted
+ * </pre>
+ */
+final class EncryptionApi {
+  private final NodeCore node;
+  private final Encryption encryption;
+  private final Executor rotations;
+  private final Executor counts;
+
+  /** True while files are counted. That reads each header, so requests must not pile up. */
+  private final AtomicBoolean isCounting = new AtomicBoolean();
+
+  private EncryptionApi(NodeCore node, Encryption encryption) {
+    this.node = node;
+    this.encryption = encryption;
+    this.rotations = node.environment().background().serial("encryption");
+    this.counts = node.environment().background().serial("encryption");
+  }
+
+  static void addTo(AdminServer server, NodeCore node, @Nullable Encryption encryption) {
+    if (encryption == null) {
+      AdminServer.Route off =
+          (request, reply) ->
+              reply.accept(
+                  Reply.error(
+                      400,
+                      "encryption is off: set encryption_key_file or encryption_key_command in"
+                          + " quorate.yaml, and restart the node"));
+      server.get("/v1/encryption", AdminServer.json(request -> new EncryptionStatus(false, null)));
+      server.post("/v1/encryption/rotate", off);
+      server.post("/v1/encryption/rewrite", off);
+      return;
+    }
+    EncryptionApi api = new EncryptionApi(node, encryption);
+    server.get("/v1/encryption", (request, reply) -> api.status(reply));
+    server.post("/v1/encryption/rotate", AdminServer.json(request -> api.rotate()));
+    server.post("/v1/encryption/rewrite", AdminServer.json(request -> api.rewrite()));
+  }
+
+  private void status(Consumer<Reply> reply) {
+    if (isCounting.getAndSet(true)) {
+      reply.accept(Reply.error(503, "another request counts the files; try again"));
+      return;
+    }
+    counts.execute(() -> {
+      Reply answer;
+      try {
+        answer = Reply.json(describe(count()));
+      } catch (IOException e) {
+        answer = Reply.error(500, FileFailure.describe(e));
+      } finally {
+        isCounting.set(false);
+      }
+      reply.accept(answer);
+    });
+  }
+
+  /** A backup in S3 counts with all its files for each key that it needs. */
+  private Map<Group, Amount> count() throws IOException {
+    BackupConfig config = node.config().backups();
+    Map<Group, Amount> counted = new HashMap<>(encryption.count(config.directory(), node.hostId()));
+    if (config.bucket() != null) {
+      BackupState state = node.metadata().backups();
+      for (KeptBackup backup : state.needed()) {
+        Amount amount = new Amount(backup.files(), backup.bytes());
+        if (backup.keyIds().isEmpty()) {
+          counted.merge(new Group(null, Area.BACKUPS), amount, Amount::plus);
+        }
+        backup
+            .keyIds()
+            .forEach(id -> counted.merge(new Group(id, Area.BACKUPS), amount, Amount::plus));
+        if (backup.request().hasAllKeyspaces()) {
+          keysSince(backup)
+              .forEach(id -> counted.putIfAbsent(new Group(id, Area.BACKUPS), new Amount(0, 0)));
+        }
+      }
+      // The nodes that have not reported yet may have uploaded files under any of their keys.
+      if (state.running() != null) {
+        encryption
+            .keys()
+            .ids()
+            .forEach(id -> counted.putIfAbsent(new Group(id, Area.BACKUPS), new Amount(0, 0)));
+      }
+    }
+    return counted;
+  }
+
+  /**
+   * Returns the keys that may have been current since a backup, by the order of their lines. The
+   * archived log after the backup may be under any of them.
+   */
+  private List<String> keysSince(KeptBackup backup) {
+    List<String> all = encryption.keys().ids();
+    List<String> later = all.stream().dropWhile(id -> !backup.keyIds().contains(id)).toList();
+    return later.isEmpty() ? all : later;
+  }
+
+  private Set<String> keysOfBackups() throws IOException {
+    Set<Area> areas = EnumSet.of(Area.EXPORTS, Area.EXPORTS_OF_OTHER_NODES, Area.BACKUPS);
+    return count().keySet().stream()
+        .filter(group -> areas.contains(group.area()))
+        .map(Group::keyId)
+        .filter(Objects::nonNull)
+        .collect(Collectors.toSet());
+  }
+
+  private EncryptionStatus describe(Map<Group, Amount> counted) {
+    MasterKeys keys = encryption.keys();
+    Set<String> ids = new LinkedHashSet<>(keys.ids());
+    counted.keySet().stream().map(Group::keyId).filter(Objects::nonNull).sorted().forEach(ids::add);
+    List<KeyState> described = new ArrayList<>();
+    for (String id : ids) {
+      Map<String, Amount> areas = areas(counted, id);
+      String state;
+      if (id.equals(keys.currentId())) {
+        state = "current";
+      } else if (!keys.ids().contains(id)) {
+        state = "missing";
+      } else {
+        state = areas.isEmpty() ? "unused" : "needed";
+      }
+      described.add(new KeyState(id, state, areas));
+    }
+    return new EncryptionStatus(true, new KeyUse(described, areas(counted, null)));
+  }
+
+  private static Map<String, Amount> areas(Map<Group, Amount> counted, @Nullable String keyId) {
+    Map<String, Amount> areas = new LinkedHashMap<>();
+    for (Area area : Area.values()) {
+      Amount amount = counted.get(new Group(keyId, area));
+      if (amount != null) {
+        areas.put(area.name().toLowerCase(Locale.ROOT), amount);
+      }
+    }
+    return areas;
+  }
+
+  private StartedTasks rotate() {
+    StorageTask task = new StorageTask(StorageTask.Kind.KEY_ROTATION, "encryption keys");
+    node.tasks().add(task);
+    StartedTasks begun = new StartedTasks(null, ids(List.of(task)));
+    rotations.execute(() -> {
+      try {
+        Path backups = node.config().backups().directory();
+        int changed = encryption.rotate(backups, node.hostId(), keysOfBackups(), task);
+        String current = encryption.keys().currentId();
+        task.end(StorageTask.State.DONE, "moved " + changed + " files to key " + current);
+      } catch (IOException e) {
+        task.end(
+            task.isCancelled() ? StorageTask.State.CANCELLED : StorageTask.State.FAILED,
+            FileFailure.describe(e));
+      }
+    });
+    return begun;
+  }
+
+  /** Includes the internal tables, such as the log of batches. */
+  private StartedTasks rewrite() {
+    List<StorageTask> tasks =
+        node.engine().tableIds().stream()
+            .map(id -> node.engine().maintenance().encrypt(id, Callback.ended(() -> {})))
+            .toList();
+    return new StartedTasks(tasks.size(), ids(tasks));
+  }
+
+  private List<Long> ids(List<StorageTask> tasks) {
+    return tasks.stream()
+        .map(node.tasks()::of)
+        .filter(Objects::nonNull)
+        .map(Tasks.Task::id)
+        .toList();
+  }
+}

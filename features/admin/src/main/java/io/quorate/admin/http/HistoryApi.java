@@ -1,0 +1,147 @@
+package io.quorate.admin.http;
+
+import io.quorate.admin.api.HistoryAnswers.Event;
+import io.quorate.admin.api.HistoryAnswers.MetricSeries;
+import io.quorate.admin.history.EventFilter;
+import io.quorate.admin.history.EventKind;
+import io.quorate.admin.history.EventUnion;
+import io.quorate.admin.history.MetricSum;
+import io.quorate.admin.history.NodeHistory;
+import io.quorate.admin.history.Period;
+import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.monitor.HistoryRecorder;
+import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.environment.Clock;
+import io.quorate.metadata.NodeInfo;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * The metrics and the events of the past. Both routes also exist below {@code /v1/cluster}.
+ *
+ * <pre>
+ *   GET  /v1/history?period=&amp;until=                     period is 10m, 1h or 1d
+ *   GET  /v1/events?kind=&amp;text=&amp;since=&amp;own=&amp;count=      the newest event first
+ * </pre>
+ *
+ * <p>Times are milliseconds since the Unix epoch.
+ */
+final class HistoryApi {
+  /** The time after the end of a step in which the nodes take its sample. */
+  private static final long SAMPLING_MILLIS = 2_000;
+
+  private static final int USUAL_EVENTS = 100;
+  private static final int MAX_EVENTS = 1_000;
+
+  /** The number of nodes that are asked for the events that all nodes see. */
+  private static final int OBSERVERS = 16;
+
+  private final Clock clock;
+  private final ClusterClock clusterClock;
+  private final NodeHistory history;
+  private final Executor thread;
+
+  HistoryApi(Clock clock, ClusterClock clusterClock, NodeHistory history, Executor thread) {
+    this.clock = clock;
+    this.clusterClock = clusterClock;
+    this.history = history;
+    this.thread = thread;
+  }
+
+  void addTo(ClusterRoutes cluster) {
+    cluster.get("history", this::metrics, MetricSeries.class, (request, _) -> new Sum(request));
+    cluster.get("events", this::events, Event[].class, (request, _) -> new Union(filter(request)));
+  }
+
+  private void metrics(Request request, Consumer<Reply> reply) {
+    Period period = Period.parse(period(request));
+    long untilMillis = untilMillis(request);
+    thread.execute(() -> reply.accept(Reply.json(history.metrics(period, untilMillis))));
+  }
+
+  private void events(Request request, Consumer<Reply> reply) {
+    EventFilter filter = filter(request);
+    thread.execute(() -> reply.accept(Reply.json(history.events(filter))));
+  }
+
+  private static String period(Request request) {
+    return request.parameterOr("period", "1d");
+  }
+
+  /** Without a parameter, a period ends with the last sample that all running nodes have. */
+  private long untilMillis(Request request) {
+    long nowMillis = HistoryRecorder.nowMillis(clock, clusterClock);
+    return request.number("until", nowMillis - Period.SAMPLE_MILLIS - SAMPLING_MILLIS);
+  }
+
+  private static EventFilter filter(Request request) {
+    String kind = request.parameterOr("kind", "");
+    return new EventFilter(
+        kind.isEmpty() ? null : EventKind.parse(kind),
+        request.parameterOr("text", ""),
+        request.number("since", 0),
+        request.isTrue("own"),
+        Math.min(request.count(USUAL_EVENTS), MAX_EVENTS));
+  }
+
+  private final class Sum implements ClusterRoutes.Merge<MetricSeries> {
+    private final Map<String, String> parameters;
+    private final MetricSum sum;
+
+    Sum(Request request) {
+      long untilMillis = untilMillis(request);
+      this.parameters = Map.of("period", period(request), "until", Long.toString(untilMillis));
+      this.sum = new MetricSum(Period.parse(period(request)), untilMillis);
+    }
+
+    @Override
+    public Map<String, String> nextParameters() {
+      return parameters;
+    }
+
+    @Override
+    public void add(NodeInfo from, MetricSeries answer) {
+      sum.add(answer);
+    }
+
+    @Override
+    public MetricSeries result() {
+      return sum.result();
+    }
+  }
+
+  private static final class Union implements ClusterRoutes.Merge<Event[]> {
+    private final EventFilter filter;
+    private final EventUnion union;
+    private int asked;
+
+    Union(EventFilter filter) {
+      this.filter = filter;
+      this.union = new EventUnion(filter.count());
+    }
+
+    @Override
+    public Map<String, String> nextParameters() {
+      EventKind kind = filter.kind();
+      return Map.of(
+          "kind", kind == null ? "" : kind.text(),
+          "text", filter.text(),
+          "since", Long.toString(Math.max(filter.sinceMillis(), union.sinceMillis())),
+          "own", Boolean.toString(++asked > OBSERVERS || filter.isOwnOnly()),
+          "count", Integer.toString(filter.count()));
+    }
+
+    @Override
+    public void add(NodeInfo from, Event[] answer) {
+      union.add(List.of(answer));
+    }
+
+    @Override
+    public List<Event> result() {
+      return union.result();
+    }
+  }
+}

@@ -1,0 +1,342 @@
+package io.quorate.admin.http;
+
+import io.quorate.admin.api.TaskAnswers.Compactions;
+import io.quorate.admin.api.TaskAnswers.EndedCompaction;
+import io.quorate.admin.api.TaskAnswers.StartedTasks;
+import io.quorate.admin.api.TaskAnswers.Task;
+import io.quorate.admin.api.TaskAnswers.Work;
+import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.monitor.OwnMetrics;
+import io.quorate.coordinator.repair.TableRepair;
+import io.quorate.environment.Callback;
+import io.quorate.environment.FileFailure;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.data.ColumnErasure;
+import io.quorate.node.metadata.NodeLookup;
+import io.quorate.node.ownership.Cleanup;
+import io.quorate.node.ownership.Rebuild;
+import io.quorate.node.repair.TableRepairs;
+import io.quorate.node.state.Tasks;
+import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.maintenance.Maintenance;
+import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.table.StorageTask;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Compaction and other tasks on SSTables.
+ *
+ * <pre>
+ *   GET  /v1/tasks  /v1/tasks/&lt;id&gt;  /v1/compactionstats  /v1/compactionhistory
+ *   GET  /v1/cluster/compactionhistory
+ *   POST /v1/tasks/cancel?id=
+ *   POST /v1/compact  /v1/cleanup  /v1/scrub  /v1/verify  /v1/upgradesstables
+ *        ?keyspace=&amp;table=&amp;wait=   with wait=false answers at once with the IDs of the tasks
+ *   POST /v1/repair  the same, and primary=true for rows whose first replica is this node
+ *   POST /v1/upgradesstables/all  also rewrites the SSTables that are up to date
+ *   POST /v1/repair/part?start_token=&amp;end_token=&amp;datacenters=&amp;nodes=&amp;skip_down=
+ * </pre>
+ */
+final class MaintenanceApi {
+  private final NodeCore node;
+  private final Rebuild rebuild;
+  private final TableRepairs repairs;
+  private final ColumnErasure erasure;
+
+  MaintenanceApi(NodeCore node, Rebuild rebuild, TableRepairs repairs, ColumnErasure erasure) {
+    this.erasure = erasure;
+    this.node = node;
+    this.rebuild = rebuild;
+    this.repairs = repairs;
+  }
+
+  void addTo(AdminServer server, ClusterRoutes cluster) {
+    server.get("/v1/tasks", AdminServer.json(request -> tasks()));
+    server.get("/v1/tasks/*", AdminServer.json(request -> describe(task(request))));
+    server.post("/v1/tasks/cancel", AdminServer.json(this::cancel));
+    server.get("/v1/compactionstats", AdminServer.json(request -> stats()));
+    cluster.get(
+        "compactionhistory",
+        AdminServer.json(this::history),
+        EndedCompaction[].class,
+        (request, nodes) ->
+            new TopRows<EndedCompaction[], EndedCompaction>(
+                request, nodes, List::of, EndedCompaction::endedMillis));
+
+    server.post(
+        "/v1/compact",
+        rewriting((table, ended) -> maintenance().compact(table.id(), Callback.ended(ended))));
+    server.post(
+        "/v1/scrub",
+        each((table, ended) -> maintenance().scrub(table.id(), Callback.ended(ended))));
+    server.post(
+        "/v1/verify",
+        each((table, ended) -> maintenance().verify(table.id(), Callback.ended(ended))));
+    server.post(
+        "/v1/upgradesstables",
+        each((table, ended) -> maintenance().upgrade(table.id(), Callback.ended(ended))));
+    server.post("/v1/cleanup", this::cleanup);
+    server.post(
+        "/v1/upgradesstables/all",
+        rewriting((table, ended) -> maintenance().upgradeAll(table.id(), Callback.ended(ended))));
+    server.post("/v1/repair", this::repair);
+    server.post("/v1/repair/part", this::repair);
+  }
+
+  /** Needs current and durable metadata, for the reasons that {@link Cleanup} gives. */
+  private void cleanup(Request request, Consumer<Reply> reply) {
+    LaterSteps.caughtUp(
+        node,
+        reply,
+        () -> {
+          ClusterMetadata settled = node.metadata();
+          AdminServer.Route route =
+              each((table, ended) ->
+                  maintenance().cleanup(table.id(), kept(settled, table), Callback.ended(ended)));
+          Runnable begin =
+              () -> LaterSteps.durable(node, reply, () -> route.handle(request, reply));
+          if (settled.backups().running() == null) {
+            begin.run();
+          } else { // a flush ends after an earlier cut has retained its rows
+            node.engine().flushAll(Callback.ended(() -> node.shard().execute(begin)));
+          }
+        });
+  }
+
+  private void repair(Request request, Consumer<Reply> reply) {
+    boolean onlyFirstReplica = request.isTrue("primary");
+    List<TokenRange> tokens = repairedTokens(request);
+    Set<UUID> excluded = excludedReplicas(request);
+    if (!excluded.isEmpty()) {
+      for (String keyspace : keyspaces(request)) {
+        tokens.forEach(range -> requirePartners(keyspace, range, excluded));
+      }
+    }
+    Action action =
+        (table, ended) ->
+            repairs.add(
+                new TableRepair.Scope(
+                    table.id(), tokens, onlyFirstReplica, TableRepair.Kind.COMPLETE, excluded),
+                ended);
+    each(action).handle(request, reply);
+  }
+
+  /** Returns the range (start, end], which may wrap around. This node must replicate all of it. */
+  private List<TokenRange> repairedTokens(Request request) {
+    if (request.parameter("start_token") == null && request.parameter("end_token") == null) {
+      return List.of(TokenRange.ALL);
+    }
+    long start = Long.parseLong(request.required("start_token"));
+    long end = Long.parseLong(request.required("end_token"));
+    if (start == end) {
+      throw new IllegalArgumentException("the start and end tokens must differ");
+    }
+    List<TokenRange> tokens =
+        start < end
+            ? List.of(new TokenRange(start + 1, end))
+            : TokenRange.complement(List.of(new TokenRange(end + 1, start)));
+    ClusterMetadata metadata = node.metadata();
+    for (String keyspace : keyspaces(request)) {
+      List<TokenRange> owned = TokenRange.union(metadata.readTokens(node.hostId(), keyspace));
+      if (!tokens.stream().allMatch(it -> TokenRange.allContain(owned, it.first(), it.last()))) {
+        throw new IllegalArgumentException(
+            "this node does not replicate that whole range; see 'describering " + keyspace + "'");
+      }
+    }
+    return tokens;
+  }
+
+  private List<String> keyspaces(Request request) {
+    return TablesApi.wanted(node.metadata(), request).stream()
+        .map(TableMetadata::keyspace)
+        .distinct()
+        .toList();
+  }
+
+  /** Otherwise the repair would report no differences for rows that it has not compared. */
+  private void requirePartners(String keyspace, TokenRange tokens, Set<UUID> excluded) {
+    ClusterMetadata metadata = node.metadata();
+    for (TokenRange range : metadata.ranges(tokens)) {
+      Set<UUID> others = new TreeSet<>();
+      metadata.replicas(keyspace, range.first()).forEach(each -> others.add(each.hostId()));
+      if (others.remove(node.hostId()) && !others.isEmpty() && excluded.containsAll(others)) {
+        throw new IllegalArgumentException(
+            "some rows of "
+                + keyspace
+                + " have no other replica to compare with: include more nodes, or narrow the tokens");
+      }
+    }
+  }
+
+  private Set<UUID> excludedReplicas(Request request) {
+    ClusterMetadata metadata = node.metadata();
+    List<String> datacenters = request.list("datacenters");
+    for (String name : datacenters) {
+      if (metadata.members().stream().noneMatch(member -> member.datacenter().equals(name))) {
+        throw new IllegalArgumentException("there is no data centre '" + name + "'");
+      }
+    }
+    List<UUID> named =
+        request.list("nodes").stream()
+            .map(name -> NodeLookup.find(metadata, name).hostId())
+            .toList();
+    Set<UUID> excluded = new TreeSet<>();
+    for (NodeInfo member : metadata.members()) {
+      if ((!datacenters.isEmpty() && !datacenters.contains(member.datacenter()))
+          || (!named.isEmpty() && !named.contains(member.hostId()))
+          || (request.isTrue("skip_down") && !node.storesRows(member.hostId()))) {
+        excluded.add(member.hostId());
+      }
+    }
+    if (excluded.contains(node.hostId())) {
+      throw new IllegalArgumentException("the repair must include the contacted node");
+    }
+    return excluded;
+  }
+
+  private Maintenance maintenance() {
+    return node.engine().maintenance();
+  }
+
+  private List<Task> tasks() {
+    return node.tasks().all().stream().map(this::describe).toList();
+  }
+
+  private Task describe(Tasks.Task task) {
+    StorageTask work = task.work();
+    Work progress =
+        OwnMetrics.describe(node, work); // first, so that a task that is over has its result
+    IOException failure = work.failure();
+    Object result = work.result();
+    return new Task(
+        task.id(),
+        progress,
+        (node.clock().wallMicros() - task.startedMicros()) / 1_000_000,
+        failure == null ? work.outcome() : FileFailure.describe(failure),
+        result == null ? null : SnapshotResults.describe(result));
+  }
+
+  private Tasks.Task task(Request request) {
+    String text = request.parameter("id");
+    if (text == null || !text.matches("[0-9]{1,18}")) {
+      throw new IllegalArgumentException("'id' must be the number of a task");
+    }
+    Tasks.Task task = node.tasks().find(Long.parseLong(text));
+    if (task == null) {
+      throw new IllegalArgumentException("there is no task " + text);
+    }
+    return task;
+  }
+
+  private Task cancel(Request request) {
+    Tasks.Task task = task(request);
+    boolean isStream = task.work().kind() == StorageTask.Kind.STREAM;
+    if (isStream && !task.isOver() && !rebuild.cancel(task.work())) {
+      throw new IllegalArgumentException("to cancel this task, use 'nodetool cluster cancel'");
+    }
+    task.work().cancel();
+    return describe(task);
+  }
+
+  private Compactions stats() {
+    CompactionOptions options = node.config().compaction();
+    return new Compactions(
+        maintenance().stats(),
+        options.bytesPerSecond(),
+        options.isAutomatic(),
+        tasks().stream().filter(task -> !task.isOver()).toList());
+  }
+
+  private List<EndedCompaction> history(Request request) {
+    return maintenance().history().entries().stream()
+        .limit(request.count(Integer.MAX_VALUE))
+        .map(entry ->
+            new EndedCompaction(
+                node.tableName(entry.tableId()),
+                entry.kind().name().toLowerCase(Locale.ROOT),
+                entry.endedMicros() / 1_000,
+                entry.tookNanos() / 1_000_000,
+                entry.inputs(),
+                entry.inputBytes(),
+                entry.writtenBytes()))
+        .toList();
+  }
+
+  /** Returns the source of the tokens whose rows this node keeps. */
+  private Supplier<List<TokenRange>> kept(ClusterMetadata settled, TableMetadata table) {
+    UUID self = node.hostId();
+    if (settled.node(self) == null || !node.life().isNormal()) {
+      throw new IllegalArgumentException("this node has not joined the ring");
+    }
+    return Cleanup.orOwned(node, table, Cleanup.keptTokens(settled, self, table.keyspace()));
+  }
+
+  private interface Action {
+    /**
+     * @param ended called when the task is over; its state says whether it has failed
+     */
+    StorageTask begin(TableMetadata table, Runnable ended);
+  }
+
+  private AdminServer.Route each(Action action) {
+    return (request, reply) -> {
+      List<TableMetadata> tables = TablesApi.wanted(node.metadata(), request);
+      boolean waits = !"false".equals(request.parameter("wait"));
+      AtomicInteger open = new AtomicInteger(tables.size() + 1);
+      List<Long> ids = new ArrayList<>();
+      List<StorageTask> begun = new ArrayList<>();
+      Runnable oneEnded =
+          () -> {
+            if (open.decrementAndGet() == 0 && waits) {
+              reply.accept(outcome(begun, ids));
+            }
+          };
+      for (TableMetadata table : tables) {
+        StorageTask work = action.begin(table, oneEnded);
+        begun.add(work);
+        Tasks.Task task = node.tasks().of(work);
+        if (task != null) {
+          ids.add(task.id());
+        }
+      }
+      if (!waits) {
+        reply.accept(Reply.json(new StartedTasks(tables.size(), ids)));
+      }
+      oneEnded.run();
+    };
+  }
+
+  /** Like {@link #each}. It erases a dropped column even if its snapshot was cleared just now. */
+  private AdminServer.Route rewriting(Action action) {
+    AdminServer.Route route = each(action);
+    return (request, reply) ->
+        erasure.afterCheck(() -> LaterSteps.attempt(reply, () -> route.handle(request, reply)));
+  }
+
+  private Reply outcome(List<StorageTask> ended, List<Long> ids) {
+    List<String> failures = new ArrayList<>();
+    for (StorageTask task : ended) {
+      if (task.state() != StorageTask.State.DONE) {
+        String why = Objects.requireNonNullElse(task.outcome(), "it was cancelled");
+        failures.add(node.tableName(task.tableId()) + ": " + why);
+      }
+    }
+    return failures.isEmpty()
+        ? Reply.json(new StartedTasks(ended.size(), ids))
+        : Reply.error(500, String.join("; ", failures));
+  }
+}

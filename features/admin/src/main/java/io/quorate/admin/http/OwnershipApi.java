@@ -1,0 +1,478 @@
+package io.quorate.admin.http;
+
+import io.quorate.admin.api.OwnershipAnswers.Begun;
+import io.quorate.admin.api.OwnershipAnswers.Change;
+import io.quorate.admin.api.OwnershipAnswers.Changes;
+import io.quorate.admin.api.OwnershipAnswers.Participant;
+import io.quorate.admin.api.OwnershipAnswers.Plan;
+import io.quorate.admin.api.OwnershipAnswers.Waiting;
+import io.quorate.admin.api.TaskAnswers.StartedTasks;
+import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.monitor.FeedStatus;
+import io.quorate.admin.monitor.SomeNames;
+import io.quorate.environment.Callback;
+import io.quorate.environment.Endpoint;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Newcomer;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Transition;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.metadata.NodeLookup;
+import io.quorate.node.ownership.NextChange;
+import io.quorate.node.ownership.OwnershipPlan;
+import io.quorate.node.ownership.Rebuild;
+import io.quorate.node.ownership.Streaming;
+import io.quorate.node.ownership.Transitions;
+import io.quorate.node.state.Tasks;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes of ownership: nodes that join, leave or move, and keyspaces that get another replication.
+ *
+ * <pre>
+ *   GET  /v1/transition                 changes in progress, and what this node fetches for them
+ *   GET  /v1/transition/plan?kind=join|decommission|removenode|replace&amp;node=&amp;force=
+ *        &amp;accept_data_loss=; also kind=move&amp;rack=&amp;weight=     of this node
+ *   POST /v1/decommission?force=        removes this node
+ *   POST /v1/move?rack=&amp;weight=         moves this node to another rack, or changes its weight
+ *   POST /v1/rebuild?source=&amp;keyspace=    fetches the rows of this node from a data centre
+ *   POST /v1/removenode?node=&amp;force=&amp;accept_data_loss=
+ *        removes dead nodes; host IDs or addresses, separated by commas
+ *   POST /v1/transition/cancel?change=  by number, node or keyspace; optional if there is only one
+ *   POST /v1/transition/skip?node=&amp;change=    stops waiting for a node
+ * </pre>
+ *
+ * <p>Changes continue in the background; {@code /v1/transition} shows their progress. With {@code
+ * may_wait=true}, a change of nodes is not refused because the replication of a keyspace is still
+ * changing. The answer then names that change, and the caller repeats its request.
+ */
+final class OwnershipApi {
+  private final NodeCore node;
+  private final Rebuild rebuild;
+  private final Transitions transitions;
+  private final FeedStatus feeds;
+
+  OwnershipApi(NodeCore node, Rebuild rebuild, Transitions transitions, FeedStatus feeds) {
+    this.node = node;
+    this.feeds = feeds;
+    this.rebuild = rebuild;
+    this.transitions = transitions;
+  }
+
+  void addTo(AdminServer server) {
+    server.get("/v1/transition", AdminServer.json(request -> transition()));
+    server.get("/v1/transition/plan", this::plan);
+    server.post("/v1/decommission", this::decommission);
+    server.post("/v1/move", this::move);
+    server.post("/v1/rebuild", this::rebuild);
+    server.post("/v1/removenode", this::remove);
+    server.post(
+        "/v1/transition/cancel",
+        (request, reply) -> LaterSteps.caughtUp(node, reply, () -> cancel(request, reply)));
+    server.post("/v1/transition/skip", this::skip);
+  }
+
+  private Changes transition() {
+    ClusterMetadata metadata = node.metadata();
+    Map<Long, Streaming.Progress> fetching = transitions.progress();
+    Streaming.Progress all =
+        fetching.values().stream().reduce(Streaming.Progress::and).orElse(null);
+    return new Changes(
+        metadata.epoch(),
+        node.life().state().name(),
+        metadata.transitions().stream()
+            .map(each -> describe(metadata, each, fetching.get(each.number())))
+            .toList(),
+        metadata.newcomers().values().stream()
+            .filter(newcomer -> metadata.transitionOf(newcomer.hostId()) == null)
+            .map(newcomer ->
+                new Waiting(
+                    describe(newcomer.node()),
+                    NextChange.whyWaiting(metadata, newcomer, this::isDown)))
+            .toList(),
+        describe(metadata, metadata.missed().nodes()),
+        all != null ? all : rebuild.progress());
+  }
+
+  private boolean isDown(UUID hostId) {
+    return NextChange.countsAsDown(node, hostId);
+  }
+
+  private Change describe(
+      ClusterMetadata metadata, Transition transition, Streaming.@Nullable Progress fetching) {
+
+    Transition.Alteration alteration = transition.alteration();
+    return new Change(
+        transition.number(),
+        transition.kind().name(),
+        transition.step().name(),
+        transition.nodes().stream().map(this::describe).toList(),
+        alteration == null ? null : alteration.keyspace(),
+        transition.addsNodes() ? describe(metadata, transition.dead()) : List.of(),
+        describe(metadata, transition.absent()),
+        metadata.obstacle(transition, this::isDown),
+        describe(metadata, transition.awaited()),
+        describe(metadata, transition.receivers()),
+        fetching);
+  }
+
+  private List<Participant> describe(ClusterMetadata metadata, Collection<UUID> hostIds) {
+    return metadata.members().stream()
+        .filter(member -> hostIds.contains(member.hostId()))
+        .map(this::describe)
+        .toList();
+  }
+
+  private Participant describe(NodeInfo info) {
+    return new Participant(
+        info.hostId(),
+        info.internode(),
+        node.statusOf(info),
+        info.rack(),
+        info.tokens().size(),
+        null);
+  }
+
+  private void plan(Request request, Consumer<Reply> reply) {
+    ClusterMetadata now = node.metadata();
+    String kind = String.valueOf(request.parameter("kind"));
+    OwnershipPlan plan =
+        switch (kind) {
+          case "join" -> OwnershipPlan.join(now, node.self(), node.config().joining().numTokens());
+          case "decommission" ->
+              OwnershipPlan.of(
+                  now,
+                  MetadataChange.BeginTransition.of(
+                      Transition.Kind.LEAVE, leaving(now, request), request.isTrue("force")));
+          case "removenode" -> OwnershipPlan.of(now, removal(now, request));
+          case "replace" -> OwnershipPlan.replace(now, named(now, request));
+          case "move" ->
+              OwnershipPlan.of(
+                  now,
+                  MetadataChange.BeginTransition.of(
+                      Transition.Kind.MOVE, moved(now, request), false));
+          default ->
+              throw new IllegalArgumentException(
+                  "'kind' must be join, decommission, removenode, replace or move");
+        };
+    // These nodes must be dead when the change starts, since nothing informs them.
+    List<Endpoint> alive =
+        plan.dead().stream()
+            .filter(dead -> node.storesMetadata(dead.hostId()))
+            .map(NodeInfo::internode)
+            .toList();
+    plan.preview(
+        node.engine(),
+        node.hostId(),
+        node.config().repair().streamBytesPerSecond(),
+        preview -> reply.accept(Reply.json(new Plan(kind, alive, preview))));
+  }
+
+  private NodeInfo self(ClusterMetadata now) {
+    NodeInfo self = now.node(node.hostId());
+    if (self == null) {
+      throw new IllegalArgumentException("this node is not in the cluster");
+    }
+    return self;
+  }
+
+  /** Returns the node that a request names; this node by default. */
+  private NodeInfo leaving(ClusterMetadata now, Request request) {
+    return request.parameter("node") == null ? self(now) : named(now, request);
+  }
+
+  /** Returns this node with the rack and weight of a request. */
+  private NodeInfo moved(ClusterMetadata now, Request request) {
+    NodeInfo self = self(now);
+    String rack = request.parameter("rack");
+    String weight = request.parameter("weight");
+    if (rack == null && weight == null) {
+      throw new IllegalArgumentException("parameter 'rack' or 'weight' is missing");
+    }
+    if (rack != null && (rack.isBlank() || rack.chars().anyMatch(Character::isISOControl))) {
+      throw new IllegalArgumentException("'rack' must be printable text");
+    }
+    Double wanted = null;
+    try {
+      wanted = weight == null ? null : Double.valueOf(weight);
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException("'weight' is '" + weight + "'; a number is expected", e);
+    }
+    return OwnershipPlan.moved(now, self, rack, wanted, node.config().joining().numTokens());
+  }
+
+  private void move(Request request, Consumer<Reply> reply) {
+    NodeInfo moved = moved(node.metadata(), request);
+    begin(MetadataChange.BeginTransition.of(Transition.Kind.MOVE, moved, false), request, reply);
+  }
+
+  /** Returns the node that a request names, by host ID, address or endpoint. */
+  private static NodeInfo named(ClusterMetadata metadata, Request request) {
+    return NodeLookup.find(metadata, request.required("node"));
+  }
+
+  private void decommission(Request request, Consumer<Reply> reply) {
+    ClusterMetadata metadata = node.metadata();
+    NodeInfo self = metadata.node(node.hostId());
+    if (self == null || !node.life().isNormal()) {
+      reply.accept(
+          Reply.error(
+              409,
+              "this node is " + node.life().state() + "; only a node in state NORMAL can leave"));
+      return;
+    }
+    if (!self.isWitness() && !anotherNodeStays(metadata, self)) {
+      reply.accept(
+          Reply.error(
+              409,
+              "no other node would be left to take the rows: add a node first, or just stop this one"));
+      return;
+    }
+    begin(
+        MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, self, request.isTrue("force")),
+        request,
+        reply);
+  }
+
+  /** The rules of the metadata count only the replicas of keyspaces, and none with "force". */
+  private static boolean anotherNodeStays(ClusterMetadata metadata, NodeInfo self) {
+    return metadata.nodes().stream()
+        .anyMatch(
+            other -> !other.hostId().equals(self.hostId()) && metadata.isStaying(other.hostId()));
+  }
+
+  private void rebuild(Request request, Consumer<Reply> reply) {
+    String source = request.parameter("source");
+    if (source == null) {
+      throw new IllegalArgumentException(
+          "parameter 'source' is missing: the name of a data centre");
+    }
+    rebuild.start(
+        source,
+        request.parameter("keyspace"),
+        task -> {
+          Tasks.Task known = Objects.requireNonNull(node.tasks().of(task));
+          reply.accept(Reply.json(new StartedTasks(null, List.of(known.id()))));
+        },
+        why -> reply.accept(Reply.error(409, why)),
+        () -> {});
+  }
+
+  /** Creates the removal of the nodes that a request names. */
+  private static MetadataChange.BeginTransition removal(ClusterMetadata now, Request request) {
+    List<NodeInfo> gone = new ArrayList<>();
+    for (String name : request.required("node").split(",", -1)) {
+      NodeInfo found = NodeLookup.find(now, name);
+      if (!gone.contains(found)) {
+        gone.add(found);
+      }
+    }
+    return MetadataChange.BeginTransition.removal(
+        gone, request.isTrue("force"), request.isTrue("accept_data_loss"));
+  }
+
+  private void remove(Request request, Consumer<Reply> reply) {
+    ClusterMetadata now = node.metadata();
+    MetadataChange.BeginTransition removal = removal(now, request);
+    for (UUID hostId : removal.dead()) {
+      NodeInfo info = now.member(hostId);
+      if (info != null && node.storesMetadata(hostId)) {
+        reply.accept(
+            Reply.error(
+                409, info.internode() + " is alive: run 'nodetool decommission' at it instead"));
+        return;
+      }
+    }
+    begin(removal, request, reply);
+  }
+
+  private void cancel(Request request, Consumer<Reply> reply) {
+    ClusterMetadata metadata = node.metadata();
+    String name = request.parameter("change");
+    List<Newcomer> waiting =
+        metadata.newcomers().values().stream()
+            .filter(each -> metadata.transitionOf(each.hostId()) == null)
+            .filter(each ->
+                name == null ? !metadata.isChanging() : NodeLookup.isNamed(each.node(), name))
+            .toList();
+    change(
+        waiting.size() == 1
+            ? new MetadataChange.DropNewcomer(waiting.getFirst().hostId())
+            : new MetadataChange.CancelTransition(
+                named(metadata, metadata.transitions(), name).number(), false),
+        this::transition,
+        reply);
+  }
+
+  /**
+   * Finds the change that a request names.
+   *
+   * @param name number of the change, its keyspace, or host ID, address or endpoint of its node;
+   *     null if there is only one
+   * @throws IllegalArgumentException if there is none, or more than one
+   */
+  private static Transition named(
+      ClusterMetadata metadata, List<Transition> candidates, @Nullable String name) {
+    if (candidates.isEmpty()) {
+      throw new IllegalArgumentException("no change of ownership is in progress");
+    }
+    if (name == null) {
+      if (candidates.size() > 1) {
+        throw new IllegalArgumentException(
+            "several changes are in progress; name one of them: "
+                + candidates.stream().map(OwnershipApi::name).collect(Collectors.joining(", ")));
+      }
+      return candidates.getFirst();
+    }
+    for (Transition transition : candidates) {
+      Transition.Alteration alteration = transition.alteration();
+      if (Long.toString(transition.number()).equals(name)
+          || (alteration != null && alteration.keyspace().equals(name))) {
+        return transition;
+      }
+    }
+    NodeInfo subject = NodeLookup.find(metadata, name);
+    return candidates.stream()
+        .filter(transition ->
+            transition.isOf(subject.hostId()) || transition.dead().contains(subject.hostId()))
+        .findFirst()
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "no change of ownership of " + subject.internode() + " is in progress"));
+  }
+
+  private static String name(Transition transition) {
+    return transition.number() + " (" + transition.describe() + ")";
+  }
+
+  /** Leaves a node out of a change at once. The fence makes that safe even if the node runs. */
+  private void skip(Request request, Consumer<Reply> reply) {
+    ClusterMetadata metadata = node.metadata();
+    NodeInfo dead = named(metadata, request);
+    List<Transition> waiting =
+        metadata.transitions().stream()
+            .filter(transition -> metadata.needed(transition).contains(dead.hostId()))
+            .toList();
+    if (waiting.isEmpty()) {
+      throw new IllegalArgumentException(dead.internode() + ": no change is waiting for this node");
+    }
+    Transition now = named(metadata, waiting, request.parameter("change"));
+    if (now.isOf(dead.hostId()) && node.storesRows(dead.hostId())) {
+      // A node that leaves would lose its hints.
+      reply.accept(Reply.error(409, dead.internode() + " works, and this is its own change"));
+      return;
+    }
+
+    change(
+        new MetadataChange.LeaveOutOfTransition(now.number(), dead.hostId()),
+        this::transition,
+        reply);
+  }
+
+  /** Starts a change, and returns its description. Refuses it if it could not go on. */
+  private void begin(MetadataChange.BeginTransition begin, Request request, Consumer<Reply> reply) {
+    Transition earlier = node.metadata().alterationBefore(begin);
+    if (earlier != null && request.isTrue("may_wait")) {
+      awaitAlteration(earlier, begin, reply);
+      return;
+    }
+    List<String> warnings = new ArrayList<>(lostWrites(node.metadata(), begin.dead()));
+    String obstacle = node.metadata().obstacle(begin, this::isDown);
+    if (obstacle != null) {
+      reply.accept(Reply.error(409, "the change cannot begin now. It " + obstacle));
+      return;
+    }
+    change(
+        begin,
+        () -> {
+          ClusterMetadata metadata = node.metadata();
+          Transition begun = metadata.transitionOf(begin.nodes().getFirst().hostId());
+          if (begin.kind() != Transition.Kind.MOVE) {
+            warnings.addAll(feeds.warningsOfRemoval(begin.nodes().size()));
+          }
+          if (!begin.dead().isEmpty()) {
+            warnings.add(Transition.LOST_WITH_THE_DEAD);
+          }
+          return new Begun(
+              transition(), begun == null ? null : describe(metadata, begun, null), warnings, null);
+        },
+        reply);
+  }
+
+  /** Describes the ranges that dead nodes have lost, and whose rows they have not handed over. */
+  private static List<String> lostWrites(ClusterMetadata metadata, Set<UUID> dead) {
+    SortedSet<String> keyspaces = new TreeSet<>();
+    metadata.missed().all().stream()
+        .filter(missed -> !missed.isGained() && dead.contains(missed.hostId()))
+        .forEach(missed -> keyspaces.add(missed.keyspace()));
+    return keyspaces.isEmpty()
+        ? List.of()
+        : List.of(
+            "the removed nodes were down when they lost rows of "
+                + SomeNames.of(keyspaces)
+                + ". Their removal gives up the writes that only they have");
+  }
+
+  /**
+   * Answers a request that has to wait for a change of the replication. If that change waits for a
+   * data centre that it drops, the removal of a node there is the consent to go on without it.
+   */
+  private void awaitAlteration(
+      Transition earlier, MetadataChange.BeginTransition begin, Consumer<Reply> reply) {
+    ClusterMetadata metadata = node.metadata();
+    String name = Objects.requireNonNull(earlier.alteration()).keyspace();
+    MetadataChange.AlterKeyspace alter =
+        metadata.withoutDeadDatacenters(
+            MetadataChange.AlterKeyspace.keeping(Objects.requireNonNull(metadata.keyspace(name))),
+            this::isDown);
+    Change awaited = describe(metadata, earlier, transitions.progress().get(earlier.number()));
+    if (!Collections.disjoint(alter.givenUp(), begin.dead())) {
+      List<String> warnings = List.of(metadata.describeGivenUp(alter));
+      change(alter, () -> new Begun(transition(), null, warnings, awaited), reply);
+    } else if (awaited.obstacle() != null) {
+      reply.accept(
+          Reply.error(409, earlier.name() + " has to end first. It " + awaited.obstacle()));
+    } else {
+      reply.accept(Reply.json(new Begun(transition(), null, null, awaited)));
+    }
+  }
+
+  private void change(MetadataChange change, Supplier<Record> done, Consumer<Reply> reply) {
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(node.config().timeouts().metadataMillis());
+    node.ring()
+        .change(
+            change,
+            node.clock().nanos() + timeoutNanos,
+            Callback.of(
+                outcome -> {
+                  reply.accept(
+                      switch (outcome) {
+                        case ChangeOutcome.Applied applied -> Reply.json(done.get());
+                        case ChangeOutcome.Unchanged unchanged -> Reply.json(done.get());
+                        case ChangeOutcome.Invalid invalid -> Reply.error(409, invalid.message());
+                        case ChangeOutcome.Conflict conflict ->
+                            Reply.error(409, "the cluster metadata have changed: try again");
+                        case ChangeOutcome.AlreadyExists exists ->
+                            Reply.error(409, exists.message());
+                      });
+                },
+                failure -> reply.accept(Reply.error(503, failure.message()))));
+  }
+}

@@ -1,0 +1,148 @@
+package io.quorate.admin.http;
+
+import io.quorate.admin.api.NodeAnswers.ChangedSetting;
+import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.coordinator.RingCoordinator;
+import io.quorate.cql.system.SettingsTable.Setting;
+import io.quorate.environment.Callback;
+import io.quorate.environment.Shard;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.MetadataChange.ChangeSetting;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.node.config.LogLevels;
+import io.quorate.node.config.NodeSettings;
+import io.quorate.node.core.NodeCore;
+import io.quorate.sstable.snapshot.AutoSnapshots;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link NodeSettings} that can change at run time.
+ *
+ * <pre>
+ *   GET  /v1/settings
+ *   POST /v1/settings/set?name=&amp;value=&amp;local=   with local=true for this node only
+ *   POST /v1/settings/reset?name=&amp;local=
+ *   GET  /v1/loglevels                          all loggers with a level, whatever its origin
+ * </pre>
+ *
+ * <p>A change that deletes auto snapshots needs {@code yes=true}.
+ */
+final class SettingsApi {
+  /** Not {@code metadata_request_timeout_ms}: a value that is too short could not be reset. */
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final NodeCore node;
+  private final RingCoordinator coordinator;
+
+  SettingsApi(NodeCore node, RingCoordinator coordinator) {
+    this.node = node;
+    this.coordinator = coordinator;
+  }
+
+  void addTo(AdminServer server) {
+    server.get("/v1/settings", AdminServer.json(request -> node.settings().all()));
+    server.post(
+        "/v1/settings/set", (request, reply) -> change(request, request.required("value"), reply));
+    server.post("/v1/settings/reset", (request, reply) -> change(request, null, reply));
+    server.get("/v1/loglevels", AdminServer.json(request -> LogLevels.present()));
+  }
+
+  private void change(Request request, @Nullable String text, Consumer<Reply> reply) {
+    String key = request.required("name");
+    if (!key.equals("auto_snapshot_ttl") || request.isTrue("yes")) {
+      apply(request, key, text, reply);
+      return;
+    }
+    long ttlMillis =
+        node.settings().after(key, text, request.isTrue("local")).storage().autoSnapshotMillis();
+    Shard shard = node.environment().shards().currentOrFirst();
+    node.engine()
+        .autoSnapshots()
+        .list(all -> {
+          String loss = lossOf(all, ttlMillis);
+          if (loss == null) {
+            shard.execute(() -> LaterSteps.attempt(reply, () -> apply(request, key, text, reply)));
+          } else {
+            reply.accept(Reply.error(409, loss));
+          }
+        });
+  }
+
+  /** Returns the request to confirm that a shorter TTL deletes auto snapshots; null if not. */
+  private @Nullable String lossOf(List<AutoSnapshots.Summary> all, long ttlMillis) {
+    long limitMillis = node.checkedClock().wallMillis() - ttlMillis;
+    List<String> lost =
+        all.stream()
+            .filter(each -> ttlMillis == 0 || each.createdMillis() <= limitMillis)
+            .map(AutoSnapshots.Summary::name)
+            .toList();
+    if (ttlMillis >= node.config().storage().autoSnapshotMillis()) {
+      return null;
+    } else if (lost.isEmpty()) {
+      return node.config().isWitness()
+          ? "nothing was changed: a witness cannot tell whether this deletes auto snapshots. Ask another node, or add --yes"
+          : null;
+    }
+    return "nothing was changed: this would delete the auto snapshot "
+        + lost.getFirst()
+        + (lost.size() == 1 ? "" : " and " + (lost.size() - 1) + " more")
+        + ". To proceed, repeat the command with --yes";
+  }
+
+  private void apply(Request request, String key, @Nullable String text, Consumer<Reply> reply) {
+    if (request.isTrue("local")) {
+      node.settings().setLocally(key, text);
+      reply.accept(changed(key, null));
+      return;
+    }
+    // A setting of another release can be reset, although this node does not know it.
+    if (text == null && !node.metadata().settings().values().containsKey(key)) {
+      NodeSettings.checkKey(key);
+    }
+    node.ring()
+        .change(
+            new ChangeSetting(key, text == null ? null : node.settings().checked(key, text)),
+            node.clock().nanos() + node.ring().timeoutNanos(TIMEOUT_NANOS),
+            Callback.of(
+                outcome -> {
+                  if (outcome instanceof ChangeOutcome.Invalid invalid) {
+                    reply.accept(Reply.error(409, invalid.message()));
+                  } else {
+                    awaitNodes(key, reply);
+                  }
+                },
+                failure ->
+                    reply.accept(
+                        Reply.error(
+                            503,
+                            failure.message()
+                                + ". The options --local --all-nodes need no metadata ring"))));
+  }
+
+  private void awaitNodes(String key, Consumer<Reply> reply) {
+    coordinator.awaitAdoption(
+        node.clock().nanos() + node.ring().timeoutNanos(TIMEOUT_NANOS),
+        Callback.of(
+            down -> reply.accept(changed(key, down.isEmpty() ? null : later(down))),
+            failure -> reply.accept(changed(key, failure.message()))));
+  }
+
+  private static String later(List<NodeInfo> down) {
+    return "These nodes are down or stalled, and follow when they are back: "
+        + down.stream().map(each -> each.internode().brief()).collect(Collectors.joining(", "));
+  }
+
+  private Reply changed(String key, @Nullable String warning) {
+    Setting now =
+        node.settings().all().stream()
+            .filter(each -> each.name().equals(key))
+            .findAny()
+            .orElse(null);
+    return Reply.json(new ChangedSetting(now, warning));
+  }
+}

@@ -1,0 +1,347 @@
+package io.quorate.admin.http;
+
+import io.quorate.admin.api.ClusterAnswers.Description;
+import io.quorate.admin.api.ClusterAnswers.GossipState;
+import io.quorate.admin.api.ClusterAnswers.NodeStatus;
+import io.quorate.admin.api.ClusterAnswers.RingToken;
+import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers.DeletedHints;
+import io.quorate.admin.api.NodeAnswers.HintCounts;
+import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.NodeAnswers.PendingHints;
+import io.quorate.admin.api.NodeAnswers.Versions;
+import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.monitor.Metrics;
+import io.quorate.admin.monitor.Overview;
+import io.quorate.admin.monitor.ProblemWatch;
+import io.quorate.admin.monitor.RepairStatus;
+import io.quorate.environment.Endpoint;
+import io.quorate.environment.Shard;
+import io.quorate.gossip.Member;
+import io.quorate.gossip.Membership;
+import io.quorate.hintedhandoff.HintStats;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.ClusterVersion;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TokenRing;
+import io.quorate.node.NodeParts;
+import io.quorate.node.config.ReleaseVersion;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.disk.StorageWatch;
+import io.quorate.node.metadata.NodeLookup;
+import io.quorate.node.state.Problem;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of this node and of its cluster.
+ *
+ * <pre>
+ *   GET  /metrics
+ *   GET  /v1/status?keyspace=  /v1/info  /v1/ring?keyspace=  /v1/describecluster
+ *        /v1/gossip  /v1/version  /v1/seeds  /v1/hints
+ *   POST /v1/hints/delivery?paused=    pauses or resumes the delivery of hints
+ *   POST /v1/hints/truncate?node=      deletes the hints for a node, or for all nodes
+ * </pre>
+ */
+final class StatusApi {
+  /** Time limit for updating the metrics of the storage before an answer. */
+  private static final long UPDATE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final NodeParts parts;
+  private final NodeCore node;
+  private final ProblemWatch problems;
+
+  private final LongSupplier lostLogLines;
+  private final long startedNanos;
+  private volatile @Nullable Metrics metrics;
+
+  StatusApi(NodeParts parts, ProblemWatch problems, LongSupplier lostLogLines) {
+    this.lostLogLines = lostLogLines;
+    this.node = parts.core();
+    this.parts = parts;
+    this.problems = problems;
+
+    this.startedNanos = node.clock().nanos();
+  }
+
+  void addTo(AdminServer server) {
+
+    server.get("/metrics", (request, reply) -> reply.accept(metrics()));
+    server.get(
+        "/v1/status",
+        (request, reply) -> {
+          Map<UUID, Double> owned = shares(request.parameter("keyspace"));
+          afterUpdate(() -> status(owned)).handle(request, reply);
+        });
+    server.get("/v1/info", afterUpdate(this::info));
+    server.get("/v1/ring", this::ring);
+    server.get("/v1/describecluster", AdminServer.json(request -> describeCluster()));
+    server.get(
+        "/v1/gossip",
+        (request, reply) ->
+            node.membership()
+                .report(reports -> reply.accept(AdminServer.Reply.json(gossip(reports)))));
+    server.get(
+        "/v1/version",
+        AdminServer.json(request -> new Versions(NodeInfo.CASSANDRA_VERSION, ReleaseVersion.OWN)));
+    server.get("/v1/seeds", AdminServer.json(request -> node.config().seeds()));
+    server.get("/v1/hints", AdminServer.json(request -> pendingHints()));
+    server.post(
+        "/v1/hints/delivery",
+        (request, reply) ->
+            parts
+                .data()
+                .hints()
+                .setPaused(request.isTrue("paused"), () -> reply.accept(Reply.EMPTY)));
+    server.post("/v1/hints/truncate", this::truncateHints);
+  }
+
+  private Reply metrics() {
+    Metrics known = metrics;
+    if (known == null) {
+      // Created on the first request: many nodes are never scraped, and this keeps the start fast.
+      known = new Metrics(parts, problems, lostLogLines);
+      metrics = known;
+    }
+    return new Reply(200, "text/plain; version=0.0.4; charset=utf-8", known.scrape());
+  }
+
+  /**
+   * Updates the metrics of the storage before the answer, so that it has the latest problems. If
+   * the storage hangs, the answer has the last metrics.
+   */
+  private AdminServer.Route afterUpdate(Supplier<Object> answer) {
+    return (request, reply) -> {
+      Shard shard = node.environment().shards().currentOrFirst();
+      AtomicBoolean replied = new AtomicBoolean();
+      Runnable once =
+          () -> {
+            if (replied.compareAndSet(false, true)) {
+              reply.accept(Reply.json(answer.get()));
+            }
+          };
+      parts.watch().updateMetrics(node.engine(), () -> shard.execute(once));
+      shard.schedule(UPDATE_LIMIT_NANOS, once);
+    };
+  }
+
+  /** Returns each node's share of the tokens; for a keyspace, of its rows with their replicas. */
+  private Map<UUID, Double> shares(@Nullable String keyspace) {
+    ClusterMetadata metadata = node.metadata();
+    TokenRing ring = metadata.ring();
+    if (keyspace == null) {
+      return ring.shares();
+    }
+    TablesApi.keyspace(metadata, keyspace);
+    Map<UUID, Double> shares = new HashMap<>();
+    for (int range = 0; range < ring.rangeCount(); range++) {
+      for (NodeInfo replica : metadata.replicas(keyspace, ring.token(range))) {
+        shares.merge(replica.hostId(), ring.share(range), Double::sum);
+      }
+    }
+    return shares;
+  }
+
+  private Status status(Map<UUID, Double> owned) {
+    ClusterMetadata metadata = node.metadata();
+    Map<UUID, Member> members = new TreeMap<>();
+    node.membership().members().forEach(member -> members.put(member.hostId(), member));
+
+    List<NodeStatus> nodes = new ArrayList<>();
+    for (NodeInfo info : metadata.members()) {
+      Member member = members.get(info.hostId());
+      // The other nodes see this node as down when it drains.
+      boolean isGone = info.hostId().equals(node.hostId()) && node.life().isDraining();
+
+      String gossiped = member == null ? "UNKNOWN" : member.status().name();
+      nodes.add(
+          new NodeStatus(
+              info.hostId(),
+              info.internode(),
+              info.nativeTransport(),
+              info.datacenter(),
+              info.rack(),
+              isGone ? "DOWN" : node.statusOf(info),
+              Overview.ownershipState(metadata, info.hostId(), gossiped),
+              info.isWitness() ? "witness" : "data",
+              member == null ? 0 : member.loadBytes(),
+              member == null ? 0 : member.metadataEpoch(),
+              info.tokens().size(),
+              owned.getOrDefault(info.hostId(), 0.0),
+              info.releaseVersion(),
+              node.troubleOf(info)));
+    }
+    return new Status(
+        node.config().clusterName(),
+        node.hostId(),
+        node.life().state().name(),
+        metadata.epoch(),
+        node.raftNames().labelledStatus().leader(),
+        nodes,
+        RepairStatus.of(node, parts.repair().rounds()),
+        problems.ofThisNode().stream().map(Problem::what).toList());
+  }
+
+  private List<PendingHints> pendingHints() {
+    return parts.data().hints().stats().targets().stream()
+        .filter(each -> each.hints() > 0)
+        .map(each -> {
+          NodeInfo target = node.metadata().member(each.target());
+          Endpoint address = target == null ? null : target.internode();
+          return new PendingHints(
+              each.target(), address, each.hints(), each.bytes(), each.oldestMillis());
+        })
+        .toList();
+  }
+
+  private void truncateHints(Request request, Consumer<Reply> reply) {
+    String name = request.parameter("node");
+    UUID target = name == null ? null : NodeLookup.find(node.metadata(), name).hostId();
+    parts
+        .data()
+        .hints()
+        .truncate(
+            target,
+            deleted ->
+                reply.accept(
+                    deleted < 0
+                        ? Reply.error(500, "not all hints were deleted: see the log of this node")
+                        : Reply.json(new DeletedHints(deleted))));
+  }
+
+  private InfoAnswer info() {
+    HintStats hints = parts.data().hints().stats();
+    StorageWatch.Space space = parts.watch().space();
+    return new InfoAnswer(
+        node.hostId(),
+        node.life().state().name(),
+        ReleaseVersion.OWN,
+        NodeInfo.CASSANDRA_VERSION,
+        node.self().datacenter(),
+        node.self().rack(),
+        node.config().dataDirectory().toAbsolutePath().toString(),
+        node.generation(),
+        (node.clock().nanos() - startedNanos) / 1_000_000_000,
+        Metrics.usedHeap(),
+        Runtime.getRuntime().maxMemory(),
+        node.environment().shards().count(),
+        parts.clients().server().connectionCount(),
+        node.metadata().epoch(),
+        node.engine().status().cachedBytes(),
+        parts.watch().metrics().indexBytes(),
+        node.engine().status().replayedRecords(),
+        parts.data().coordinator().digestMismatches(),
+        parts.data().coordinator().readRepairs(),
+        parts.data().clock().offsetSeconds(),
+        parts.tlsKeys().status(),
+        new HintCounts(
+            hints.stored(), hints.delivered(), hints.refused(), hints.expired(), hints.pending()),
+        space.usableBytes(),
+        space.totalBytes(),
+        parts.watch().fullInSeconds(),
+        problems.ofThisNode().stream().map(Problem::what).toList());
+  }
+
+  /** Answers on a background thread, because a large cluster has many thousands of tokens. */
+  private void ring(Request request, Consumer<Reply> reply) {
+    ClusterMetadata metadata = node.metadata();
+    String keyspace = request.parameter("keyspace");
+    if (keyspace != null) {
+      TablesApi.keyspace(metadata, keyspace);
+    }
+    problems.thread().execute(() -> reply.accept(Reply.json(tokens(metadata, keyspace))));
+  }
+
+  private List<RingToken> tokens(ClusterMetadata metadata, @Nullable String keyspace) {
+    TokenRing now = metadata.ring();
+    TokenRing after = metadata.settled().ring();
+    SortedMap<Long, NodeInfo> owners = new TreeMap<>();
+    for (int range = 0; range < after.rangeCount(); range++) {
+      owners.put(after.token(range), after.owner(range));
+    }
+    for (int range = 0; range < now.rangeCount(); range++) {
+      owners.put(now.token(range), now.owner(range));
+    }
+    List<RingToken> tokens = new ArrayList<>();
+    owners.forEach((token, owner) ->
+        tokens.add(
+            new RingToken(
+                Long.toString(token),
+                owner.hostId(),
+                owner.internode(),
+                owner.datacenter(),
+                owner.rack(),
+                node.statusOf(owner),
+                Overview.ownershipState(metadata, owner.hostId(), "UNKNOWN"),
+                keyspace == null
+                    ? null
+                    : metadata.replicas(keyspace, token).stream()
+                        .map(NodeInfo::internode)
+                        .toList())));
+    return tokens;
+  }
+
+  private Description describeCluster() {
+    ClusterMetadata metadata = node.metadata();
+    Map<String, Map<String, String>> keyspaces = new TreeMap<>();
+    metadata.keyspaces().forEach(k -> keyspaces.put(k.name(), k.replication().asMap()));
+    return new Description(
+        node.config().clusterName(),
+        "org.apache.cassandra.dht.Murmur3Partitioner",
+        metadata.epoch(),
+        metadata.transitions().stream().map(each -> each.describe() + ", " + each.step()).toList(),
+        metadata.schemaVersion(),
+        schemaVersions(metadata),
+        ClusterVersion.namesBetween(0, metadata.version()),
+        keyspaces);
+  }
+
+  /** Returns the addresses of the nodes by the schema version that each node has reported. */
+  private Map<String, List<Endpoint>> schemaVersions(ClusterMetadata metadata) {
+    Map<UUID, String> reported = new HashMap<>();
+    for (Member member : node.membership().members()) {
+      UUID version = member.schemaVersion();
+      if (version != null) {
+        reported.put(member.hostId(), version.toString());
+      }
+    }
+    reported.put(node.hostId(), metadata.schemaVersion().toString());
+    Map<String, List<Endpoint>> versions = new TreeMap<>();
+    for (NodeInfo info : metadata.members()) {
+      String version =
+          node.isAlive(info.hostId())
+              ? reported.getOrDefault(info.hostId(), "UNKNOWN")
+              : "UNREACHABLE";
+      versions.computeIfAbsent(version, v -> new ArrayList<>()).add(info.internode());
+    }
+    return versions;
+  }
+
+  private static List<GossipState> gossip(List<Membership.Report> reports) {
+    return reports.stream()
+        .map(report ->
+            new GossipState(
+                report.hostId(),
+                report.member() == null ? "" : report.member().endpoint().toString(),
+                report.isAlive(),
+                report.isSuspect(),
+                report.phi(),
+                report.generation(),
+                report.heartbeat(),
+                report.lines()))
+        .toList();
+  }
+}

@@ -1,0 +1,281 @@
+package io.quorate.admin.http;
+
+import io.quorate.admin.api.TableAnswers.Endpoints;
+import io.quorate.admin.api.TableAnswers.Flushed;
+import io.quorate.admin.api.TableAnswers.PartitionFiles;
+import io.quorate.admin.api.TableAnswers.TableActivity;
+import io.quorate.admin.api.TableAnswers.TableDefinition;
+import io.quorate.admin.api.TableAnswers.TableInfo;
+import io.quorate.admin.api.TableAnswers.TableSchema;
+import io.quorate.admin.api.TableAnswers.TableSize;
+import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.cql.schema.Descriptions;
+import io.quorate.environment.Callback;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.codec.MetadataCodec;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.NodeCore;
+import io.quorate.protocol.Murmur3;
+import io.quorate.protocol.types.CompositeKey;
+import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.InvalidValueException;
+import io.quorate.protocol.types.Literals;
+import io.quorate.sstable.table.TableHistograms;
+import io.quorate.sstable.table.TableStats;
+import io.quorate.sstable.table.TableUse;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tables on this node.
+ *
+ * <pre>
+ *   GET  /v1/tables?keyspace=&amp;table=              sizes and latencies of tables
+ *   GET  /v1/schema?keyspace=&amp;table=              a table in CQL; by default all keyspaces
+ *   GET  /v1/endpoints?keyspace=&amp;table=&amp;key=     replicas of a partition
+ *   GET  /v1/sstables?keyspace=&amp;table=&amp;key=      SSTables with a partition
+ *   GET  /v1/tables/definition?id=                   the columns, to read an SSTable
+ *   POST /v1/flush?keyspace=&amp;table=
+ * </pre>
+ */
+final class TablesApi {
+  private final Executor background;
+  private final NodeCore node;
+
+  TablesApi(NodeCore node) {
+    this.background = node.environment().background().pool();
+    this.node = node;
+  }
+
+  void addTo(AdminServer server) {
+    server.get("/v1/tables", this::tables);
+    server.get("/v1/endpoints", AdminServer.json(this::endpoints));
+    server.get("/v1/sstables", this::sstables);
+    server.get("/v1/tables/definition", AdminServer.json(this::definition));
+    server.get("/v1/schema", this::schema);
+    server.post("/v1/flush", this::flush);
+  }
+
+  private void tables(Request request, Consumer<Reply> reply) {
+    ClusterMetadata metadata = node.metadata();
+    List<TableMetadata> wanted = wanted(metadata, request);
+    TableInfo[] infos = new TableInfo[wanted.size()];
+    AtomicInteger open = new AtomicInteger(wanted.size());
+    if (wanted.isEmpty()) {
+      reply.accept(Reply.json(List.of()));
+    }
+    Map<UUID, TableUse> uses = new HashMap<>();
+    node.engine().status().tableUse().forEach(use -> uses.put(use.tableId(), use));
+    for (int i = 0; i < infos.length; i++) {
+      int index = i;
+      TableMetadata table = wanted.get(i);
+      TableActivity activity =
+          activity(uses.get(table.id()), node.engine().status().tableHistograms(table.id()));
+      node.engine()
+          .status()
+          .tableStats(
+              table.id(),
+              stats -> {
+                infos[index] =
+                    new TableInfo(
+                        table.keyspace(), table.name(), table.id(), size(stats), activity);
+                if (open.decrementAndGet() == 0) {
+                  reply.accept(Reply.json(List.of(infos)));
+                }
+              });
+    }
+  }
+
+  private static @Nullable TableSize size(@Nullable TableStats stats) {
+    return stats == null
+        ? null
+        : new TableSize(
+            stats.memtableBytes(),
+            stats.tableCount(),
+            stats.quarantinedCount(),
+            stats.diskBytes(),
+            stats.filterFalsePositives(),
+            stats.pendingCompactions(),
+            stats.estimatedPartitions(),
+            stats.tombstones(),
+            stats.uncompressedBytes());
+  }
+
+  private static @Nullable TableActivity activity(
+      @Nullable TableUse use, @Nullable TableHistograms histograms) {
+    return use == null || histograms == null
+        ? null
+        : new TableActivity(
+            use.reads(),
+            histograms.readMicros().mean(),
+            histograms.readMicros().percentile(0.99),
+            use.writes(),
+            histograms.writeMicros().mean(),
+            histograms.writeMicros().percentile(0.99),
+            (double) use.deletedRowsRead() / Math.max(1, use.reads() + use.scans()),
+            histograms.partitionBytes().least(),
+            Math.round(histograms.partitionBytes().mean()),
+            histograms.partitionBytes().greatest());
+  }
+
+  private void schema(Request request, Consumer<Reply> reply) {
+    ClusterMetadata metadata = node.metadata();
+    Consumer<String> answer = cql -> reply.accept(Reply.json(new TableSchema(cql)));
+    if (request.parameters().isEmpty()) { // there may be thousands of tables
+      background.execute(() -> answer.accept(Descriptions.script(metadata.keyspaces())));
+    } else {
+      TableMetadata table = table(metadata, request);
+      KeyspaceMetadata keyspace = Objects.requireNonNull(metadata.keyspace(table.keyspace()));
+      answer.accept(Descriptions.script(table, keyspace.annotations()));
+    }
+  }
+
+  private Endpoints endpoints(Request request) {
+    ClusterMetadata metadata = node.metadata();
+    TableMetadata table = table(metadata, request);
+    byte[] key = partitionKey(table, request.required("key"));
+    long token = Murmur3.token(key);
+    return new Endpoints(
+        Long.toString(token),
+        HexFormat.of().formatHex(key),
+        metadata.replicas(table.keyspace(), token).stream()
+            .map(NodeInfo::nativeTransport)
+            .toList());
+  }
+
+  private void sstables(Request request, Consumer<Reply> reply) {
+    TableMetadata table = table(node.metadata(), request);
+    String hex = request.parameter("hex_key");
+    long token =
+        Murmur3.token(
+            hex == null
+                ? partitionKey(table, request.required("key"))
+                : HexFormat.of().parseHex(hex));
+    node.engine()
+        .status()
+        .sstablesWith(
+            table.id(),
+            token,
+            paths -> {
+              List<String> files =
+                  paths.stream().map(path -> path.toAbsolutePath().normalize().toString()).toList();
+              reply.accept(Reply.json(new PartitionFiles(files)));
+            });
+  }
+
+  /** The table is named by its id, or by its keyspace and name. */
+  private TableDefinition definition(Request request) {
+    ClusterMetadata metadata = node.metadata();
+    String id = request.parameter("id");
+    TableMetadata table =
+        id == null ? table(metadata, request) : metadata.table(UUID.fromString(id));
+    if (table == null) {
+      throw new IllegalArgumentException("no table of the schema has the id " + id);
+    }
+    KeyspaceMetadata keyspace = keyspace(metadata, table.keyspace());
+    KeyspaceMetadata alone =
+        keyspace.with(new TreeMap<>(Map.of(table.name(), table)), keyspace.types());
+    return new TableDefinition(
+        Base64.getEncoder().encodeToString(MetadataCodec.encodeSchema(List.of(alone))));
+  }
+
+  /** Parses a partition key as in {@code nodetool getendpoints}: components separated by colons. */
+  private static byte[] partitionKey(TableMetadata table, String text) {
+    List<byte[]> components = new ArrayList<>();
+    int count = table.partitionKey().size();
+    String[] texts = count == 1 ? new String[] {text} : text.split(":", count);
+    if (texts.length != count) {
+      throw new IllegalArgumentException(
+          "the partition key has " + count + " components, separated by ':'");
+    }
+    for (int i = 0; i < count; i++) {
+      if (!(table.partitionKey().get(i).type() instanceof Scalar scalar)) {
+        throw new IllegalArgumentException(
+            "keys of type " + table.partitionKey().get(i).type() + " cannot be given as text");
+      }
+      try {
+        components.add(Literals.parse(scalar, texts[i]));
+      } catch (InvalidValueException e) {
+        throw new IllegalArgumentException(e.getMessage(), e);
+      }
+    }
+    return CompositeKey.encode(components);
+  }
+
+  private void flush(Request request, Consumer<Reply> reply) {
+    List<TableMetadata> tables = wanted(node.metadata(), request);
+    List<String> failures = new ArrayList<>();
+    AtomicInteger open = new AtomicInteger(tables.size() + 1);
+    Runnable oneEnded =
+        () -> {
+          if (open.decrementAndGet() == 0) {
+            reply.accept(
+                failures.isEmpty()
+                    ? Reply.json(new Flushed(tables.size()))
+                    : Reply.error(500, String.join("; ", failures)));
+          }
+        };
+    for (TableMetadata table : tables) {
+      node.engine()
+          .flush(
+              table.id(),
+              Callback.of(
+                  done -> oneEnded.run(),
+                  failure -> {
+                    synchronized (failures) {
+                      failures.add(String.valueOf(failure.getMessage()));
+                    }
+                    oneEnded.run();
+                  }));
+    }
+    oneEnded.run();
+  }
+
+  /** Returns the tables that a request selects: all, those of a keyspace, or one. */
+  static List<TableMetadata> wanted(ClusterMetadata metadata, Request request) {
+    if (request.parameter("table") != null) {
+      return List.of(table(metadata, request));
+    }
+    List<TableMetadata> tables = new ArrayList<>();
+    String only = request.parameter("keyspace");
+    if (only != null) {
+      tables.addAll(keyspace(metadata, only).tables().values());
+    } else {
+      metadata.keyspaces().forEach(keyspace -> tables.addAll(keyspace.tables().values()));
+    }
+    return tables;
+  }
+
+  static KeyspaceMetadata keyspace(ClusterMetadata metadata, @Nullable String name) {
+    KeyspaceMetadata keyspace = name == null ? null : metadata.keyspace(name);
+    if (keyspace == null) {
+      throw new IllegalArgumentException("keyspace '" + name + "' does not exist");
+    }
+    return keyspace;
+  }
+
+  private static TableMetadata table(ClusterMetadata metadata, Request request) {
+    KeyspaceMetadata keyspace = keyspace(metadata, request.parameter("keyspace"));
+    String name = request.parameter("table");
+    TableMetadata table = name == null ? null : keyspace.table(name);
+    if (table == null) {
+      throw new IllegalArgumentException(
+          "table '" + keyspace.name() + "." + name + "' does not exist");
+    }
+    return table;
+  }
+}

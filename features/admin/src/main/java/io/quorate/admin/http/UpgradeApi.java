@@ -1,0 +1,101 @@
+package io.quorate.admin.http;
+
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.fail;
+
+import io.quorate.admin.api.ClusterAnswers.Upgrade;
+import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.environment.Endpoint;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.ClusterVersion;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Rolling upgrades. Each node registers its release and its {@link ClusterVersion} when it starts.
+ * New features stay off until the operator finalizes the upgrade, so nodes can go back until then.
+ *
+ * <pre>
+ *   GET  /v1/upgrade            the versions of the nodes, and the features that are still off
+ *   POST /v1/upgrade/finalize   enables these features, for good
+ * </pre>
+ */
+final class UpgradeApi {
+  private final NodeCore node;
+
+  UpgradeApi(NodeCore node) {
+    this.node = node;
+  }
+
+  void addTo(AdminServer server) {
+    server.get("/v1/upgrade", AdminServer.json(request -> describe(node.metadata())));
+    server.post("/v1/upgrade/finalize", (request, reply) -> catchUpAndFinalize(reply));
+  }
+
+  static Upgrade describe(ClusterMetadata metadata) {
+    Map<String, List<Endpoint>> versions = new TreeMap<>();
+    for (NodeInfo member : metadata.members()) {
+      versions
+          .computeIfAbsent(member.releaseVersion(), absent -> new ArrayList<>())
+          .add(member.internode());
+    }
+    versions.values().forEach(nodes -> nodes.sort(null));
+    int highest = highestVersion(metadata);
+    boolean isSupported =
+        metadata.members().stream().allMatch(member -> member.clusterVersion() == highest);
+    String state =
+        versions.size() > 1 || !isSupported
+            ? "MIXED"
+            : highest == metadata.version() ? "FINAL" : "UPGRADED";
+    return new Upgrade(
+        state,
+        versions,
+        ClusterVersion.namesBetween(0, metadata.version()),
+        ClusterVersion.namesBetween(metadata.version(), highest));
+  }
+
+  private static int highestVersion(ClusterMetadata metadata) {
+    return metadata.members().stream()
+        .mapToInt(NodeInfo::clusterVersion)
+        .reduce(metadata.version(), Math::max);
+  }
+
+  /** Outdated metadata could show a finished upgrade where there is none. */
+  private void catchUpAndFinalize(Consumer<Reply> reply) {
+    node.catchUp()
+        .orElse(why -> fail("the metadata ring does not answer: " + why))
+        .then(() -> enablePending(reply))
+        .ifFailed(why -> reply.accept(Reply.error(503, why)))
+        .start(node.environment().shards().currentOrFirst());
+  }
+
+  private Procedure enablePending(Consumer<Reply> reply) {
+    Upgrade before = describe(node.metadata());
+    if (before.state().equals("MIXED")) {
+      reply.accept(
+          Reply.error(
+              409,
+              "the nodes run different versions ("
+                  + String.join(", ", before.versions().keySet())
+                  + "): upgrade the others first, or remove those that are lost"));
+      return NOTHING;
+    }
+    return node.propose(
+        new MetadataChange.RaiseVersion(highestVersion(node.metadata())),
+        outcome -> {
+          reply.accept(
+              outcome instanceof ChangeOutcome.Invalid invalid
+                  ? Reply.error(409, invalid.message())
+                  : Reply.json(describe(node.metadata())));
+          return NOTHING;
+        });
+  }
+}

@@ -1,0 +1,170 @@
+package io.quorate.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.quorate.admin.Browser;
+import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.node.TestTimeout;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * If this breaks, a name that a user has chosen runs as a script in the browser of an operator, or
+ * the console shows a rare state wrongly. The answers are made up; {@code ConsoleTest} has real
+ * nodes.
+ */
+class ConsolePageTest {
+  /** A problem, a table and a node whose names are HTML. */
+  private static final String OVERVIEW =
+      """
+      {"cluster": "shop", "answered_by": "10.0.0.1:7000", "hints": [],
+       "works": {"datacenter": "dc", "more_keyspaces": 0, "schema_changes": true, "keyspaces": [
+         {"keyspace": "<b>shop</b>", "replication_factor": 2, "levels": [
+           {"level": "ONE", "reads": 1, "writes": 0.5},
+           {"level": "LOCAL_QUORUM", "reads": 1, "writes": 1},
+           {"level": "QUORUM", "reads": 0.99999, "writes": 0.99999},
+           {"level": "ALL", "reads": 0.00001, "writes": 0.00001},
+           {"level": "SERIAL", "reads": 0, "writes": 0}]}]},
+       "problems": [{"problem": "QuorateHotPartition", "severity": "warning",
+         "what": "partition <img src=x onerror=alert(1)> of shop.orders is hot",
+         "next": "Spread its rows.", "seen_by": ["10.0.0.1"]}],
+       "nodes": [{"host_id": "a", "address": "10.0.0.1:7000", "datacenter": "dc", "rack": "r",
+         "role": "data", "state": "UP", "requests_per_second": 1234.5, "errors_per_second": 0,
+         "reads": {"per_second": 1, "p50_micros": 300, "p99_micros": 4000},
+         "writes": {"per_second": 0, "p50_micros": 0, "p99_micros": 0}, "load_bytes": 1048576,
+         "disk_usable_bytes": 3, "disk_total_bytes": 4, "disk_full_in_seconds": 259200,
+         "metadata_lag": 0},
+         {"host_id": "b", "address": "10.0.0.2:7000", "datacenter": "far", "rack": "r",
+         "role": "data", "state": "DOWN"}],
+       "tables": [{"keyspace": "shop", "table": "<b>orders</b>", "disk_bytes": 5, "memtable_bytes": 0,
+         "reads_per_second": 2, "writes_per_second": 3}], "more_tables": 0,
+       "tasks": [%1$s, %1$s],
+       "metadata": {"leader": null, "term": 2, "epoch": 7, "commit_index": 60,
+         "logs": [{"voter": "10.0.0.1:7000", "last_index": 60},
+           {"voter": "10.0.0.2:7000", "last_index": 5}]}}
+      """
+          .formatted(
+              """
+              {"address": "10.0.0.1:7000", "kind": "compaction", "what": "shop.carts",
+               "state": "WAITING", "done_bytes": 0, "total_bytes": 0}
+              """);
+
+  private static final String RING =
+      """
+      [{"token": "-9000000000000000000", "address": "10.0.0.1:7000"},
+       {"token": "0", "address": "10.0.0.2:7000"}]
+      """;
+
+  private static Reply file(String name) {
+    return new ConsolePage().file("/console/" + name);
+  }
+
+  @Test
+  void eachFileIsServedAndNeedsNoOtherSite() throws IOException {
+    try (Stream<Path> files =
+        Files.list(Path.of("src/main/resources/io/quorate/admin/http/console"))) {
+      assertThat(files.map(path -> file(path.getFileName().toString())))
+          .isNotEmpty()
+          .allSatisfy(file -> {
+            assertThat(file.headers().get("Content-Security-Policy"))
+                .startsWith("default-src 'none'; connect-src 'self'; script-src 'self'; ")
+                .doesNotContain("unsafe");
+            assertThat(file.body().replace("http://www.w3.org/2000/svg", ""))
+                .doesNotContain("http://", "https://", "innerHTML", "insertAdjacentHTML");
+          });
+    }
+  }
+
+  @Test
+  void aLibraryIsServedWithoutItsVersionInThePath() {
+    Reply library = new ConsolePage().file("/webjars/uplot/uPlot.esm.js");
+    assertThat(library.contentType()).startsWith("text/javascript");
+    assertThat(library.body()).contains("export { uPlot as default }");
+    assertThat(new ConsolePage().file("/webjars/uplot/../dist/uPlot.esm.js").status())
+        .isEqualTo(404);
+  }
+
+  @Test
+  void noOtherResourceIsServed() {
+    for (String name : List.of("", "missing.js", "../ConsolePage.class", "../console/main.js")) {
+      assertThat(file(name).status()).as(name).isEqualTo(404);
+    }
+  }
+
+  private static HttpServer serve() throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
+
+    Map<String, Reply> answers =
+        Map.of(
+            "/", file("index.html"),
+            "/v1/overview", new Reply(200, "application/json", OVERVIEW),
+            "/v1/ring", new Reply(200, "application/json", RING));
+    server.createContext(
+        "/",
+        exchange -> {
+          String path = exchange.getRequestURI().getPath();
+          Reply reply = answers.getOrDefault(path, new ConsolePage().file(path));
+          exchange.getResponseHeaders().set("Content-Type", reply.contentType());
+          reply.headers().forEach((name, value) -> exchange.getResponseHeaders().set(name, value));
+          byte[] body = reply.body().getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(reply.status(), body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    server.start();
+    return server;
+  }
+
+  @Test
+  @Tag("ci")
+  void aBrowserShowsTheClusterAndNamesAsText(@TempDir Path directory) throws Exception {
+    HttpServer server = serve();
+    try (Browser browser = new Browser(directory)) {
+      String url = "http://admin:secret@127.0.0.1:" + server.getAddress().getPort() + "/";
+      browser.open(url);
+      browser.awaitText(
+          "1 of 2 nodes is up, 1 problem",
+          "Partition <img src=x onerror=alert(1)> of shop.orders is hot.",
+          "LOCAL_QUORUM",
+          "<b>shop</b> 2 replicas partly reads 100%, writes 50% works for all rows",
+          "partly > 99.9% of rows work partly < 0.1% of rows work fails for all rows",
+          "Behind 10.0.0.2 by 55",
+          "≥ 1,235",
+          "4.0 ms");
+      assertThat(browser.texts("img, b")).isEmpty();
+      browser.open(url + "#tables");
+      browser.awaitText("shop.<b>orders</b>");
+      browser.open(url + "#nodes");
+      browser.awaitText("Disk full in", "3 days");
+      browser.open(url + "#tasks");
+      browser.awaitText("compaction of shop.carts");
+      assertThat(browser.texts("tbody tr")).as("two equal tasks").hasSize(2);
+      assertThat(browser.errors()).isEmpty();
+
+      assertThat(browser.evaluate("document.body.innerHTML = '<b>x</b>'"))
+          .as("the browser refuses HTML from a script")
+          .asString()
+          .contains("TrustedHTML");
+      browser.evaluate(
+          "document.head.append(Object.assign(document.createElement('style'), {textContent: 'p {}'}))");
+      Awaitility.await("negative control: a violation is noticed")
+          .atMost(TestTimeout.LIMIT)
+          .until(() -> !browser.errors().isEmpty());
+    } finally {
+      server.stop(0);
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.quorate.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.environment.Endpoint;
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.NodeInfo;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, {@code nodetool upgrade} names the wrong next step. */
+class UpgradeApiTest {
+  private ClusterMetadata metadata = ClusterMetadata.EMPTY;
+
+  private String stateAfter(MetadataChange change) {
+    metadata = ((ChangeOutcome.Applied) metadata.apply(change)).metadata();
+    return UpgradeApi.describe(metadata).state();
+  }
+
+  private String stateAfterStart(int number, String version, int clusterVersion) {
+    Endpoint address = new Endpoint("n" + number, 1);
+    return stateAfter(
+        new MetadataChange.RegisterNode(
+            new NodeInfo(
+                new UUID(0, number),
+                address,
+                address,
+                "dc",
+                "rack",
+                version,
+                List.of((long) number),
+                clusterVersion,
+                "")));
+  }
+
+  @Test
+  void theStateFollowsAnUpgrade() {
+    assertThat(stateAfterStart(1, "1.0.0", 400)).isEqualTo("FINAL");
+    assertThat(stateAfterStart(2, "1.0.0", 400)).isEqualTo("FINAL");
+    assertThat(stateAfterStart(1, "1.0.1", 400)).isEqualTo("MIXED");
+    assertThat(stateAfterStart(2, "1.0.1", 400)).as("without new features").isEqualTo("FINAL");
+    assertThat(stateAfterStart(1, "2.0.0", 501)).isEqualTo("MIXED");
+    assertThat(stateAfterStart(2, "2.0.0", 501)).isEqualTo("UPGRADED");
+    assertThat(UpgradeApi.describe(metadata).pendingFeatures()).containsExactly("moved-undo");
+    assertThat(stateAfter(new MetadataChange.RaiseVersion(501))).isEqualTo("FINAL");
+  }
+}

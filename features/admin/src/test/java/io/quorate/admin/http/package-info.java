@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.admin.http;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,279 @@
+package io.quorate.node.disk;
+
+import io.quorate.environment.DiskFullException;
+import io.quorate.environment.FileFailure;
+import io.quorate.environment.FileSystem;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file system of a node, which counts failures by operation. Missing or existing files do not
+ * count as failures. It keeps the {@link Inventory} up to date. Safe for concurrent use.
+ */
+public final class WatchedFiles implements FileSystem {
+  private final FileSystem files;
+  private final Inventory inventory;
+  private final Map<Operation, LongAdder> errors = new EnumMap<>(Operation.class);
+  private final LongAdder full = new LongAdder();
+  private final AtomicReference<@Nullable String> last = new AtomicReference<>();
+
+  /** The files that are open for writing. A log stays open while it gets its final name. */
+  private final Map<Path, WatchedFile> writable = new ConcurrentHashMap<>(); // never iterated
+
+  public WatchedFiles(FileSystem files, Path dataDirectory) {
+    this.inventory = new Inventory(files, dataDirectory);
+    this.files = files;
+    for (Operation operation : Operation.values()) {
+      errors.put(operation, new LongAdder());
+    }
+  }
+
+  public Inventory inventory() {
+    return inventory;
+  }
+
+  /** Returns the number of failures since the start, except for lack of space. */
+  public long errors(Operation operation) {
+    LongAdder count = errors.get(operation);
+    return count == null ? 0 : count.sum();
+  }
+
+  /** Returns the file system for files that are on no disk, whose failures must raise no alert. */
+  public FileSystem unwatched() {
+    return files;
+  }
+
+  public long errors() {
+    return errors.values().stream().mapToLong(LongAdder::sum).sum();
+  }
+
+  /** Returns the number of writes that failed for lack of space since the start. */
+  public long foundFull() {
+    return full.sum();
+  }
+
+  /** Returns the description of the last failure; null if there was none. */
+  public @Nullable String lastError() {
+    return last.get();
+  }
+
+  interface Work {
+    void run() throws IOException;
+  }
+
+  private interface Question<T> {
+    T ask() throws IOException;
+  }
+
+  private void run(Operation operation, Work work) throws IOException {
+    try {
+      work.run();
+    } catch (IOException e) {
+      throw noted(operation, e);
+    }
+  }
+
+  private <T> T ask(Operation operation, Question<T> question) throws IOException {
+    try {
+      return question.ask();
+    } catch (IOException e) {
+      throw noted(operation, e);
+    }
+  }
+
+  private IOException noted(Operation operation, IOException failure) {
+    if (failure instanceof NoSuchFileException || failure instanceof FileAlreadyExistsException) {
+      return failure;
+    }
+    LongAdder count = errors.get(operation);
+    if (failure instanceof DiskFullException) {
+      full.increment();
+    } else if (count != null) {
+      count.increment();
+    }
+    last.set(FileFailure.describe(failure));
+    return failure;
+  }
+
+  @Override
+  public StoredFile open(Path path, Mode mode) throws IOException {
+    Operation operation = mode == Mode.CREATE ? Operation.WRITE : Operation.OPEN;
+    StoredFile file = ask(operation, () -> files.open(path, mode));
+    if (mode == Mode.CREATE) {
+      try {
+        inventory.created(path);
+      } catch (IOException e) {
+        file.close();
+        throw noted(operation, e);
+      }
+    }
+    WatchedFile watched = new WatchedFile(file, path);
+    if (mode != Mode.READ) {
+      watched.afterSync = inventory.checkAfterSync(path);
+      writable.put(path, watched);
+    }
+    return watched;
+  }
+
+  @Override
+  public ByteBuffer blocks(int bytes) {
+    return files.blocks(bytes);
+  }
+
+  @Override
+  public List<String> list(Path directory) throws IOException {
+    return ask(Operation.OPEN, () -> files.list(directory));
+  }
+
+  @Override
+  public boolean exists(Path path) {
+    return files.exists(path);
+  }
+
+  @Override
+  public Origin origin(Path file) throws IOException {
+    return files.origin(file);
+  }
+
+  @Override
+  public Object identity(Path path) throws IOException {
+    return files.identity(path);
+  }
+
+  @Override
+  public boolean isDirectory(Path path) {
+    return files.isDirectory(path);
+  }
+
+  @Override
+  public long size(Path path) throws IOException {
+    return ask(Operation.OPEN, () -> files.size(path));
+  }
+
+  @Override
+  public void createDirectories(Path directory) throws IOException {
+    run(Operation.WRITE, () -> files.createDirectories(directory));
+  }
+
+  @Override
+  public void delete(Path path) throws IOException {
+    run(Operation.DELETE, () -> inventory.removing(path, () -> files.delete(path)));
+  }
+
+  @Override
+  public void deleteGradually(Path path) throws IOException {
+    run(Operation.DELETE, () -> inventory.removing(path, () -> files.deleteGradually(path)));
+  }
+
+  @Override
+  public void rename(Path from, Path to) throws IOException {
+    run(
+        Operation.RENAME,
+        () -> inventory.removing(from, () -> inventory.naming(to, () -> files.rename(from, to))));
+    WatchedFile open = writable.remove(from);
+    if (open != null) {
+      open.afterSync = inventory.checkAfterSync(to);
+    }
+  }
+
+  /** Not counted: links to another disk fail, and the file is copied instead. */
+  @Override
+  public void link(Path existing, Path name) throws IOException {
+    inventory.naming(name, () -> files.link(existing, name));
+  }
+
+  @Override
+  public void syncDirectory(Path directory) throws IOException {
+    run(Operation.SYNC, () -> inventory.syncDirectory(directory));
+  }
+
+  @Override
+  public long usableBytes(Path path) throws IOException {
+    return ask(Operation.OPEN, () -> files.usableBytes(path));
+  }
+
+  @Override
+  public long totalBytes(Path path) throws IOException {
+    return ask(Operation.OPEN, () -> files.totalBytes(path));
+  }
+
+  @Override
+  public Path realPath(Path path) throws IOException {
+    return files.realPath(path);
+  }
+
+  @Override
+  public Closeable lock(Path file) throws IOException {
+    return files.lock(file);
+  }
+
+  private final class WatchedFile implements StoredFile {
+    private final StoredFile file;
+    private final Path openedAs;
+    private volatile Work afterSync = () -> {};
+
+    WatchedFile(StoredFile file, Path openedAs) {
+      this.openedAs = openedAs;
+      this.file = file;
+    }
+
+    @Override
+    public int read(ByteBuffer target, long position) throws IOException {
+      return ask(Operation.READ, () -> file.read(target, position));
+    }
+
+    /** Not measured: it takes about as long as reading the clock. */
+    @Override
+    public boolean readCached(byte[] target, int length, long position) {
+      return file.readCached(target, length, position);
+    }
+
+    @Override
+    public void write(ByteBuffer source, long position) throws IOException {
+      run(Operation.WRITE, () -> file.write(source, position));
+    }
+
+    @Override
+    public StoredFile forScans() {
+      return new WatchedFile(file.forScans(), openedAs);
+    }
+
+    @Override
+    public void sync() throws IOException {
+      run(Operation.SYNC, file::sync);
+      afterSync.run();
+    }
+
+    @Override
+    public void truncate(long size) throws IOException {
+      run(Operation.WRITE, () -> file.truncate(size));
+    }
+
+    @Override
+    public void preallocate(long size) throws IOException {
+      run(Operation.WRITE, () -> file.preallocate(size));
+    }
+
+    @Override
+    public long size() throws IOException {
+      return ask(Operation.OPEN, file::size);
+    }
+
+    @Override
+    public void close() throws IOException {
+      writable.remove(openedAs, this);
+      file.close();
+    }
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.node.admin;
-
-import org.jspecify.annotations.NullMarked;
