@@ -1,7 +1,6 @@
 package io.quorate.coordinator;
 
 import io.quorate.coordinator.counter.CounterService;
-import io.quorate.coordinator.feed.FeedService;
 import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.paxos.SerialService;
@@ -22,6 +21,7 @@ import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.ChangePage;
 import io.quorate.coordinator.request.ChangeRead;
 import io.quorate.coordinator.request.Coordinator;
+import io.quorate.coordinator.request.FeedCoordinator;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.NearestRead;
 import io.quorate.coordinator.request.Neighbours;
@@ -52,6 +52,7 @@ import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.ReadResult;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -59,6 +60,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates the requests that arrive at this node: finds the replicas, checks that enough are
@@ -76,8 +78,8 @@ public final class RingCoordinator implements Coordinator {
   private final SerialService serial;
   private final TransactionService transactions;
   private final CounterService counters;
-  private final FeedService feeds;
   private final LongAdder requests = new LongAdder();
+  private volatile @Nullable FeedCoordinator feeds;
 
   public RingCoordinator(
       Shards shards,
@@ -86,8 +88,7 @@ public final class RingCoordinator implements Coordinator {
       BatchLog batchLog,
       SerialService serial,
       TransactionService transactions,
-      CounterService counters,
-      FeedService feeds) {
+      CounterService counters) {
     this.shards = shards;
     this.timestamps = timestamps;
     this.replicas = replicas;
@@ -97,7 +98,11 @@ public final class RingCoordinator implements Coordinator {
     this.serial = serial;
     this.transactions = transactions;
     this.counters = counters;
-    this.feeds = feeds;
+  }
+
+  /** Hands the pages of change feeds to their feature. Called while the node is built. */
+  public void use(FeedCoordinator feature) {
+    feeds = feature;
   }
 
   @Override
@@ -559,7 +564,8 @@ public final class RingCoordinator implements Coordinator {
   @Override
   public void readChanges(
       ChangeRead read, RequestContext context, Callback<ChangePage, RequestFailure> answer) {
-    feeds.read(read, context, answer);
+    Objects.requireNonNull(feeds, "each release has the change feed")
+        .readChanges(read, context, answer);
   }
 
   @Override

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.counter.CounterService;
-import io.quorate.coordinator.feed.FeedLog;
-import io.quorate.coordinator.feed.FeedService;
-import io.quorate.coordinator.feed.FeedState;
 import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
@@ -248,12 +245,6 @@ public final class SimulatedReplicas {
         await(done -> engine.createTable(table, settings, done));
       }
       PaxosBarrier barrier = new PaxosBarrier(environment.clock(), environment.shards());
-      FeedLog feed =
-          new FeedLog(
-              environment,
-              ring,
-              FeedState.open(environment, Path.of("/data"), false, FeedState.MARGIN_NANOS),
-              environment.clock()::wallMicros);
       local =
           new LocalReplica(
               environment.clock(),
@@ -262,7 +253,6 @@ public final class SimulatedReplicas {
               engine,
               new MaybeWaiting(this, barrier),
               new NothingGained(),
-              feed,
               (table, reduction, nowSeconds) -> null,
               memory.open());
       OnlyCopies onlyCopies = new OnlyCopies(environment.clock(), engine.repairState());
@@ -310,9 +300,7 @@ public final class SimulatedReplicas {
               batchLog,
               serial,
               new TransactionService(environment, clock, replicas, serial),
-              new CounterService(environment, generation, clock, replicas, batchLog, requests),
-              new FeedService(
-                  environment, replicas, requests, barrier, feed, () -> FeedState.MARGIN_NANOS));
+              new CounterService(environment, generation, clock, replicas, batchLog, requests));
       ForwardedStatements.serve(replicas, requests, serial, SwapStatement::decode);
       environment
           .messaging()

@@ -1,6 +1,5 @@
 package io.quorate.node;
 
-import io.quorate.coordinator.feed.FeedState;
 import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.environment.Environment;
@@ -60,7 +59,6 @@ final class Assembly {
       StorageWatch watch,
       Tasks tasks,
       ClosedRound lastRound,
-      FeedState feed,
       boolean isNew) {}
 
   /** The events of the parts that change the state of the whole node. Called on the first shard. */
@@ -119,7 +117,7 @@ final class Assembly {
     RingEvents ringEvents = new RingEvents(events::metadataLogRead, events::ringFailed);
     MetadataParts metadata = MetadataParts.of(core, files, opened.identityFile(), ringEvents);
     OutdatedRows outdatedRows = new OutdatedRows(core, opened.isNew());
-    DataParts data = DataParts.of(core, files, outdatedRows, opened.feed());
+    DataParts data = DataParts.of(core, files, outdatedRows);
 
     // Clients
     AccessParts access = AccessParts.of(core, opened.superuserPassword());

@@ -1,6 +1,5 @@
 package io.quorate.node;
 
-import io.quorate.coordinator.feed.FeedState;
 import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
@@ -58,9 +57,10 @@ final class LostFiles {
 
   /**
    * Refuses a start after a loss, unless the operator has accepted it. Otherwise records that
-   * repair rounds and change feeds must not rely on this node. Blocks.
+   * repair rounds and features must not rely on this node. Blocks.
    */
-  static void atStart(FileSystem files, Path data, List<Loss> losses) throws IOException {
+  static void atStart(FileSystem files, Path data, List<Loss> losses, List<NodeFeature> features)
+      throws IOException {
     Path acceptance = data.resolve(ACCEPTANCE);
     List<Loss> grave = losses.stream().filter(loss -> loss.part() != Part.HINTS).toList();
     if (!grave.isEmpty() && !files.exists(acceptance)) {
@@ -75,7 +75,9 @@ final class LostFiles {
       ClosedRound.load(files, data).clean(false).store(files, data);
     }
     if (!grave.isEmpty()) {
-      FeedState.markImport(files, data, true); // has the same effect: entries may be missing
+      for (NodeFeature feature : features) {
+        feature.noteLostFiles(files, data);
+      }
     }
     if (files.exists(acceptance)) {
       files.delete(acceptance);

@@ -2,14 +2,12 @@ package io.quorate.node;
 
 import static io.quorate.node.core.Procedure.steps;
 
-import io.quorate.coordinator.feed.FeedState;
 import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.cql.Warmup;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
-import io.quorate.environment.FileSystem;
 import io.quorate.environment.Shard;
 import io.quorate.environment.encrypted.KeySource;
 import io.quorate.metadata.ClusterVersion;
@@ -20,7 +18,6 @@ import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.config.StartupException;
 import io.quorate.node.core.Procedure;
-import io.quorate.node.data.FeedUpkeep;
 import io.quorate.node.disk.Inventory;
 import io.quorate.node.disk.StorageReports;
 import io.quorate.node.disk.StorageWatch;
@@ -41,7 +38,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -135,7 +132,7 @@ public final class Node {
               new NodeIdentity.Place(
                   config.isAlone() ? "" : config.internode().toString(),
                   environment.files().origin(data.resolve("lock"))));
-      LostFiles.atStart(environment.files(), data, inventory.findLosses(lastGeneration));
+      LostFiles.atStart(environment.files(), data, inventory.findLosses(lastGeneration), features);
       identity.store(environment.files(), data);
       inventory.open(identity.generation());
       Encryption encryption =
@@ -143,10 +140,9 @@ public final class Node {
       ClosedRound lastRound =
           isNew ? ClosedRound.OF_NEW_NODE : ClosedRound.load(environment.files(), data);
       lastRound.clean(false).store(environment.files(), data);
-      Supplier<FeedState> feed = openFeed(data);
       Environment encrypted = Encryption.forData(environment, encryption);
       for (NodeFeature feature : features) {
-        feature.open(new NodeFeature.Disk(config, encrypted));
+        feature.open(new NodeFeature.Disk(config, environment, encrypted, watch.reports()));
       }
       StartReserve.keep(environment.files(), data);
       CheckedClock clock = new CheckedClock(environment.clock());
@@ -180,7 +176,6 @@ public final class Node {
               watch,
               tasks,
               lastRound,
-              feed.get(),
               isNew);
       Procedure rest =
           steps()
@@ -196,19 +191,6 @@ public final class Node {
     } catch (RuntimeException e) {
       life.failUnexpectedly(e);
     }
-  }
-
-  /** Returns the state of the change feed, which follows the replay of the commit log. */
-  private Supplier<FeedState> openFeed(Path data) throws IOException {
-    FileSystem files = environment.files();
-    long marginNanos = FeedUpkeep.marginNanos(config.timeouts().writeMillis());
-    boolean hasTable =
-        StorageEngine.hasTable(files, data.resolve("storage"), InternalTable.FEED.id());
-    FeedState[] state = {FeedState.open(environment, data, hasTable, marginNanos)};
-    watch
-        .reports()
-        .onDamagedLog(() -> state[0] = state[0].afterDamagedLog(files, data, marginNanos));
-    return () -> state[0];
   }
 
   private NodeInfo describe(NodeIdentity identity, Endpoint clientAddress) {
@@ -244,12 +226,13 @@ public final class Node {
     }
   }
 
-  /** Creates the tables that are not in the schema, one after the other. */
-  private static Procedure create(StorageEngine engine, InternalTable table) {
+  /** Creates a table that is not in the schema. */
+  private Procedure create(StorageEngine engine, InternalTable table) {
     TableSettings settings =
-        table == InternalTable.FEED
-            ? FeedUpkeep.SETTINGS
-            : TableSettings.DEFAULT.withGcGraceSeconds(0).withSyncMode(SyncMode.GROUP);
+        features.stream()
+            .flatMap(feature -> Stream.ofNullable(feature.tableSettings().get(table)))
+            .findFirst()
+            .orElse(TableSettings.DEFAULT.withGcGraceSeconds(0).withSyncMode(SyncMode.GROUP));
     return steps()
         .io(answer -> engine.createTable(table.id(), settings, answer))
         .orElse(why -> Procedure.fail("cannot create the internal table " + table + ": " + why));

@@ -1,10 +1,16 @@
 package io.quorate.node;
 
 import io.quorate.environment.Environment;
+import io.quorate.environment.FileSystem;
+import io.quorate.metadata.schema.InternalTable;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.core.Procedure;
+import io.quorate.node.disk.StorageReports;
 import io.quorate.node.state.ServiceGroup;
+import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
 
 /**
  * A part of the server that the core does not know, such as backups. Each node has its own
@@ -19,11 +25,21 @@ public interface NodeFeature extends ServiceGroup {
    * The data directory of a node that is starting.
    *
    * @param encrypted the environment for files with data of users
+   * @param reports will get the events of the storage engine, from its replay of the commit log on
    */
-  record Disk(NodeConfig config, Environment encrypted) {}
+  record Disk(
+      NodeConfig config, Environment environment, Environment encrypted, StorageReports reports) {}
+
+  /** Records on disk that this node starts without some of its files. May block. */
+  default void noteLostFiles(FileSystem files, Path data) throws IOException {}
 
   /** Reads the files of this feature, before the storage engine opens. May block. */
   default void open(Disk disk) throws IOException {}
+
+  /** Returns the settings of those internal tables that do not take the usual ones. */
+  default Map<InternalTable, TableSettings> tableSettings() {
+    return Map.of();
+  }
 
   /** Builds the parts of this feature, and starts nothing. */
   void build(NodeParts core);

@@ -12,6 +12,7 @@ import io.quorate.coordinator.replica.ReadBarrier;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.coordinator.request.ChangePage;
 import io.quorate.coordinator.request.ChangeRead;
+import io.quorate.coordinator.request.FeedCoordinator;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Starts the pages of change feeds, and answers the requests of other coordinators for this node's
  * entries. Safe for use from every shard.
  */
-public final class FeedService {
+public final class FeedService implements FeedCoordinator {
   final Shards shards;
   final Replicas replicas;
   final ReadBarrier barrier;
@@ -61,13 +62,12 @@ public final class FeedService {
       Environment environment,
       Replicas replicas,
       ReplicaService requests,
-      ReadBarrier barrier,
       FeedLog log,
       LongSupplier marginNanos) {
     this.shards = environment.shards();
     this.random = environment.random();
     this.replicas = replicas;
-    this.barrier = barrier;
+    this.barrier = replicas.local().barrier();
     this.log = log;
     this.consumers = new FeedConsumers(log);
     this.marginNanos = marginNanos;
@@ -171,7 +171,8 @@ public final class FeedService {
   }
 
   /** Reads one page. The level of the context has no effect. */
-  public void read(
+  @Override
+  public void readChanges(
       ChangeRead read, RequestContext context, Callback<ChangePage, RequestFailure> answer) {
     long deadlineNanos = context.deadlineNanos();
     byte[] given = read.cursor();

@@ -74,7 +74,7 @@ public final class LocalReplica {
 
   private final ReadBarrier barrier;
   private final GainGuard guard;
-  private final ChangeRecorder recorder;
+  private final ReplicaHooks hooks = new ReplicaHooks();
   private final ScanReducer.Factory reducers;
   private final SyncedReads synced;
 
@@ -91,14 +91,12 @@ public final class LocalReplica {
       StorageEngine engine,
       ReadBarrier barrier,
       GainGuard guard,
-      ChangeRecorder recorder,
       ScanReducer.Factory reducers,
       MemoryBudget.Account memory) {
     this.clock = clock;
     this.reducers = reducers;
     this.barrier = barrier;
     this.guard = guard;
-    this.recorder = recorder;
     this.shards = shards;
     this.ring = ring;
     this.engine = engine;
@@ -117,6 +115,14 @@ public final class LocalReplica {
 
   public Shards shards() {
     return shards;
+  }
+
+  public ReplicaHooks hooks() {
+    return hooks;
+  }
+
+  public ReadBarrier barrier() {
+    return barrier;
   }
 
   public GainGuard guard() {
@@ -241,7 +247,7 @@ public final class LocalReplica {
    */
   public void applyOnOwner(
       Mutation mutation, long epoch, SyncStart start, Shard caller, ApplyCallback callback) {
-    Mutation entries = recorder.entriesOf(mutation, maxMutationBytes() / 2);
+    Mutation entries = hooks.recorder().entriesOf(mutation, maxMutationBytes() / 2);
     if (entries == null) {
       engine.apply(mutation, epoch, start, caller, callback);
     } else {
@@ -264,7 +270,7 @@ public final class LocalReplica {
     }
     List<Mutation> record = mutations;
     for (Mutation mutation : mutations) {
-      Mutation entries = recorder.entriesOf(mutation, roomBytes / mutations.size());
+      Mutation entries = hooks.recorder().entriesOf(mutation, roomBytes / mutations.size());
       if (entries != null) {
         record = new ArrayList<>(record);
         record.add(entries);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * coordinator. Called on a shard. Every answer arrives on that shard, exactly once, soon after the
  * deadline at the latest, and possibly before the call returns.
  */
-public interface Coordinator extends ClusterView {
+public interface Coordinator extends ClusterView, FeedCoordinator {
 
   /** Returns the token of a partition key, as in Cassandra's Murmur3Partitioner. */
   default long token(byte[] key) {
@@ -136,10 +136,6 @@ public interface Coordinator extends ClusterView {
   /** Finds the rows whose vectors are probably the nearest, and reads none. */
   void findNearest(
       NearestRead read, RequestContext context, Callback<Neighbours, RequestFailure> answer);
-
-  /** Reads one page of a table's change feed, at a quorum of this data centre. */
-  void readChanges(
-      ChangeRead read, RequestContext context, Callback<ChangePage, RequestFailure> answer);
 
   /** Removes all rows of a table on all nodes, all of which must be alive. */
   void truncate(TableMetadata table, long deadlineNanos, Callback<Done, RequestFailure> answer);

@@ -2,6 +2,7 @@ package io.quorate.all;
 
 import io.quorate.admin.AdminFeature;
 import io.quorate.backup.feature.BackupFeature;
+import io.quorate.feed.FeedFeature;
 import io.quorate.node.NodeFeature;
 import io.quorate.node.config.MachineCheck.Inspection;
 import java.util.List;
@@ -17,6 +18,6 @@ public final class AllFeatures {
    * @param machine checks the machine; null if the node has no process of its own
    */
   public static List<NodeFeature> create(@Nullable Inspection machine) {
-    return List.of(new AdminFeature(machine), new BackupFeature());
+    return List.of(new AdminFeature(machine), new FeedFeature(), new BackupFeature());
   }
 }

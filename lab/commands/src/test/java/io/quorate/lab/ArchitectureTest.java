@@ -54,9 +54,10 @@ class ArchitectureTest {
               Map.entry("migrate", Set.of("protocol", "client")),
               Map.entry("node", belowNodeAnd()),
               Map.entry("admin", belowNodeAnd("node")),
-              Map.entry("backup", belowNodeAnd("node", "admin")),
-              Map.entry("all", belowNodeAnd("node", "admin", "backup")),
-              Map.entry("simulation", belowNodeAnd("node", "admin", "backup", "all"))));
+              Map.entry("feed", belowNodeAnd("node", "admin")),
+              Map.entry("backup", belowNodeAnd("node", "admin", "feed")),
+              Map.entry("all", belowNodeAnd("node", "admin", "feed", "backup")),
+              Map.entry("simulation", belowNodeAnd("node", "admin", "feed", "backup", "all"))));
 
   /**
    * The packages of the storage engine, from the lowest to the highest. Each may use only the ones

@@ -2,9 +2,6 @@ package io.quorate.node.data;
 
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.counter.CounterService;
-import io.quorate.coordinator.feed.FeedLog;
-import io.quorate.coordinator.feed.FeedService;
-import io.quorate.coordinator.feed.FeedState;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.paxos.PaxosBarrier;
 import io.quorate.coordinator.paxos.SerialService;
@@ -45,11 +42,8 @@ public record DataParts(
     BatchLog batches,
     SerialService serial,
     CounterService counters,
-    FeedService feeds,
-    FeedUpkeep feedUpkeep,
     ColumnErasure erasure,
     RingCoordinator coordinator,
-    List<NodeService> metadataServices,
     List<NodeService> dataServices)
     implements ServiceGroup {
 
@@ -57,18 +51,11 @@ public record DataParts(
    * @param files encrypts the hints if the node encrypts its files
    * @param guard hides outdated rows in the ranges that this node gains
    */
-  public static DataParts of(
-      NodeCore node, Environment files, GainGuard guard, FeedState feedState) {
+  public static DataParts of(NodeCore node, Environment files, GainGuard guard) {
     Environment environment = node.environment();
     MemoryBudget memory = new MemoryBudget(node.config().requestLimits().memoryBytes());
     PaxosBarrier barrier = new PaxosBarrier(node.clock(), environment.shards());
     ClusterClock clock = clock(node);
-    FeedLog entries =
-        new FeedLog(
-            environment,
-            node.ring(),
-            feedState,
-            () -> node.clock().wallMicros() - clock.offsetMicros());
     LocalReplica local =
         new LocalReplica(
             node.clock(),
@@ -77,7 +64,6 @@ public record DataParts(
             node.engine(),
             barrier,
             guard,
-            entries,
             ReplicaReducer.factory(node.clock()),
             memory.open());
     ReplicaService requests =
@@ -103,18 +89,9 @@ public record DataParts(
     CounterService counters =
         new CounterService(environment, node.generation(), clock, replicas, batches, requests);
     TransactionService transactions = new TransactionService(environment, clock, replicas, serial);
-    FeedService feeds =
-        new FeedService(
-            environment,
-            replicas,
-            requests,
-            barrier,
-            entries,
-            () -> FeedUpkeep.marginNanos(node.config().timeouts().writeMillis()));
     RingCoordinator coordinator =
         new RingCoordinator(
-            environment.shards(), clock, replicas, batches, serial, transactions, counters, feeds);
-    FeedUpkeep upkeep = new FeedUpkeep(node, entries);
+            environment.shards(), clock, replicas, batches, serial, transactions, counters);
     ColumnErasure erasure = new ColumnErasure(node, requests);
     NodeService replay = () -> batches.startReplay(node.shard());
     return new DataParts(
@@ -128,11 +105,8 @@ public record DataParts(
         batches,
         serial,
         counters,
-        feeds,
-        upkeep,
         erasure,
         coordinator,
-        List.of(upkeep), // a joining node takes writes too
         List.of(replay, erasure, new PeriodicFlushes(node)));
   }
 

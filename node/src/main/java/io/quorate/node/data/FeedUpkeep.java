@@ -9,6 +9,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.schema.InternalTable;
+import io.quorate.node.config.NodeConfig;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.core.Worker;
@@ -70,7 +71,7 @@ public final class FeedUpkeep implements NodeService {
   /** The imports that need the marker on disk. Guarded by this object, which no shard locks. */
   private int imports;
 
-  FeedUpkeep(NodeCore node, FeedLog entries) {
+  public FeedUpkeep(NodeCore node, FeedLog entries) {
     this.node = node;
     this.entries = entries;
     this.thread = node.environment().background().serial("change-feed");
@@ -81,12 +82,13 @@ public final class FeedUpkeep implements NodeService {
   }
 
   /** Returns a time that is longer than any write takes. */
-  public static long marginNanos(long writeTimeoutMillis) {
+  public static long marginNanos(NodeConfig config) {
+    long writeTimeoutMillis = config.timeouts().writeMillis();
     return Math.max(FeedState.MARGIN_NANOS, 4 * TimeUnit.MILLISECONDS.toNanos(writeTimeoutMillis));
   }
 
   private long marginNanos() {
-    return marginNanos(node.config().timeouts().writeMillis());
+    return marginNanos(node.config());
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.quorate.admin.http;
 
 import io.quorate.admin.history.NodeHistory;
-import io.quorate.admin.monitor.FeedStatus;
+import io.quorate.admin.monitor.MonitoredFeature;
 import io.quorate.admin.monitor.ProblemWatch;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
@@ -70,7 +70,11 @@ public final class AdminPort {
     new MaintenanceApi(node, ownership.rebuild(), parts.repair().tables(), parts.data().erasure())
         .addTo(server, cluster);
     EncryptionApi.addTo(server, node, parts.encryption());
-    new OwnershipApi(node, ownership.rebuild(), ownership.transitions(), new FeedStatus(parts))
+    new OwnershipApi(
+            node,
+            ownership.rebuild(),
+            ownership.transitions(),
+            parts.features(MonitoredFeature.class))
         .addTo(server);
     new MetadataRingApi(node, parts.metadataRing().recovery()).addTo(server);
     parts.features(FeatureWithRoutes.class).forEach(feature -> feature.addRoutes(server));

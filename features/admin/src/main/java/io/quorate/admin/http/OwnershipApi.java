@@ -9,7 +9,7 @@ import io.quorate.admin.api.OwnershipAnswers.Waiting;
 import io.quorate.admin.api.TaskAnswers.StartedTasks;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
-import io.quorate.admin.monitor.FeedStatus;
+import io.quorate.admin.monitor.MonitoredFeature;
 import io.quorate.admin.monitor.SomeNames;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Endpoint;
@@ -67,11 +67,12 @@ final class OwnershipApi {
   private final NodeCore node;
   private final Rebuild rebuild;
   private final Transitions transitions;
-  private final FeedStatus feeds;
+  private final List<MonitoredFeature> features;
 
-  OwnershipApi(NodeCore node, Rebuild rebuild, Transitions transitions, FeedStatus feeds) {
+  OwnershipApi(
+      NodeCore node, Rebuild rebuild, Transitions transitions, List<MonitoredFeature> features) {
     this.node = node;
-    this.feeds = feeds;
+    this.features = features;
     this.rebuild = rebuild;
     this.transitions = transitions;
   }
@@ -405,7 +406,7 @@ final class OwnershipApi {
           ClusterMetadata metadata = node.metadata();
           Transition begun = metadata.transitionOf(begin.nodes().getFirst().hostId());
           if (begin.kind() != Transition.Kind.MOVE) {
-            warnings.addAll(feeds.warningsOfRemoval(begin.nodes().size()));
+            features.forEach(it -> warnings.addAll(it.warningsOfRemoval(begin.nodes().size())));
           }
           if (!begin.dead().isEmpty()) {
             warnings.add(Transition.LOST_WITH_THE_DEAD);

@@ -9,35 +9,26 @@ import io.quorate.admin.api.OverviewAnswers.FeedLag;
 import io.quorate.coordinator.feed.FeedConsumers;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.NodeParts;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The consumers of change feeds, as this node sees them. Safe for concurrent use. */
 public record FeedStatus(NodeCore node, FeedConsumers consumers) implements MultiCollector {
-  static final int MAX_TABLES = 100;
   private static final int MAX_NAMED_TABLES = 10;
 
   /** A consumer that is this far behind may not survive the removal of a second node. */
   private static final long BEHIND_SECONDS = 60;
 
-  public FeedStatus(NodeParts parts) {
-    this(parts.core(), parts.data().feeds().consumers());
-  }
-
   /** Returns the tables with a feed. Those whose consumers are furthest behind come first. */
-  List<FeedLag> lags() {
+  public List<FeedLag> lags() {
     ClusterMetadata metadata = node.metadata();
     Map<UUID, List<FeedConsumers.Lag>> byTable =
         consumers.list(metadata).stream().collect(Collectors.groupingBy(FeedConsumers.Lag::table));
@@ -54,40 +45,17 @@ public record FeedStatus(NodeCore node, FeedConsumers consumers) implements Mult
               TimeUnit.NANOSECONDS.toSeconds(lagNanos),
               node.config().storage().feedRetentionMillis() / 1_000));
     }
-    return furthestBehind(lags.stream());
+    return FeedLags.furthestBehind(lags.stream());
   }
 
-  /** Returns one line for each table: the highest figures that a node has reported. */
-  static List<FeedLag> furthestBehind(Stream<FeedLag> ofNodes) {
-    Map<String, FeedLag> byName = new TreeMap<>();
-    ofNodes.forEach(lag -> byName.merge(name(lag), lag, FeedStatus::worse));
-    return byName.values().stream()
-        .sorted(Comparator.comparingLong(FeedLag::lagSeconds).reversed())
-        .limit(MAX_TABLES)
-        .toList();
-  }
-
-  private static FeedLag worse(FeedLag one, FeedLag other) {
-    return new FeedLag(
-        one.keyspace(),
-        one.table(),
-        Math.max(one.consumers(), other.consumers()),
-        Math.max(one.lagSeconds(), other.lagSeconds()),
-        Math.min(one.retentionSeconds(), other.retentionSeconds()));
-  }
-
-  private static String name(FeedLag lag) {
-    return lag.keyspace() + "." + lag.table();
-  }
-
-  List<Problem> problems() {
+  public List<Problem> problems() {
     return lags().stream()
         .filter(lag -> lag.lagSeconds() > lag.retentionSeconds() / 2)
         .limit(MAX_NAMED_TABLES)
         .map(lag ->
             Alert.CURSOR_EXPIRES.because(
                 "a consumer of "
-                    + name(lag)
+                    + FeedLags.name(lag)
                     + " is behind by more than half of change_feed_retention"))
         .toList();
   }
@@ -100,11 +68,11 @@ public record FeedStatus(NodeCore node, FeedConsumers consumers) implements Mult
       if (lag.consumers() > 0 && replicas > 0 && nodes > replicas / 2) {
         warnings.add(
             "the consumers of %s may have to begin again: the nodes that leave could be a quorum"
-                .formatted(name(lag)));
+                .formatted(FeedLags.name(lag)));
       } else if (lag.lagSeconds() > BEHIND_SECONDS) {
         warnings.add(
             "a consumer of %s is %d min behind. It has to begin again if another node is removed before it has caught up"
-                .formatted(name(lag), lag.lagSeconds() / 60));
+                .formatted(FeedLags.name(lag), lag.lagSeconds() / 60));
       }
     }
     return warnings.subList(0, Math.min(warnings.size(), MAX_NAMED_TABLES));

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.MultiCollector;
 import io.quorate.admin.canary.Canaries;
 import io.quorate.admin.canary.CanaryReport;
 import io.quorate.coordinator.internode.Peers;
@@ -52,12 +53,9 @@ public final class Metrics {
         "Lines of the log that a blocked or failing output has lost",
         _ -> lostLogLines.getAsLong());
     ProcessMetrics.addTo(registry, problems.machine());
-    registry
-        .getPrometheusRegistry()
-        .register(new RequestMetrics(parts.clients().server().shardStats()));
-    registry.getPrometheusRegistry().register(new TableMetrics(node));
-    registry.getPrometheusRegistry().register(new FeedStatus(parts));
-    registry.getPrometheusRegistry().register(new ProblemMetrics(problems));
+    add(new RequestMetrics(parts.clients().server().shardStats()));
+    add(new TableMetrics(node));
+    add(new ProblemMetrics(problems));
   }
 
   private void clusterMetrics() {
@@ -413,6 +411,11 @@ public final class Metrics {
   /** Adds a value that only rises. Its name gets the ending {@code _total}. */
   public void counter(String name, String description, ToDoubleFunction<NodeCore> value) {
     FunctionCounter.builder(name, node, value).description(description).register(registry);
+  }
+
+  /** Adds metrics whose labels change, such as one for each table. */
+  public void add(MultiCollector collector) {
+    registry.getPrometheusRegistry().register(collector);
   }
 
   /** Returns all metrics in the text format of Prometheus. */

@@ -57,7 +57,7 @@ public record Overview(NodeCore node, CollectedAnswers<ReportedMetrics> heard) {
         tasks(metadata),
         hints(),
         ring(metadata),
-        FeedStatus.furthestBehind(
+        FeedLags.furthestBehind(
             allMetrics().stream()
                 .flatMap(metrics -> Stream.ofNullable(metrics.feeds()))
                 .flatMap(List::stream)));

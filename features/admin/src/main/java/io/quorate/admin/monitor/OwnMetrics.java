@@ -113,7 +113,8 @@ public final class OwnMetrics {
             .toList(),
         hints(),
         problems.all(),
-        new FeedStatus(parts).lags());
+        FeedLags.furthestBehind(
+            parts.features(MonitoredFeature.class).stream().flatMap(it -> it.feedLags().stream())));
   }
 
   private static List<VoterLog> logs(RaftStatus raft) {

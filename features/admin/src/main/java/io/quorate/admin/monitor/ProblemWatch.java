@@ -169,7 +169,7 @@ public final class ProblemWatch {
     addLongCompaction(seen, now);
     addSlowedWrites(seen, totals.tables().keySet());
     addLargeData(seen, now);
-    seen.addAll(new FeedStatus(parts).problems());
+    parts.features(MonitoredFeature.class).forEach(each -> seen.addAll(each.searchProblems()));
     parts.clients().backdatedWrites().retain(table -> node.metadata().table(table) != null);
     addFutureTimestamps(seen, futureTimestamps);
 

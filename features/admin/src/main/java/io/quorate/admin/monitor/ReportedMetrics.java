@@ -89,7 +89,7 @@ public record ReportedMetrics(
     hints = hints.stream().limit(MAX_HINT_TARGETS).toList();
     if (feeds != null) {
       feeds.forEach(it -> requireAmounts(it.consumers(), it.lagSeconds(), it.retentionSeconds()));
-      feeds = feeds.stream().limit(FeedStatus.MAX_TABLES).toList();
+      feeds = feeds.stream().limit(FeedLags.MAX_TABLES).toList();
     }
     problems = problems.stream().limit(MAX_PROBLEMS).toList();
   }

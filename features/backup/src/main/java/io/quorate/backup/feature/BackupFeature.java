@@ -8,6 +8,7 @@ import io.quorate.backup.BackupParts;
 import io.quorate.backup.LogArchiver;
 import io.quorate.backup.restore.RestoreParts;
 import io.quorate.environment.FileFailure;
+import io.quorate.feed.FeedFeature;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.node.NodeParts;
 import io.quorate.node.core.Downtime;
@@ -44,7 +45,13 @@ public final class BackupFeature implements FeatureWithRoutes, MonitoredFeature 
     BackupParts backup = BackupParts.of(node, core.data(), downtime, core.encryption());
     RestoreParts restore =
         RestoreParts.of(
-            node, core.data(), core.repair().tables(), core.clients(), backup, downtime);
+            node,
+            core.data(),
+            FeedFeature.of(core).upkeep(),
+            core.repair().tables(),
+            core.clients(),
+            backup,
+            downtime);
     built = new Built(core, backup, restore);
   }
 

@@ -14,6 +14,7 @@ import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.core.SavedSchema;
 import io.quorate.node.data.DataParts;
+import io.quorate.node.data.FeedUpkeep;
 import io.quorate.node.repair.ImportAdmission;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.Exports;
@@ -39,6 +40,7 @@ public final class LocalImports {
   private final NodeCore node;
   private final ObjectStore store;
   private final DataParts data;
+  private final FeedUpkeep feed;
   private final Runnable rowsImported;
 
   /** Reads manifests and logs. A slow store must not hold up the shared pool. */
@@ -49,7 +51,9 @@ public final class LocalImports {
     T from(Exports folder) throws IOException;
   }
 
-  LocalImports(NodeCore node, ObjectStore store, DataParts data, Runnable rowsImported) {
+  LocalImports(
+      NodeCore node, ObjectStore store, DataParts data, FeedUpkeep feed, Runnable rowsImported) {
+    this.feed = feed;
     this.data = data;
     this.node = node;
     this.store = store;
@@ -154,7 +158,7 @@ public final class LocalImports {
 
   /** Returns the tables of a new import. {@link ImportTargets} explains the parameters. */
   public ImportTargets targets(RestoreSource source, boolean merges, Set<UUID> emptied) {
-    return new ImportTargets(node, data.feedUpkeep(), source, merges, emptied);
+    return new ImportTargets(node, feed, source, merges, emptied);
   }
 
   /**

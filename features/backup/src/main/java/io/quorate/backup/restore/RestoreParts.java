@@ -5,6 +5,7 @@ import io.quorate.node.clients.ClientParts;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
+import io.quorate.node.data.FeedUpkeep;
 import io.quorate.node.repair.TableRepairs;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.ServiceGroup;
@@ -21,6 +22,7 @@ public record RestoreParts(
   public static RestoreParts of(
       NodeCore node,
       DataParts data,
+      FeedUpkeep feed,
       TableRepairs repairs,
       ClientParts clients,
       BackupParts backup,
@@ -30,6 +32,7 @@ public record RestoreParts(
             node,
             backup.store(),
             data,
+            feed,
             () -> {
               data.lacking().add(node.hostId(), node.metadata().epoch());
               clients.backdatedWrites().addImport();
