@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -180,7 +181,7 @@ final class PageCoordination implements NamedRows.Listener {
     if (!awaited.remove(node.hostId())) {
       return;
     }
-    refusal = why;
+    refusal = why.orMoreHopeful(refusal);
     if (why.isStale()) {
       // The page is planned again. A first page that went on would count this node as lost.
       replicas.internode().refusedAsStale(why.neededEpoch());
@@ -249,9 +250,8 @@ final class PageCoordination implements NamedRows.Listener {
   private RequestFailure tooFewTails() {
     int required = coverage.owners().quorum();
     int received = Math.min(tails.size(), required - 1);
-    return refusal == null || refusal.isTimeout()
-        ? RequestFailure.readTimeout(context.level(), received, required, false)
-        : RequestFailure.readFailure(context.level(), received, required, 1, false, refusal.why());
+    return Objects.requireNonNullElse(refusal, ReplicaRefusal.NO_ANSWER)
+        .asReadFailure(read.table(), context.level(), received, required, 1, false);
   }
 
   private String losses() {

@@ -1,6 +1,10 @@
 package io.quorate.coordinator.internode;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reason why a replica refused a request, or did not answer it.
@@ -50,6 +54,39 @@ public record ReplicaRefusal(Kind kind, String why, long neededEpoch) {
 
   public boolean isTimeout() {
     return kind == Kind.TIMEOUT;
+  }
+
+  /**
+   * Chooses the refusal that decides the error of a read. A stale read is planned again, and a
+   * client repeats a read after an overload.
+   */
+  public ReplicaRefusal orMoreHopeful(@Nullable ReplicaRefusal earlier) {
+    return earlier == null || hope() >= earlier.hope() ? this : earlier;
+  }
+
+  private int hope() {
+    return switch (kind) {
+      case STALE -> 2;
+      case OVERLOADED -> 1;
+      case FAILED, TIMEOUT -> 0;
+    };
+  }
+
+  /** Returns the error of a read that ends because of this refusal. The numbers count replicas. */
+  public RequestFailure asReadFailure(
+      TableMetadata table,
+      ConsistencyLevel level,
+      int received,
+      int required,
+      int refusals,
+      boolean hasRows) {
+    return switch (kind) {
+      case OVERLOADED ->
+          RequestFailure.overloaded("A replica of " + table + " is overloaded: " + why);
+      case STALE, FAILED ->
+          RequestFailure.readFailure(level, received, required, refusals, hasRows, why);
+      case TIMEOUT -> RequestFailure.readTimeout(level, received, required, hasRows);
+    };
   }
 
   /** Returns the status in a response. A new status needs a {@code ClusterVersion}. */

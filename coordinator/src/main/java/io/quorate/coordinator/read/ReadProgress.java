@@ -200,9 +200,7 @@ final class ReadProgress {
   /** Records that a replica has refused the read or its repair. */
   void refused(NodeInfo replica, ReplicaRefusal why) {
     states[indexOf(replica)] = State.REFUSED;
-    if (refusal == null || hope(why) >= hope(refusal)) {
-      refusal = why;
-    }
+    refusal = why.orMoreHopeful(refusal);
   }
 
   /** Stops relying on the {@link #awaited} replicas. */
@@ -260,33 +258,11 @@ final class ReadProgress {
 
   // ---- errors
 
-  /** A stale read is planned again, and a client repeats a read after an overload. */
-  private static int hope(ReplicaRefusal refusal) {
-    return switch (refusal.kind()) {
-      case STALE -> 2;
-      case OVERLOADED -> 1;
-      case FAILED, TIMEOUT -> 0;
-    };
-  }
-
   /** Returns the error of a read that ends because of a refusal, or at its deadline. */
   RequestFailure failure(ReplicaRefusal cause) {
     int refusals = select(REFUSED).size();
-    return switch (cause.kind()) {
-      case OVERLOADED ->
-          RequestFailure.overloaded("A replica of " + table + " is overloaded: " + cause.why());
-      case STALE, FAILED ->
-          RequestFailure.readFailure(
-              quorum.level(),
-              received(),
-              quorum.required(),
-              refusals,
-              steps.hasRows(),
-              cause.why());
-      case TIMEOUT ->
-          RequestFailure.readTimeout(
-              quorum.level(), received(), quorum.required(), steps.hasRows());
-    };
+    return cause.asReadFailure(
+        table, quorum.level(), received(), quorum.required(), refusals, steps.hasRows());
   }
 
   /** If enough replicas have answered but a repair is missing, Cassandra reports one too few. */

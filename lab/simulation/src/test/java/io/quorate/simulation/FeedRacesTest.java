@@ -18,7 +18,9 @@ import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.transfer.TransferSizes;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -63,6 +65,25 @@ class FeedRacesTest {
     FeedCluster nodes = new FeedCluster();
     nodes.catchUp(nodes.c);
     assertThat(lateWrite(nodes, () -> pagesWithout(nodes, nodes::holdReads))).isTrue();
+  }
+
+  /** A driver repeats a request after an overload, but not after a read failure. */
+  @Test
+  void aPageReportsOverloadedReplicasAsAnyReadDoes() {
+    FeedCluster nodes = new FeedCluster();
+    nodes.catchUp(nodes.c);
+    Set<Long> requests = new HashSet<>();
+    nodes.hold((_, _, message) -> {
+      if (LostMessages.asks(message, Verb.READ_FEED)) {
+        requests.add(message.getLong(2));
+      } else if (message.getByte(0) == MessageTap.RESPONSE
+          && requests.contains(message.getLong(2))) {
+        message.setByte(1, 2); // the status of an overloaded replica
+      }
+      return false;
+    });
+
+    assertThat(nodes.page(nodes.c)).startsWith("A replica of ks.t is overloaded");
   }
 
   @Test
