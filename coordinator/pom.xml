@@ -22,4 +22,28 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 
+
+  <build>
+    <plugins>
+      <!-- The helpers that the tests of other modules use. The early phase is for "mvn test". -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-helpers</id>
+            <phase>process-test-classes</phase>
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <includes>
+                <include>**/SettableRing*.class</include>
+                <include>**/SimulatedReplicas*.class</include>
+                <include>**/TrustedClock*.class</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

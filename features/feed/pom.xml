@@ -15,5 +15,6 @@
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-admin</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-coordinator</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

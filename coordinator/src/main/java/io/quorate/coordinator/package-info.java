@@ -7,7 +7,6 @@
  *
  * <pre>
  * coordinator             the entry point, TRUNCATE, the lookup of traces
- * coordinator.feed        the change feed
  * coordinator.stream      streaming of token ranges to this node
  * coordinator.repair      anti-entropy repair
  * coordinator.transaction transactions over several partitions

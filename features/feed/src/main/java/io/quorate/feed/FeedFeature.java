@@ -1,18 +1,13 @@
 package io.quorate.feed;
 
 import io.quorate.admin.api.OverviewAnswers.FeedLag;
-import io.quorate.admin.monitor.FeedStatus;
 import io.quorate.admin.monitor.Metrics;
 import io.quorate.admin.monitor.MonitoredFeature;
-import io.quorate.coordinator.feed.FeedLog;
-import io.quorate.coordinator.feed.FeedService;
-import io.quorate.coordinator.feed.FeedState;
 import io.quorate.environment.FileSystem;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.node.NodeParts;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
-import io.quorate.node.data.FeedUpkeep;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.Problem;
 import io.quorate.sstable.StorageEngine;

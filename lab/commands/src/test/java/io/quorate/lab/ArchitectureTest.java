@@ -113,7 +113,6 @@ class ArchitectureTest {
           "io.quorate.coordinator.transaction",
           "io.quorate.coordinator.repair",
           "io.quorate.coordinator.stream",
-          "io.quorate.coordinator.feed",
           "io.quorate.coordinator");
 
   /** The packages of the language, in the same order. */

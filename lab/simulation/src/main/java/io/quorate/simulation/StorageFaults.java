@@ -1,11 +1,11 @@
 package io.quorate.simulation;
 
-import io.quorate.coordinator.feed.FeedState;
 import io.quorate.environment.Callback;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedBucket;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.feed.FeedState;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;

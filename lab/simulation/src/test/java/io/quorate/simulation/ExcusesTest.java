@@ -134,7 +134,7 @@ class ExcusesTest {
             3,
             "invalid without a cause",
             new Edit(
-                "coordinator.feed.PageCoordination",
+                "feed.PageCoordination",
                 "!covers(node -> !lost.contains(node))",
                 "lost.size() >= 2"),
             Workload.CHANGES,
@@ -145,7 +145,7 @@ class ExcusesTest {
         new PlantedMistake(
             "excuses.A_DAMAGED_FEED_IS_LOST_FOR_SIX_MINUTES",
             Trial.of(1, 1, 10, ExcusesTest::earlyDamage, "K8|invalid without a cause"),
-            new Edit("node.data.FeedUpkeep", "floorOfDamage = ", "$(ON ? marginNanos() : 0) + ")));
+            new Edit("feed.FeedUpkeep", "floorOfDamage = ", "$(ON ? marginNanos() : 0) + ")));
   }
 
   /** With two replicas, each page needs the node whose feed is damaged. */

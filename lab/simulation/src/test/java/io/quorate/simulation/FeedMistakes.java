@@ -12,18 +12,18 @@ import org.junit.jupiter.api.function.Executable;
  */
 final class FeedMistakes {
   private static final String REPLICA = "coordinator.replica.LocalReplica";
-  private static final String LOG = "coordinator.feed.FeedLog";
-  private static final String STATE = "coordinator.feed.FeedState";
-  private static final String TAIL = "coordinator.feed.TailRead";
-  private static final String PAGE = "coordinator.feed.PageCoordination";
-  private static final String ROWS = "coordinator.feed.NamedRows";
-  private static final String COVERAGE = "coordinator.feed.Coverage";
+  private static final String LOG = "feed.FeedLog";
+  private static final String STATE = "feed.FeedState";
+  private static final String TAIL = "feed.TailRead";
+  private static final String PAGE = "feed.PageCoordination";
+  private static final String ROWS = "feed.NamedRows";
+  private static final String COVERAGE = "feed.Coverage";
   private static final String FEEDS = "metadata.ChangeFeeds";
   private static final String SCAN = "coordinator.read.RangeCoordination";
   private static final FeedRacesTest RACES = new FeedRacesTest();
   private static final FeedGapsTest GAPS = new FeedGapsTest();
   private static final FeedCopiesTest COPIES = new FeedCopiesTest();
-  private static final String SERVICE = "coordinator.feed.FeedService";
+  private static final String SERVICE = "feed.FeedService";
   private static final String EXECUTION = "cql.read.FeedExecution";
   private static final String STREAMS = "node.ownership.StreamingFactory";
 
@@ -159,10 +159,7 @@ final class FeedMistakes {
           bySeeds(
               "HALF_AN_ENTRY_ADVANCES",
               "G1",
-              new Edit(
-                  "coordinator.feed.PageEntries",
-                  "!entries.get(i).isBelow(place)",
-                  "place.length == 0")),
+              new Edit("feed.PageEntries", "!entries.get(i).isBelow(place)", "place.length == 0")),
           // F6
           bySeeds(
               "BACKLOG_IGNORED",
@@ -183,7 +180,7 @@ final class FeedMistakes {
           byStory(
               "DAMAGE_RAISES_NO_FLOOR",
               GAPS::aNodeWithDamagedEntriesIsMissingUntilAPageCovers,
-              new Edit("node.data.FeedUpkeep", "entries.nextStamp() + marginNanos()", "0")),
+              new Edit("feed.FeedUpkeep", "entries.nextStamp() + marginNanos()", "0")),
           byStory(
               "COMMIT_LOG_TRUSTED",
               GAPS::twoDamagedCommitLogsEndTheCursor,
@@ -258,7 +255,7 @@ final class FeedMistakes {
           byStory(
               "PAUSE_COUNTS_AS_WORK",
               COPIES::aPauseMakesNoRowTooLarge,
-              new Edit("coordinator.feed.PartialRows", "now - longestWaitNanos", "now")),
+              new Edit("feed.PartialRows", "now - longestWaitNanos", "now")),
           byFollowers(
               "EXPIRY_BY_ONE_CLOCK",
               "G2.*delete",
@@ -271,7 +268,7 @@ final class FeedMistakes {
           byStory(
               "TOMBSTONES_ARE_TOO_LARGE",
               COPIES::onlyLiveCellsMakeARowTooLarge,
-              new Edit("coordinator.feed.PartialRows", "key != null", "false")),
+              new Edit("feed.PartialRows", "key != null", "false")),
           byStory(
               "NODES_COUNT_AS_REPLICAS",
               COPIES::aCursorSurvivesTheReplacementOfTwoNodesOfOneRack,

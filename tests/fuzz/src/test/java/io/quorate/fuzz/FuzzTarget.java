@@ -1,9 +1,9 @@
 package io.quorate.fuzz;
 
 import io.netty.handler.codec.CorruptedFrameException;
-import io.quorate.coordinator.feed.FeedStateFuzzing;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.real.MessageFrameFuzzing;
+import io.quorate.feed.FeedStateFuzzing;
 import io.quorate.gossip.GossipFuzzing;
 import io.quorate.hintedhandoff.HintFuzzing;
 import io.quorate.node.config.ConfigFile;

@@ -1,12 +1,12 @@
 package io.quorate.backup.restore;
 
 import io.quorate.coordinator.replica.PurgeHorizon;
+import io.quorate.feed.FeedUpkeep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.restore.RestoredTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.SavedSchema;
-import io.quorate.node.data.FeedUpkeep;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import io.quorate.sstable.snapshot.SnapshotImport.PurgedTombstones;

@@ -1,11 +1,11 @@
 package io.quorate.backup.restore;
 
 import io.quorate.backup.BackupParts;
+import io.quorate.feed.FeedUpkeep;
 import io.quorate.node.clients.ClientParts;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
-import io.quorate.node.data.FeedUpkeep;
 import io.quorate.node.repair.TableRepairs;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.ServiceGroup;

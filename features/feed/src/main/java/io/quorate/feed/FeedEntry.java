@@ -1,4 +1,4 @@
-package io.quorate.coordinator.feed;
+package io.quorate.feed;
 
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.ByteReader;

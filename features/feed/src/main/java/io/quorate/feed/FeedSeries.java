@@ -1,4 +1,4 @@
-package io.quorate.coordinator.feed;
+package io.quorate.feed;
 
 import io.quorate.environment.CheckedFile;
 import io.quorate.environment.CorruptFileException;

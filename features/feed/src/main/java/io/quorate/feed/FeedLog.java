@@ -1,4 +1,4 @@
-package io.quorate.coordinator.feed;
+package io.quorate.feed;
 
 import io.quorate.coordinator.replica.ChangeRecorder;
 import io.quorate.coordinator.request.MetadataRing;

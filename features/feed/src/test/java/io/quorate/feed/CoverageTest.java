@@ -1,6 +1,6 @@
-package io.quorate.coordinator.feed;
+package io.quorate.feed;
 
-import static io.quorate.coordinator.feed.FeedMetadata.id;
+import static io.quorate.feed.FeedMetadata.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.metadata.ClusterMetadata;

@@ -1,4 +1,4 @@
-package io.quorate.coordinator.feed;
+package io.quorate.feed;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;

@@ -1,24 +1,26 @@
 /**
  * The change feed. Each node notes the keys that it writes, and a consumer gets the present rows of
- * these keys. The rules F1 to F10 are in {@code docs/internals/change-feed.md}.
+ * these keys. The rules F1 to F10 are in {@code docs/internals/change-feed.md}. {@link
+ * io.quorate.feed.FeedFeature} connects it to the node.
  *
  * <p>On each node:
  *
  * <ul>
- *   <li>{@link io.quorate.coordinator.feed.FeedLog}: writes a {@code FeedEntry} for each mutation,
- *       and gives it a stamp.
- *   <li>{@link io.quorate.coordinator.feed.FeedState}: the floor and the ceiling of these stamps.
+ *   <li>{@link io.quorate.feed.FeedLog}: writes a {@code FeedEntry} for each mutation, and gives it
+ *       a stamp.
+ *   <li>{@link io.quorate.feed.FeedState}: the floor and the ceiling of these stamps.
  *   <li>{@code FeedSeries}: tells these stamps from those of another copy of the disk.
  *   <li>{@code TailRead}: answers a {@code TailRequest} with a {@code Tail}, the entries after a
  *       position.
- *   <li>{@link io.quorate.coordinator.feed.FeedConsumers}: the positions that were asked for.
+ *   <li>{@link io.quorate.feed.FeedConsumers}: the positions that were asked for. {@code
+ *       FeedStatus} turns them into metrics and problems.
+ *   <li>{@link io.quorate.feed.FeedUpkeep}: stores the state, and removes old and damaged entries.
  * </ul>
  *
  * <p>On the coordinator of a page:
  *
  * <ul>
- *   <li>{@link io.quorate.coordinator.feed.FeedService}: checks the {@code FeedCursor}, and starts
- *       the page.
+ *   <li>{@link io.quorate.feed.FeedService}: checks the {@code FeedCursor}, and starts the page.
  *   <li>{@code PageCoordination}: collects the tails, and computes the next cursor.
  *   <li>{@code PageEntries}: chooses the entries that fit into the page.
  *   <li>{@code NamedRows}: reads the rows that they name.
@@ -34,6 +36,6 @@
  * public classes are safe for concurrent use.
  */
 @NullMarked
-package io.quorate.coordinator.feed;
+package io.quorate.feed;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,7 @@
-package io.quorate.node.data;
+package io.quorate.feed;
 
 import static io.quorate.node.core.Procedure.steps;
 
-import io.quorate.coordinator.feed.FeedLog;
-import io.quorate.coordinator.feed.FeedState;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.LogLimit;

@@ -1,4 +1,4 @@
-package io.quorate.coordinator.feed;
+package io.quorate.feed;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.quorum.Replicas;

@@ -1,8 +1,8 @@
-package io.quorate.coordinator.feed;
+package io.quorate.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.feed.FeedCursor.Position;
+import io.quorate.feed.FeedCursor.Position;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.Slice;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.quorate.admin.monitor;
+package io.quorate.feed;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -6,7 +6,7 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapsho
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.quorate.admin.api.OverviewAnswers.FeedLag;
-import io.quorate.coordinator.feed.FeedConsumers;
+import io.quorate.admin.monitor.FeedLags;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;

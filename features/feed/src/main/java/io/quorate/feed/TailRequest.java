@@ -1,4 +1,4 @@
-package io.quorate.coordinator.feed;
+package io.quorate.feed;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.internode.Wire;

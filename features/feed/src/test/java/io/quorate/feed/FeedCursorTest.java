@@ -1,4 +1,4 @@
-package io.quorate.coordinator.feed;
+package io.quorate.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
