@@ -799,12 +799,13 @@ public final class BatchLog {
             .limit(MAX_CANDIDATES)
             .forEach(candidates::add);
       }
-      if (self == null || candidates.isEmpty()) {
+      if (candidates.isEmpty()) {
         sendAlone();
         return;
       }
       NodeInfo partner = partner();
       if (partner != null
+          && self != null
           && replicas.isAlive(partner)
           && !internode.peers().refusesRows(partner.hostId())
           && mayStoreCopy(metadata, self).test(partner)) {

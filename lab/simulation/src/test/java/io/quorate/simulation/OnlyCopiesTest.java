@@ -18,6 +18,7 @@ import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Transition;
 import io.quorate.node.data.DataParts;
 import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Response;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
 import io.quorate.simulation.cluster.KeyedTables;
@@ -312,17 +313,7 @@ class OnlyCopiesTest {
   @Test
   @Tag("soak")
   void aBatchOutlastsTheLastNodeOfADatacenter() {
-    story =
-        new StoryCluster(
-            4,
-            cluster -> {
-              cluster.hosts().forEach(host -> cluster.setDatacenter(host, "near"));
-              cluster.setDatacenter(cluster.hosts().get(1), "far");
-            });
-    story.run(
-        "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'near': 1}");
-    story.run("CREATE TABLE k.t (k int PRIMARY KEY, v int)");
-    holder = story.cluster.hosts().get(1);
+    beginWithTheHolderAloneInItsDatacenter();
     String both =
         insertion(keysOf(story.last).getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
     story.last.kill();
@@ -334,6 +325,52 @@ class OnlyCopiesTest {
     story.runFor(120);
 
     assertThat(rowsAfterDelivery()).isEqualTo(2);
+  }
+
+  /** The node serves its clients until it is removed, which is after its first hand-over. */
+  @Test
+  @Tag("soak")
+  void theLastBatchesOfALeavingNodeAreCompletedToo() {
+    beginWithTheHolderAloneInItsDatacenter();
+    List<Integer> down = keysOf(story.last, 500);
+    List<Integer> up = keysOf(story.first, 500);
+    NodeInfo leaving = nodeOf(holder);
+    story.last.kill();
+    story.runFor(10);
+    new Registers(story.cluster, new History())
+        .change(BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
+    for (int i = 0; !metadata().isRemoved(leaving.hostId()); i++) {
+      String both = insertion(down.get(i)) + "; " + insertion(up.get(i));
+      story.client.send(
+          holder, "BEGIN BATCH " + both + "; APPLY BATCH", QueryParameters.of(ANY), _ -> {});
+      story.world.runFor(TimeUnit.MILLISECONDS.toNanos(500));
+    }
+    story.runFor(90);
+    story.start(story.last);
+    story.runFor(120);
+
+    assertThat(rowsAmong(down)).isPositive().isEqualTo(rowsAmong(up));
+  }
+
+  private long rowsAmong(List<Integer> some) {
+    return some.stream()
+        .map(key -> (Response.Rows) story.run("SELECT k FROM k.t WHERE k = " + key))
+        .filter(rows -> rows.rowCount() > 0)
+        .count();
+  }
+
+  private void beginWithTheHolderAloneInItsDatacenter() {
+    story =
+        new StoryCluster(
+            4,
+            cluster -> {
+              cluster.hosts().forEach(host -> cluster.setDatacenter(host, "near"));
+              cluster.setDatacenter(cluster.hosts().get(1), "far");
+            });
+    story.run(
+        "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'near': 1}");
+    story.run("CREATE TABLE k.t (k int PRIMARY KEY, v int)");
+    holder = story.cluster.hosts().get(1);
   }
 
   /** The first choice for the hints has no room for them. */
