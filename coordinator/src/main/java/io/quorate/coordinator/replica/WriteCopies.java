@@ -2,7 +2,6 @@ package io.quorate.coordinator.replica;
 
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.HeldRanges;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.compaction.CompactionSettings;
@@ -16,7 +15,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongUnaryOperator;
 
 /**
  * The rule for the copies of a write that wait outside the tables: in a hint, in the batch log, or
@@ -108,13 +106,16 @@ public final class WriteCopies {
     if (plannedEpoch >= rounds.horizonEpoch(rounds.commonHorizonSeconds())) {
       return false; // most copies are recent
     }
-    return horizon(rounds, metadata, table.keyspace(), mutation.token())
-        .hasPassed(mutation, plannedEpoch);
+    return horizon(metadata, table.keyspace(), mutation.token()).hasPassed(mutation, plannedEpoch);
   }
 
-  private static Horizon horizon(
-      RepairRounds rounds, ClusterMetadata owners, String keyspace, long token) {
+  private static Horizon horizon(ClusterMetadata owners, String keyspace, long token) {
+    RepairRounds rounds = owners.repairRounds();
     long seconds = rounds.purgeableBeforeSeconds(keyspace, token, owners.holders(keyspace, token));
+    return horizon(rounds, seconds);
+  }
+
+  private static Horizon horizon(RepairRounds rounds, long seconds) {
     return new Horizon(rounds.horizonEpoch(seconds), TimeUnit.SECONDS.toMicros(seconds));
   }
 
@@ -122,14 +123,14 @@ public final class WriteCopies {
    * Records the answers of {@link #fate} for only copies at a {@code TRUNCATE} or {@code DROP}. Its
    * undo may come when the horizons have moved on, but the removed rows have purged nothing since.
    *
-   * @param before the last metadata with the rows of the tables
-   * @param rounds those of {@code before}, or later ones
+   * @param before the last metadata on this node from before the statement
+   * @param after the next metadata on this node
    * @param tables of one keyspace; at least one
    * @param epoch of the statement
    */
   public static RemovedWrites removedWrites(
       ClusterMetadata before,
-      RepairRounds rounds,
+      ClusterMetadata after,
       Collection<TableMetadata> tables,
       long epoch,
       Clock clock) {
@@ -142,13 +143,17 @@ public final class WriteCopies {
         expired.put(table.id(), TimeUnit.SECONDS.toMicros(seconds));
       }
     }
-    String keyspace = tables.iterator().next().keyspace();
-    HeldRanges held = rounds.held(keyspace);
-    LongUnaryOperator lastAlike =
-        token -> Math.min(before.lastTokenOfRange(token), held.lastTokenOfRange(token));
     NavigableMap<Long, Horizon> horizons = new TreeMap<>();
-    for (TokenRange range : TokenRange.ALL.split(lastAlike)) {
-      Horizon horizon = horizon(rounds, before, keyspace, range.first());
+    if (after.epoch() > before.epoch() + 1) {
+      // This node has caught up by a Raft snapshot, so it knows neither the horizons nor the
+      // holders at the statement. No row can have been beyond the present common horizon.
+      RepairRounds rounds = after.repairRounds();
+      horizons.put(Long.MIN_VALUE, horizon(rounds, rounds.commonHorizonSeconds()));
+      return new RemovedWrites(epoch, since, horizons, expired);
+    }
+    String keyspace = tables.iterator().next().keyspace();
+    for (TokenRange range : before.rangesOfOneHorizon(keyspace, TokenRange.ALL)) {
+      Horizon horizon = horizon(before, keyspace, range.first());
       if (horizons.isEmpty() || !horizon.equals(horizons.lastEntry().getValue())) {
         horizons.put(range.first(), horizon);
       }

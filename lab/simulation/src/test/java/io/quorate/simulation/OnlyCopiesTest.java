@@ -611,6 +611,63 @@ class OnlyCopiesTest {
     assertThat(givenUp()).containsExactly(entry("k.t", (long) ROWS));
   }
 
+  /** The holder knows only the former replica, whose absence no longer holds the purge back. */
+  @ParameterizedTest
+  @ValueSource(strings = {"DROP TABLE k.t", "DROP KEYSPACE k"})
+  @Tag("soak")
+  void aNodeThatHasSkippedAMoveAndADropKeepsNoWriteThatIsTooOld(String statement) {
+    begin(
+        5,
+        "",
+        cluster -> {
+          cluster.setSnapshotInterval(8);
+          cluster.setHintGrace(120_000);
+          cluster.setBackups(SimulatedBackups.config(0));
+          cluster.setDatacenter(cluster.hosts().getLast(), "old");
+          cluster.setDatacenter(cluster.hosts().getFirst(), "new");
+        });
+    moveRowsTo("old");
+    keys = keysOf(story.last);
+    story.run(insertion(-1));
+    runRounds(4);
+    insertWhileTheReplicaIsDown("");
+    cutOff(holder);
+    story.start(story.last);
+    moveRowsTo("new");
+    keys.forEach(key -> story.run("DELETE FROM k.t WHERE k = " + key));
+    runRounds(5);
+    story.last.kill();
+    story.runFor(240);
+    story.compact(story.first);
+    story.run(statement);
+    for (int i = 0; i < 30; i++) {
+      story.run("CREATE KEYSPACE later" + i + StoryCluster.replication(1));
+    }
+    story.world.links().heal();
+    story.runFor(30);
+    story.start(story.last);
+    story.await(() -> !story.cluster.hasHints(holder));
+
+    assertThat(givenUp()).containsExactly(entry("k.t", (long) ROWS));
+  }
+
+  /** A node that was cut off takes an auto snapshot even without rows. One that starts does not. */
+  private void cutOff(SimulatedHost host) {
+    List<String> others =
+        story.cluster.hosts().stream()
+            .filter(each -> !each.equals(host))
+            .map(SimulatedHost::name)
+            .toList();
+    story.world.links().partition(List.of(host.name()), others);
+  }
+
+  private void moveRowsTo(String datacenter) {
+    story.run(
+        "ALTER KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', '%s': 1}"
+            .formatted(datacenter));
+    story.await(() -> !metadata().isChanging());
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"DROP TABLE k.t", "DROP KEYSPACE k"})
   @Tag("soak")

@@ -3,7 +3,6 @@ package io.quorate.node.core;
 import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.restore.RestoredTable;
 import io.quorate.metadata.roles.Resource;
@@ -28,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subject the keyspace or table that the statement has named
  * @param keyspace with the affected tables only
- * @param rounds the repair rounds at the statement, or later ones
+ * @param after the first metadata on this node that include the statement
  */
 record TableRemoval(
     Kind kind,
     String subject,
     KeyspaceMetadata keyspace,
     ClusterMetadata before,
-    RepairRounds rounds,
+    ClusterMetadata after,
     long epoch) {
   private static final int MAX_NAME_LENGTH = 100;
 
@@ -57,12 +56,10 @@ record TableRemoval(
   static List<TableRemoval> between(
       ClusterMetadata before, ClusterMetadata after, DroppedViews views) {
     List<TableRemoval> found = new ArrayList<>();
-    // A node that catches up by a Raft snapshot has not seen the horizons at the statement.
-    RepairRounds rounds = (after.epoch() > before.epoch() + 1 ? after : before).repairRounds();
     for (KeyspaceMetadata old : before.keyspaces()) {
       KeyspaceMetadata now = after.keyspace(old.name());
       if (now == null) {
-        found.add(new TableRemoval(Kind.DROP, old.name(), old, before, rounds, after.epoch()));
+        found.add(new TableRemoval(Kind.DROP, old.name(), old, before, after, after.epoch()));
       } else if (now != old) {
         for (TableMetadata table : old.tables().values()) {
           TableMetadata changed = after.table(table.id());
@@ -70,15 +67,14 @@ record TableRemoval(
             views.changed(table, changed, after.epoch());
             List<ColumnMetadata> lost = new RestoredTable(table, changed).dropped();
             if (!lost.isEmpty()) {
-              found.add(
-                  of(Kind.COLUMNS, old, withOnly(lost, table), before, rounds, after.epoch()));
+              found.add(of(Kind.COLUMNS, old, withOnly(lost, table), before, after, after.epoch()));
             }
           }
           boolean isDrop = changed == null;
           long epoch = isDrop ? after.epoch() : after.truncatedAt(table);
           if (epoch > before.epoch()) {
             TableMetadata saved = isDrop ? views.remove(table, epoch) : table;
-            found.add(of(isDrop ? Kind.DROP : Kind.TRUNCATION, old, saved, before, rounds, epoch));
+            found.add(of(isDrop ? Kind.DROP : Kind.TRUNCATION, old, saved, before, after, epoch));
           }
         }
       }
@@ -91,11 +87,11 @@ record TableRemoval(
       KeyspaceMetadata keyspace,
       TableMetadata table,
       ClusterMetadata before,
-      RepairRounds rounds,
+      ClusterMetadata after,
       long epoch) {
     KeyspaceMetadata one =
         keyspace.with(new TreeMap<>(Map.of(table.name(), table)), keyspace.types());
-    return new TableRemoval(kind, table.toString(), one, before, rounds, epoch);
+    return new TableRemoval(kind, table.toString(), one, before, after, epoch);
   }
 
   /** The undo must not bring back other columns or indexes, which may be dropped on purpose. */
@@ -129,7 +125,7 @@ record TableRemoval(
         subject,
         kind == Kind.COLUMNS
             ? RemovedWrites.NONE
-            : WriteCopies.removedWrites(before, rounds, tables.values(), epoch, clock),
+            : WriteCopies.removedWrites(before, after, tables.values(), epoch, clock),
         clock.wallMillis(),
         isReplayed,
         () -> {
