@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -1203,10 +1204,22 @@ public final class ClusterMetadata {
   private ChangeOutcome truncate(UUID id) {
     TableMetadata table = table(id);
     KeyspaceMetadata keyspace = table == null ? null : keyspaces.get(table.keyspace());
-    if (keyspace == null) {
+    if (table == null || keyspace == null) {
       return new ChangeOutcome.Conflict();
     }
-    return withSameSchema(keyspace.truncated(id, epoch + 1));
+    return expectingUndo(Stream.of(table)).withSameSchema(keyspace.truncated(id, epoch + 1));
+  }
+
+  /**
+   * Records that any node may get an auto snapshot of some tables. A node that is down takes its
+   * snapshot when it returns, however late (rule A18).
+   */
+  private ClusterMetadata expectingUndo(Stream<TableMetadata> removed) {
+    Set<UUID> keys = new TreeSet<>();
+    removed
+        .filter(table -> table.options().allowAutoSnapshot() && has(ClusterVersion.ABSENT_UNDO))
+        .forEach(table -> keys.add(RepairRounds.undoKey(table.toString())));
+    return keys.isEmpty() ? this : with(RoundRules.beforeImport(this, keys), epoch);
   }
 
   private ChangeOutcome withSameSchema(KeyspaceMetadata keyspace) {
@@ -1223,21 +1236,32 @@ public final class ClusterMetadata {
 
   /** Applies a change of the schema. Permissions on the objects that it drops go with them. */
   ChangeOutcome withSchema(SortedMap<String, KeyspaceMetadata> changed, Topology owned) {
+    boolean dropsSome = dropsSome(changed);
     Roles kept =
-        dropsSome(changed)
+        dropsSome
             ? roles.withoutPermissionsOn(
                 resource -> contains(keyspaces, resource) && !contains(changed, resource),
                 epoch + 1)
             : roles;
     return followedByRounds(
-        next(
-                draft -> {
-                  draft.schemaEpoch = epoch + 1;
-                  draft.keyspaces = changed;
-                  draft.topology = owned;
-                  draft.roles = kept;
-                })
+        expectingUndo(dropsSome ? tablesWithout(changed) : Stream.empty())
+            .next(draft -> {
+              draft.schemaEpoch = epoch + 1;
+              draft.keyspaces = changed;
+              draft.topology = owned;
+              draft.roles = kept;
+            })
             .followedByPauses());
+  }
+
+  /** Returns the tables that another schema lacks. */
+  private Stream<TableMetadata> tablesWithout(SortedMap<String, KeyspaceMetadata> other) {
+    return keyspaces.values().stream()
+        .flatMap(keyspace -> keyspace.tables().values().stream())
+        .filter(table -> {
+          KeyspaceMetadata keyspace = other.get(table.keyspace());
+          return keyspace == null || !keyspace.tables().containsKey(table.name());
+        });
   }
 
   /** Returns whether a change drops a keyspace or a table. No change also creates one. */

@@ -33,7 +33,10 @@ public enum ClusterVersion {
   LASTING_REPLICATION(505),
 
   /** Nodes ask each other for the auto snapshots of dropped columns, and then erase the values. */
-  ERASED_COLUMNS(506);
+  ERASED_COLUMNS(506),
+
+  /** The repair rounds remember the tables for which an absent node may have an auto snapshot. */
+  ABSENT_UNDO(507);
 
   /** The number of metadata from before the last release. Only a restore reads them. */
   public static final int UNSUPPORTED = 0;

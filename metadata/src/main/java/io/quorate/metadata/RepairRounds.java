@@ -80,7 +80,8 @@ import java.util.concurrent.TimeUnit;
  * @param unreported number of further rounds in which any node may lack unreported writes
  * @param compared number of rounds that were compared
  * @param imports the tables with imported data that not all replicas have compared. Each purges
- *     nothing in a range until the horizon of that range is after the given wall time
+ *     nothing in a range until the horizon of that range is after the given wall time. An {@link
+ *     #undoKey} has the last time at which a node may have had rows for an undo
  * @param backdated the tables whose data may be older than the least timestamps above
  * @param hintGrace the wait of all ranges for hints and logged batches
  */
@@ -122,6 +123,9 @@ public record RepairRounds(
 
   /** Number of rounds in which all rows are compared completely. */
   private static final int SLICES = 512;
+
+  /** The first half of each {@link #undoKey}: "UNDO". */
+  static final long UNDO_PREFIX = 0x554E_444FL;
 
   /**
    * A node that may lack tombstones.
@@ -195,11 +199,6 @@ public record RepairRounds(
     return Math.min(commonHorizonSeconds(), ofRange);
   }
 
-  /** Returns the least horizon of all absent nodes; {@link Long#MAX_VALUE} if there are none. */
-  public long horizonOfAbsent() {
-    return horizonOfAbsent(absences, absences.keySet());
-  }
-
   /** Returns the least horizon of the absent nodes among some; {@link Long#MAX_VALUE} if none. */
   static long horizonOfAbsent(Map<UUID, Absence> absences, Collection<UUID> nodes) {
     long horizon = Long.MAX_VALUE;
@@ -244,6 +243,21 @@ public record RepairRounds(
   public boolean awaitsImport(UUID table, long ownHorizonSeconds) {
     Long seconds = imports.get(table);
     return seconds != null && ownHorizonSeconds <= seconds;
+  }
+
+  /**
+   * Returns the key in {@link #imports} for the undo of a table. It depends on the name, because
+   * the table may be created again later. Some names share a key, which bounds the number of keys.
+   *
+   * @param table keyspace and table
+   */
+  public static UUID undoKey(String table) {
+    return new UUID(UNDO_PREFIX, table.hashCode() & 0xFFFF);
+  }
+
+  /** Returns whether an absent node may have rows that an undo would bring into a table. */
+  public boolean awaitsAbsentUndo(String table) {
+    return awaitsImport(undoKey(table), horizonOfAbsent(absences, absences.keySet()));
   }
 
   /** Returns whether the newest round skips a token, because it moves or has just moved. */

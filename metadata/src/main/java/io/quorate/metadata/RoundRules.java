@@ -323,7 +323,9 @@ final class RoundRules {
   private void endImports(long least) {
     imports =
         imports.updated((table, seconds) ->
-            seconds < least || metadata.table(table) == null
+            seconds < least
+                    || (metadata.table(table) == null
+                        && table.getMostSignificantBits() != RepairRounds.UNDO_PREFIX)
                 ? null
                 : Long.valueOf(Math.min(seconds, latestSeconds())));
   }

@@ -206,12 +206,11 @@ public final class PurgeHorizon implements PurgeRule {
     int grace = table.options().leastGraceSeconds();
     long keptSince = grace == 0 ? Long.MAX_VALUE : nowSeconds - grace;
     AutoSnapshots snapshots = undoable;
-    if (snapshots != null && snapshots.holdsPurgeOf(tableId, table.toString())) {
+    if ((snapshots != null && snapshots.holdsPurgeOf(tableId, table.toString()))
+        || rounds.awaitsAbsentUndo(table.toString())) {
       return Horizon.of(duringAbsence(rounds, 0, keptSince));
     }
-    // An absent node cannot renew the hold for its auto snapshots, so that lasts until it is back.
-    long ofAbsent = rounds.horizonOfAbsent();
-    boolean isHeld = rounds.awaitsImport(tableId, Math.min(least, ofAbsent));
+    boolean isHeld = rounds.awaitsImport(tableId, least);
     Horizon byAge =
         settings.compaction().purgesByAge()
             ? AFTER_GRACE.horizon(tableId, settings, nowSeconds)
@@ -228,7 +227,7 @@ public final class PurgeHorizon implements PurgeRule {
       public Purge at(long token) {
         long seconds =
             least == rounds.commonHorizonSeconds() ? least : horizonSeconds(now, keyspace, token);
-        if (rounds.awaitsImport(tableId, Math.min(seconds, ofAbsent))) {
+        if (rounds.awaitsImport(tableId, seconds)) {
           return everywhere;
         }
         return byAge != null ? byAge.at(token) : duringAbsence(rounds, seconds, keptSince);

@@ -121,7 +121,8 @@ public final class WriteCopies {
 
   /**
    * Records the answers of {@link #fate} for only copies at a {@code TRUNCATE} or {@code DROP}. Its
-   * undo may come when the horizons have moved on, but the removed rows have purged nothing since.
+   * undo may come when the horizons have moved on, but no tombstone was purged from the snapshot
+   * since.
    *
    * @param before the last metadata on this node from before the statement
    * @param after the next metadata on this node

@@ -101,7 +101,8 @@ public final class HintDelivery {
   private final Set<UUID> silent = new TreeSet<>();
 
   /**
-   * Rises when a node has not taken a hint over, so that the next is asked. Owned by that shard.
+   * The number of failed hand-overs. It chooses the next node to ask. Owned by the shard of the
+   * hints.
    */
   private int keeperTurn;
 

@@ -45,18 +45,14 @@ class PurgeHoldsTest {
 
   @Test
   @Tag("soak")
-  void anImportHoldsItsTableUntilAllNodesAreCompared() {
+  void anImportHoldsOnlyTheRangesThatAreNotCompared() {
     SimulatedHost down = nodes.cluster.hosts().getLast();
     int key = nodes.key(each -> !nodes.holds(down, each));
     down.kill();
     nodes.runRounds(2);
     nodes.change(new MetadataChange.ExpectImport(new TreeSet<>(Set.of(nodes.table.table().id()))));
     deleteAndPurge(key);
-    assertThat(nodes.table.hasTombstone(key)).as("the absent node may have an undo").isTrue();
 
-    nodes.cluster.start(down);
-    nodes.runRounds(6);
-    nodes.compact();
     assertThat(nodes.table.hasTombstone(key)).isFalse();
   }
 

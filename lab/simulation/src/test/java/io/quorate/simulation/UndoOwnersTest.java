@@ -278,9 +278,10 @@ class UndoOwnersTest {
   }
 
   /** The absent node takes its snapshot when it returns, after the other snapshots have expired. */
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @Tag("soak")
-  void theLaterDeletionsOutlastTheSnapshotsOfTheOtherNodes() {
+  void theLaterDeletionsOutlastTheSnapshotsOfTheOtherNodes(boolean isCreatedAfterThem) {
     roundMillis = 2_000;
     graceMillis = 30_000;
     story =
@@ -296,11 +297,12 @@ class UndoOwnersTest {
     story.last.kill();
     story.runFor(30);
     mistake("DROP KEYSPACE k");
-    createIn("near");
-    IntStream.range(0, ROWS).forEach(k -> story.run("DELETE FROM k.t WHERE k = " + k));
     for (SimulatedHost host : story.cluster.serving()) {
       story.cluster.node(host).engine().autoSnapshots().expireAfter(60_000);
     }
+    story.runFor(isCreatedAfterThem ? 180 : 0);
+    createIn("near");
+    IntStream.range(0, ROWS).forEach(k -> story.run("DELETE FROM k.t WHERE k = " + k));
     story.runFor(240);
     story.cluster.serving().forEach(story::compact);
     story.start(story.last);

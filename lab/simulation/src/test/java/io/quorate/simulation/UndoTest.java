@@ -297,10 +297,15 @@ class UndoTest {
   @Test
   @Tag("ci")
   void lateWritesFollowTheColumnsOfANewTableAndEndWithTheirSnapshot() {
-    start(3, "");
-    List<Response> answers =
-        beside("TRUNCATE k.t", ConsistencyLevel.QUORUM, i -> insert(ROWS + i) + " IF NOT EXISTS");
-    assertThat(answers).noneMatch(Response.Failure.class::isInstance);
+    List<Response> answers;
+    int waitSeconds = 0;
+    do { // until the truncation meets an update between its decision and its rows
+      start(3, "");
+      story.runFor(waitSeconds);
+      answers =
+          beside("TRUNCATE k.t", ConsistencyLevel.QUORUM, i -> insert(ROWS + i) + " IF NOT EXISTS");
+      assertThat(answers).noneMatch(Response.Failure.class::isInstance);
+    } while (loggedWrites() == 0 && ++waitSeconds < 10);
     int later = story.values();
     story.run("DROP TABLE k.t");
     story.run("CREATE TABLE k.t (k int PRIMARY KEY, a text, v int)");

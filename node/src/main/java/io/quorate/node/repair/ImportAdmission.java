@@ -6,7 +6,10 @@ import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.environment.Backoff;
 import io.quorate.environment.FileFailure;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
@@ -42,20 +45,25 @@ public final class ImportAdmission {
    * Keeps the tombstones of the tables into which an undo would bring writes from this node: the
    * rows of its auto snapshots, and the late writes in its batch log or its Paxos registers. Any
    * node may own these rows by then, and it would purge their deletions. The hold lasts for two
-   * rounds, so each round renews it. While a node is absent, an empty snapshot counts too: the one
-   * of that node may have rows.
+   * rounds, so each round renews it. This node cannot do that while it is absent, so it also leaves
+   * the {@linkplain RepairRounds#undoKey key} of each name, which holds the table during an
+   * absence.
    *
    * @param withLateWrites the ids that the tables had before the statement
    */
   static Procedure holdPurgeForUndo(NodeCore node, Set<UUID> withLateWrites) {
     SortedSet<UUID> tables = new TreeSet<>();
-    boolean isAnyAbsent = !node.metadata().repairRounds().newest().absent().isEmpty();
+    ClusterMetadata metadata = node.metadata();
     for (SavedTable saved : node.engine().autoSnapshots().savedTables()) {
-      String[] names = saved.name().split("\\.", 2);
-      TableMetadata table = node.metadata().table(names[0], names[1]);
-      if (table != null
-          && (withLateWrites.contains(saved.id()) || !saved.files().isEmpty() || isAnyAbsent)) {
-        tables.add(table.id());
+      if (withLateWrites.contains(saved.id()) || !saved.files().isEmpty()) {
+        String[] names = saved.name().split("\\.", 2);
+        TableMetadata table = metadata.table(names[0], names[1]);
+        if (table != null) {
+          tables.add(table.id());
+        }
+        if (metadata.has(ClusterVersion.ABSENT_UNDO)) {
+          tables.add(RepairRounds.undoKey(saved.name()));
+        }
       }
     }
     return holdPurge(node, tables);

@@ -20,7 +20,8 @@ import java.util.UUID;
  * horizon := fence i64 | micros i64
  * </pre>
  *
- * <p>Version 0.4.0 writes and reads only the first line.
+ * <p>Version 0.4.0 writes and reads only the first line. It has one horizon for all rows, so it
+ * gets the latest one.
  *
  * @param epoch the epoch of the statement
  * @param sinceEpochs the epoch of the previous truncation of each table, or 0
@@ -45,9 +46,8 @@ public record RemovedWrites(
    */
   public record Horizon(long fence, long micros) {
     /**
-     * Returns whether a tombstone that hides a write may have been purged. The epoch counts too,
-     * because a client can choose any timestamp. A write with an old one is passed as late as a
-     * write with the timestamp of its clock would be.
+     * Returns whether a tombstone that hides a write may have been purged. A client can choose any
+     * timestamp, so the write must be old by its epoch too.
      */
     public boolean hasPassed(Mutation write, long plannedEpoch) {
       return plannedEpoch < fence && write.oldestMicros() < micros;
