@@ -48,6 +48,7 @@
             <configuration>
               <includes>
                 <include>**/TestTimeout*.class</include>
+                <include>**/SimulatedNode*.class</include>
                 <include>**/RawClient*.class</include>
                 <include>**/Transcript*.class</include>
               </includes>

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  * reference is a second node, on which each statement is prepared, and so planned from its text.
  */
 class UnpreparedStatementsTest {
-  private static final Path ANSWERS = Path.of("../node/src/test/resources/answers");
+  private static final Path ANSWERS = Path.of("src/test/resources/answers");
   private static final Pattern STATEMENT =
       Pattern.compile("(?i)(select|insert|update|delete|begin|(create|alter|drop) [tkic]).*");
 

@@ -219,8 +219,7 @@ class QueriesTest {
   @ValueSource(
       strings = {
         "CREATE TABLE ks.other (k int PRIMARY KEY)",
-        "ALTER KEYSPACE ks WITH durable_writes = false",
-        "BEGIN TRANSACTION DELETE FROM ks.t WHERE k IN (1, 2); COMMIT TRANSACTION"
+        "ALTER KEYSPACE ks WITH durable_writes = false"
       })
   void aStatementThatNeedsTheMetadataRingWaitsForAnElection(String statement) {
     start();

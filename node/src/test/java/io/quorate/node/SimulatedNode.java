@@ -36,43 +36,61 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One node in a simulated world, with one client session. */
-final class SimulatedNode {
+/** A node in a simulated world, with one client session. It has no features unless it gets some. */
+public final class SimulatedNode {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /** The event that follows each statement. */
-  enum Between {
+  public enum Between {
     NOTHING,
     FLUSH,
     COMPACTION,
     POWER_LOSS
   }
 
-  private final SimulatedWorld world = new SimulatedWorld(1);
+  private final SimulatedWorld world;
   private final SimulatedHost host;
   private final String settings;
+  private Supplier<List<NodeFeature>> features = List::of;
   private @Nullable Environment environment;
   private @Nullable Node node;
   private CqlServer.@Nullable Session session;
 
-  SimulatedNode() {
+  public SimulatedNode() {
     this("");
   }
 
   /** Creates a node with further lines in its configuration. */
-  SimulatedNode(String settings) {
+  public SimulatedNode(String settings) {
     this(settings, 2);
   }
 
-  SimulatedNode(String settings, int shards) {
-    this.host = world.addHost("10.0.0.1", shards);
+  public SimulatedNode(String settings, int shards) {
+    this(new SimulatedWorld(1), "10.0.0.1", settings, shards);
+  }
+
+  /** Creates a node of a cluster whose seed is 10.0.0.1. */
+  public SimulatedNode(SimulatedWorld world, String address, String settings, int shards) {
+    this.world = world;
+    this.host = world.addHost(address, shards);
     this.settings = settings;
   }
 
+  /** Gives the node new features at each start. */
+  public SimulatedNode with(Supplier<List<NodeFeature>> newFeatures) {
+    features = newFeatures;
+    return this;
+  }
+
+  void crash() {
+    host.crash();
+  }
+
   /** Starts the node, and creates and uses the keyspace {@code answers}. */
-  void begin() {
+  public void begin() {
     start();
     assertThat(
             ask(new Request.Query(Transcript.KEYSPACE, QueryParameters.of(ConsistencyLevel.ONE))))
@@ -80,11 +98,12 @@ final class SimulatedNode {
     use();
   }
 
-  private void start() {
+  /** Starts the node, and waits until it serves clients. */
+  public void start() {
     Environment booted = host.boot();
     String yaml =
         """
-        listen_address: 10.0.0.1
+        listen_address: %s
         data_directory: /data
         seeds: [10.0.0.1]
         shards: %d
@@ -93,7 +112,7 @@ final class SimulatedNode {
     NodeConfig config =
         ConfigFile.parse(
             "a.yaml",
-            yaml.formatted(host.shardCount()) + settings,
+            yaml.formatted(host.name(), host.shardCount()) + settings,
             Path.of("/"),
             new Machine(256L << 20, 4L << 30, 2));
     session = null;
@@ -102,7 +121,7 @@ final class SimulatedNode {
         new Node(
             booted,
             config,
-            List.of(),
+            features.get(),
             new Lifecycle.Listener() {
               @Override
               public void ready() {
@@ -128,11 +147,11 @@ final class SimulatedNode {
         .isInstanceOf(Response.SetKeyspace.class);
   }
 
-  Response ask(Request request) {
+  public Response ask(Request request) {
     return ask(request, warning -> {});
   }
 
-  Response ask(Request request, Consumer<String> warnings) {
+  public Response ask(Request request, Consumer<String> warnings) {
     List<Response> answers = new ArrayList<>();
     ResponseReceiver receiver =
         new ResponseReceiver() {
@@ -162,7 +181,7 @@ final class SimulatedNode {
     return running().engine().status().cacheHits() + running().engine().status().cacheMisses();
   }
 
-  void disturb(Between between) {
+  public void disturb(Between between) {
     switch (between) {
       case NOTHING -> {}
       case FLUSH -> flush();
@@ -204,7 +223,7 @@ final class SimulatedNode {
     return ends.getFirst();
   }
 
-  private RunningNode running() {
+  public RunningNode running() {
     return Objects.requireNonNull(Objects.requireNonNull(node).running());
   }
 
@@ -221,7 +240,7 @@ final class SimulatedNode {
   }
 
   private interface Work {
-    void begin(StorageEngine engine, UUID table, Callback<Done, IOException> answer);
+    public void begin(StorageEngine engine, UUID table, Callback<Done, IOException> answer);
   }
 
   private void forEachTable(Work work) {

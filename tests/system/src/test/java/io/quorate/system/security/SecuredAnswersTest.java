@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("ci")
 class SecuredAnswersTest {
-  private static final Path TRANSCRIPTS = Path.of("../../node/src/test/resources/answers/secured");
+  private static final Path TRANSCRIPTS = Path.of("../../cql/src/test/resources/answers/secured");
   private static final String PASSWORD = "secret";
 
   @TempDir Path directory;

@@ -1,7 +1,8 @@
-package io.quorate.node;
+package io.quorate.all;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.node.SimulatedNode;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
@@ -16,7 +17,7 @@ class WrongTimestampsTest {
   private static final String TRANSFER =
       "BEGIN TRANSACTION UPDATE a SET n -= 1 WHERE k = %d; UPDATE a SET n += 1 WHERE k = %d; %s COMMIT TRANSACTION";
 
-  private final SimulatedNode node = new SimulatedNode();
+  private final SimulatedNode node = new SimulatedNode().with(() -> AllFeatures.create(null));
 
   @BeforeEach
   void createTables() {

@@ -1,8 +1,11 @@
-package io.quorate.node;
+package io.quorate.all;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.node.RawClient;
+import io.quorate.node.SimulatedNode;
 import io.quorate.node.SimulatedNode.Between;
+import io.quorate.node.Transcript;
 import io.quorate.node.Transcript.Step;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
@@ -28,16 +31,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * If this breaks, statements have other answers than those of Apache Cassandra 5.0.9.
  *
- * <p>The files in {@code src/test/resources/answers} contain statements with Cassandra's answers,
- * in the format of {@link Transcript}. The ones in {@code stored} are about rows that must survive
- * a change of the schema. They and four files about indexes and views are also run with a flush, a
- * compaction or a power loss after each statement. Each SELECT and DESCRIBE is also read in small
- * pages. To write the answers anew, start Cassandra and run the tests of this class with {@code
- * -Dcassandra=HOST}. With {@code -Dtranscripts=REGEX}, only the files whose names match are run or
- * written.
+ * <p>The files in {@code cql/src/test/resources/answers} contain statements with Cassandra's
+ * answers, in the format of {@link Transcript}. The ones in {@code stored} are about rows that must
+ * survive a change of the schema. They and four files about indexes and views are also run with a
+ * flush, a compaction or a power loss after each statement. Each SELECT and DESCRIBE is also read
+ * in small pages. To write the answers anew, start Cassandra and run the tests of this class with
+ * {@code -Dcassandra=HOST}. With {@code -Dtranscripts=REGEX}, only the files whose names match are
+ * run or written.
  */
 class CassandraAnswersTest {
-  private static final Path TRANSCRIPTS = Path.of("src/test/resources/answers");
+  private static final Path TRANSCRIPTS = Path.of("../../cql/src/test/resources/answers");
 
   private static int compared;
 
@@ -47,11 +50,12 @@ class CassandraAnswersTest {
    */
   private final SimulatedNode node =
       new SimulatedNode(
-          """
-          commitlog_segment_bytes: 1048576
-          maximum_timestamp_warn_threshold: 0h
-          minimum_timestamp_warn_threshold: 0h
-          """);
+              """
+              commitlog_segment_bytes: 1048576
+              maximum_timestamp_warn_threshold: 0h
+              minimum_timestamp_warn_threshold: 0h
+              """)
+          .with(() -> AllFeatures.create(null));
 
   @AfterAll
   static void printWork() {

@@ -1,4 +1,4 @@
-package io.quorate.node;
+package io.quorate.all;
 
 import java.util.ArrayList;
 import java.util.List;

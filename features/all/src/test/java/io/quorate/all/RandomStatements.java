@@ -1,10 +1,11 @@
-package io.quorate.node;
+package io.quorate.all;
 
-import static io.quorate.node.RandomTable.join;
+import static io.quorate.all.RandomTable.join;
 
-import io.quorate.node.RandomTable.Column;
-import io.quorate.node.RandomTable.ColumnType;
-import io.quorate.node.RandomTable.Shape;
+import io.quorate.all.RandomTable.Column;
+import io.quorate.all.RandomTable.ColumnType;
+import io.quorate.all.RandomTable.Shape;
+import io.quorate.node.Transcript;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

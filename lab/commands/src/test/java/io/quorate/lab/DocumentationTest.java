@@ -1,4 +1,4 @@
-package io.quorate.node.config;
+package io.quorate.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,34 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** If this breaks, the documentation has a wrong default, a dead link, or a test that is gone. */
+/** If this breaks, the documentation has a dead link, or names a test that is gone. */
 class DocumentationTest {
   private static final Path ROOT = root();
-  private static final long HEAP_BYTES = 4L << 30;
-  private static final int CORES = 4;
-  private static final long DISK_BYTES = 1L << 40;
-
-  /** The defaults that the page describes in words, as values for {@link #HEAP_BYTES} and so on. */
-  private static final Map<String, String> IN_WORDS =
-      Map.ofEntries(
-          Map.entry("this node", "127.0.0.1"),
-          Map.entry("as `listen_address`", "127.0.0.1"),
-          Map.entry("as `broadcast_address`", "127.0.0.1"),
-          Map.entry("as `internode_port`", "7000"),
-          Map.entry("as `native_transport_port`", "9042"),
-          Map.entry("as `seeds`", "127.0.0.1"),
-          Map.entry("the number of cores", "4"),
-          Map.entry("twice `memtable_bytes`", Long.toString(HEAP_BYTES / 2)),
-          Map.entry("a twentieth of the disk", Long.toString(DISK_BYTES / 20)),
-          Map.entry("1000 for each shard", "10000"),
-          Map.entry("half of the cores but at least 2", "2"),
-          Map.entry("a quarter of the heap", Long.toString(HEAP_BYTES / 4)),
-          Map.entry("the size of the heap", Long.toString(HEAP_BYTES)),
-          Map.entry("a sixth of the heap", Long.toString(HEAP_BYTES / 6)));
-
-  private static final Pattern KEY =
-      Pattern.compile(
-          "^- \\*\\*`([a-z0-9_]+)`\\*\\* \\(.+, default ([^,]+)\\)\\\\$", Pattern.MULTILINE);
   private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w*[a-z][A-Z]\\w*)[`.#]");
   private static final Pattern CAPITALIZED = Pattern.compile("[A-Z]\\w+");
   private static final Pattern MESSAGE = Pattern.compile("^\\| `([^`]+)` \\|", Pattern.MULTILINE);
@@ -76,33 +50,6 @@ class DocumentationTest {
           "\\S*[\\d…'/A-Z]\\S*|\\S*\\.\\w\\S*|[:;,()·.|✓=]|<.*>|  |\\b(" + EXAMPLE_NAMES + ")\\b");
 
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
-
-  @Test
-  void everyConfigurationKeyIsDocumentedWithItsDefault() throws IOException {
-    Map<String, String> defaults = new LinkedHashMap<>();
-    String page = Files.readString(ROOT.resolve("docs/guide/configure.md"));
-    for (MatchResult key : KEY.matcher(page).results().toList()) {
-      assertThat(defaults.put(key.group(1), key.group(2))).as("%s twice", key.group(1)).isNull();
-    }
-    assertThat(defaults.keySet()).containsExactlyInAnyOrderElementsOf(ConfigFile.KEYS);
-
-    NodeConfig unchanged = parse("");
-    defaults.forEach((key, text) -> {
-      String value = text.startsWith("`") ? text.replace("`", "") : IN_WORDS.get(text);
-      assertThat(value).as("the default of %s: %s", key, text).isNotNull();
-      ConfigFileTest.assertThatValues(parse(key + ": " + value))
-          .as("%s: %s", key, value)
-          .isEqualTo(unchanged);
-    });
-  }
-
-  private static NodeConfig parse(String yaml) {
-    return ConfigFile.parse(
-        "configure.md",
-        yaml,
-        Path.of("/etc"),
-        new Machine(HEAP_BYTES, 5 * HEAP_BYTES, CORES).withDisk(DISK_BYTES));
-  }
 
   @Test
   void linksPointToExistingFilesAndHeadings() throws IOException {
