@@ -29,6 +29,7 @@
     <module>integrations/kafka-connector</module>
     <module>node</module>
     <module>features/admin</module>
+    <module>features/paxos</module>
     <module>features/feed</module>
     <module>features/backup</module>
     <module>features/all</module>
@@ -163,6 +164,7 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-migrate</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-admin</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-paxos</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-feed</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-all</artifactId><version>${project.version}</version></dependency>

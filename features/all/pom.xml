@@ -16,6 +16,7 @@
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-admin</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-paxos</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-feed</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-backup</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -14,6 +14,7 @@
   <description>Backups, the archive of the commit log, restores and undos</description>
 
   <dependencies>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-paxos</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-feed</artifactId></dependency>
   </dependencies>
 </project>

@@ -37,6 +37,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-kafka-connector</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-admin</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-paxos</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-feed</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-backup</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-all</artifactId><version>${project.version}</version></dependency>

@@ -3,7 +3,6 @@ package io.quorate.coordinator;
 import io.quorate.coordinator.counter.CounterService;
 import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.coordinator.internode.ClusterClock;
-import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.coordinator.quorum.CausalRequest;
 import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replanning;
@@ -29,9 +28,9 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.coordinator.request.SerialCoordinator;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.Transaction;
-import io.quorate.coordinator.transaction.TransactionService;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.WriteCoordination;
 import io.quorate.environment.Callback;
@@ -54,8 +53,6 @@ import io.quorate.sstable.row.ReadResult;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -75,10 +72,9 @@ public final class RingCoordinator implements Coordinator {
   private final MetadataRing ring;
   private final LocalReplica local;
   private final BatchLog batchLog;
-  private final SerialService serial;
-  private final TransactionService transactions;
   private final CounterService counters;
   private final LongAdder requests = new LongAdder();
+  private volatile @Nullable SerialCoordinator serial;
   private volatile @Nullable FeedCoordinator feeds;
 
   public RingCoordinator(
@@ -86,8 +82,6 @@ public final class RingCoordinator implements Coordinator {
       ClusterClock timestamps,
       Replicas replicas,
       BatchLog batchLog,
-      SerialService serial,
-      TransactionService transactions,
       CounterService counters) {
     this.shards = shards;
     this.timestamps = timestamps;
@@ -95,9 +89,16 @@ public final class RingCoordinator implements Coordinator {
     this.ring = replicas.ring();
     this.local = replicas.local();
     this.batchLog = batchLog;
-    this.serial = serial;
-    this.transactions = transactions;
     this.counters = counters;
+  }
+
+  /** Hands serial requests to Paxos. Called while the node is built. */
+  public void use(SerialCoordinator feature) {
+    serial = feature;
+  }
+
+  private SerialCoordinator serial() {
+    return Objects.requireNonNull(serial, "each release has Paxos");
   }
 
   /** Hands the pages of change feeds to their feature. Called while the node is built. */
@@ -450,44 +451,12 @@ public final class RingCoordinator implements Coordinator {
       ConsistencyLevel serialLevel,
       RequestContext context,
       Callback<Transaction.Outcome, RequestFailure> answer) {
-    Runnable again = () -> transact(id, isRepeatable, transaction, serialLevel, context, answer);
-    for (Transaction.Part part : transaction.parts()) {
-      UUID table = part.table().id();
-      ClusterMetadata metadata = ring.metadata();
-      if (!metadata.transactions().tables().contains(table) && metadata.table(table) != null) {
-        admit(transaction, context, answer, again);
-        return;
-      }
-    }
     pace(
         () -> written(transaction),
         serialLevel,
         context,
         answer,
-        paced -> transactions.transact(id, isRepeatable, transaction, serialLevel, context, paced));
-  }
-
-  /** Records that tables may have intents from now on, so that backups and DROP wait for them. */
-  private void admit(
-      Transaction transaction,
-      RequestContext context,
-      Callback<?, RequestFailure> answer,
-      Runnable again) {
-    SortedSet<UUID> tables = new TreeSet<>();
-    transaction.parts().forEach(part -> tables.add(part.table().id()));
-    ring.change(
-        new MetadataChange.TransactionChange.Admit(tables),
-        context.deadlineNanos(),
-        Callback.of(
-            outcome -> {
-              if (outcome instanceof ChangeOutcome.Invalid invalid) {
-                answer.failed(RequestFailure.invalid(invalid.message()));
-              } else {
-                again.run();
-              }
-            },
-            failure ->
-                answer.failed(RequestFailure.notAdmitted(context.level(), failure.message()))));
+        paced -> serial().transact(id, isRepeatable, transaction, serialLevel, context, paced));
   }
 
   @Override
@@ -503,7 +472,7 @@ public final class RingCoordinator implements Coordinator {
         serialLevel,
         context,
         answer,
-        paced -> serial.decide(id, isRepeatable, statement, serialLevel, context, paced));
+        paced -> serial().decide(id, isRepeatable, statement, serialLevel, context, paced));
   }
 
   @Override
@@ -513,7 +482,7 @@ public final class RingCoordinator implements Coordinator {
     if (read.table().isView()) {
       ViewRead.start(replicas, read, context, answer);
     } else if (context.level().isSerial()) {
-      serial.read(read, context, answer);
+      serial().read(read, context, answer);
     } else {
       ReadCoordination.start(replicas, read, context, answer);
     }
@@ -651,10 +620,5 @@ public final class RingCoordinator implements Coordinator {
   /** Returns the number of repairs that were sent to replicas since the start. */
   public long readRepairs() {
     return replicas.repairs();
-  }
-
-  /** The service that has the locks and the intents of this node. */
-  public SerialService serial() {
-    return serial;
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.counter.CounterService;
 import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.internode.ClusterClock;
@@ -11,13 +10,6 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TrustedClock;
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.coordinator.paxos.ForwardedStatements;
-import io.quorate.coordinator.paxos.PaxosBarrier;
-import io.quorate.coordinator.paxos.PaxosRegister;
-import io.quorate.coordinator.paxos.PaxosRequest;
-import io.quorate.coordinator.paxos.RegisterRows;
-import io.quorate.coordinator.paxos.SerialService;
-import io.quorate.coordinator.paxos.SwapStatement;
 import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.repair.RepairService;
@@ -32,7 +24,6 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.coordinator.transaction.TransactionService;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.HintDelivery;
 import io.quorate.coordinator.write.OnlyCopies;
@@ -103,7 +94,7 @@ import org.jspecify.annotations.Nullable;
  * know. Node {@code i} is in data centre {@code dci}, counted from 1, unless the test says
  * otherwise.
  */
-public final class SimulatedReplicas {
+public class SimulatedReplicas {
   public static final UUID TABLE_ID = new UUID(1, 2);
   public static final TableMetadata TABLE =
       new TableMetadata(
@@ -140,22 +131,18 @@ public final class SimulatedReplicas {
   /** The options with which nodes start again. */
   public EngineOptions options;
 
-  /** The requests about conditional updates that have arrived at a node from another one. */
-  public final List<Class<? extends PaxosRequest>> paxosRequests = new ArrayList<>();
-
-  /** Changes a request about conditional updates on its way to another node: a bug on purpose. */
-  public interface Alteration {
-    /** Returns the request that arrives; null if none does. */
-    @Nullable PaxosRequest alter(Peer from, Peer to, PaxosRequest request);
+  /** Changes or drops a message on its way to a node. */
+  public interface Tap {
+    /** Returns the message that arrives; null if none does. */
+    @Nullable ByteBuf pass(NodeAddress from, Peer to, ByteBuf message);
   }
 
-  public Alteration alteration = (from, to, request) -> request;
+  public Tap tap = (from, to, message) -> message;
+
+  private Consumer<Peer> feature = _ -> {};
 
   /** Decides for each read of another node whether it is lost. */
   public BooleanSupplier losesRead = () -> false;
-
-  /** False for a bug on purpose: reads at QUORUM do not wait for conditional updates. */
-  public boolean readsWait = true;
 
   /** The size of the written values. */
   public int valueBytes = 8;
@@ -163,19 +150,12 @@ public final class SimulatedReplicas {
   /** Shared by all nodes, so that a test can check that all memory is released. */
   public final MemoryBudget memory = new MemoryBudget(1 << 20);
 
-  private final class MaybeWaiting implements ReadBarrier {
-    private final Peer peer;
-    private final ReadBarrier barrier;
-
-    MaybeWaiting(Peer peer, ReadBarrier barrier) {
-      this.peer = peer;
-      this.barrier = barrier;
-    }
-
+  /** Tells a node of each read at QUORUM, at the point where a feature may let it wait. */
+  private record NotingBarrier(Peer peer) implements ReadBarrier {
     @Override
     public boolean isClear(long token) {
       peer.beforeRead.accept(new TokenRange(token, token));
-      return !readsWait || barrier.isClear(token);
+      return true;
     }
 
     @Override
@@ -183,17 +163,19 @@ public final class SimulatedReplicas {
       if (firstToken <= lastToken) {
         peer.beforeRead.accept(new TokenRange(firstToken, lastToken));
       }
-      return readsWait ? barrier.unclearShards(firstToken, lastToken) : List.of();
+      return List.of();
     }
 
     @Override
     public void await(AwaitedRange range, Callback<?, ReplicaRefusal> answer, Runnable read) {
-      if (readsWait) {
-        barrier.await(range, answer, read);
-      } else {
-        read.run();
-      }
+      read.run();
     }
+  }
+
+  /** Adds the parts of a feature to each node, now and after each restart. */
+  public void equip(Consumer<Peer> parts) {
+    feature = parts;
+    peers.forEach(parts);
   }
 
   /** A running node. */
@@ -203,7 +185,8 @@ public final class SimulatedReplicas {
     public final SettableRing ring;
     public final RingCoordinator coordinator;
     public final Replicas replicas;
-    public final SerialService serial;
+    public final ClusterClock clock;
+    public final ReplicaService requests;
     public final RepairService repairs;
     public final LocalReplica local;
     final HintDelivery hintDelivery;
@@ -244,17 +227,16 @@ public final class SimulatedReplicas {
           List.of(TABLE_ID, InternalTable.BATCH_LOG.id(), InternalTable.REGISTERS.id())) {
         await(done -> engine.createTable(table, settings, done));
       }
-      PaxosBarrier barrier = new PaxosBarrier(environment.clock(), environment.shards());
       local =
           new LocalReplica(
               environment.clock(),
               environment.shards(),
               ring,
               engine,
-              new MaybeWaiting(this, barrier),
               new NothingGained(),
               (table, reduction, nowSeconds) -> null,
               memory.open());
+      local.hooks().use(new NotingBarrier(this));
       OnlyCopies onlyCopies = new OnlyCopies(environment.clock(), engine.repairState());
       hintDelivery =
           new HintDelivery(
@@ -266,9 +248,9 @@ public final class SimulatedReplicas {
               node -> true,
               onlyCopies,
               _ -> {});
-      ReplicaService requests = new ReplicaService(info.hostId(), ring, internode, local);
+      requests = new ReplicaService(info.hostId(), ring, internode, local);
       CheckedClock checked = TrustedClock.of(environment.clock());
-      ClusterClock clock =
+      clock =
           new ClusterClock(
               checked,
               environment.shards().get(0),
@@ -289,7 +271,6 @@ public final class SimulatedReplicas {
               node -> !dead.contains(node),
               memory.open());
       batchLog = new BatchLog(environment, replicas, onlyCopies, TIMEOUT_NANOS);
-      serial = new SerialService(environment, clock, replicas, batchLog, barrier, requests);
       repairs =
           new RepairService(environment, replicas, requests, new Throttle(environment.clock(), 0));
       coordinator =
@@ -298,10 +279,8 @@ public final class SimulatedReplicas {
               clock,
               replicas,
               batchLog,
-              serial,
-              new TransactionService(environment, clock, replicas, serial),
               new CounterService(environment, generation, clock, replicas, batchLog, requests));
-      ForwardedStatements.serve(replicas, requests, serial, SwapStatement::decode);
+      feature.accept(this);
       environment
           .messaging()
           .start(
@@ -329,22 +308,8 @@ public final class SimulatedReplicas {
 
     private @Nullable ByteBuf altered(NodeAddress from, ByteBuf message) {
       Verb verb = message.getByte(0) == 1 ? Verb.of(message.getByte(1)) : null;
-      if (verb != Verb.PAXOS) {
-        boolean isRead = verb == Verb.READ || verb == Verb.READ_DIGEST || verb == Verb.READ_RANGE;
-        return isRead && losesRead.getAsBoolean() ? null : message;
-      }
-      int head = 22;
-      PaxosRequest sent = PaxosRequest.read(message.slice(head, message.readableBytes() - head));
-      paxosRequests.add(sent.getClass());
-      Peer sender =
-          peers.stream().filter(peer -> peer.info.address().equals(from)).findFirst().orElseThrow();
-      PaxosRequest arrived = alteration.alter(sender, this, sent);
-      if (arrived == null) {
-        return null;
-      }
-      ByteBuf altered = Unpooled.buffer().writeBytes(message, 0, head);
-      arrived.write(altered);
-      return altered;
+      boolean isRead = verb == Verb.READ || verb == Verb.READ_DIGEST || verb == Verb.READ_RANGE;
+      return isRead && losesRead.getAsBoolean() ? null : tap.pass(from, this, message);
     }
 
     private void keepHint(UUID target, byte[] hint, @Nullable Runnable stored) {
@@ -508,45 +473,23 @@ public final class SimulatedReplicas {
       return found.getFirst();
     }
 
-    /** Returns the registers of conditional updates that this node has stored. */
-    public Map<RegisterRows.Key, PaxosRegister> registers() {
-      List<Map<RegisterRows.Key, PaxosRegister>> found = new ArrayList<>();
+    /** Returns the partitions of an internal table on this node. */
+    public List<PartitionRows> partitionsOf(InternalTable table) {
+      List<RangeRows> found = new ArrayList<>();
+      RangePosition first = RangePosition.startOf(Long.MIN_VALUE);
       onShard(() ->
           local.readRange(
-              LocalReplica.rangeCommand(
-                  InternalTable.REGISTERS.id(),
-                  RangePosition.startOf(Long.MIN_VALUE),
-                  Long.MAX_VALUE,
-                  limits(),
-                  1_000),
-              taking(rows -> {
-                Map<RegisterRows.Key, PaxosRegister> all = new LinkedHashMap<>();
-                rows.partitions()
-                    .forEach(each -> all.putAll(RegisterRows.registers(each.fragment())));
-                found.add(all);
-              })));
+              LocalReplica.rangeCommand(table.id(), first, Long.MAX_VALUE, limits(), 1_000),
+              taking(found::add)));
       world.runUntil(() -> !found.isEmpty(), TIMEOUT_NANOS);
-      return found.getFirst();
+      return found.getFirst().partitions();
     }
 
     public int loggedBatches() {
-      List<Integer> found = new ArrayList<>();
-      onShard(() ->
-          local.readRange(
-              LocalReplica.rangeCommand(
-                  InternalTable.BATCH_LOG.id(),
-                  RangePosition.startOf(Long.MIN_VALUE),
-                  Long.MAX_VALUE,
-                  limits(),
-                  1_000),
-              taking(rows ->
-                  found.add(
-                      (int)
-                          rows.partitions().stream()
-                              .filter(partition -> hasRows(partition.fragment()))
-                              .count()))));
-      world.runUntil(() -> !found.isEmpty(), TIMEOUT_NANOS);
-      return found.getFirst();
+      return (int)
+          partitionsOf(InternalTable.BATCH_LOG).stream()
+              .filter(partition -> hasRows(partition.fragment()))
+              .count();
     }
 
     /** Flushes all rows and restarts the node, so that its memtables are empty. */

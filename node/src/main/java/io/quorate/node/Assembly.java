@@ -140,6 +140,7 @@ final class Assembly {
             ownership.fetches(),
             opened.lastRound(),
             opened.purgeHorizon().future(),
+            features,
             events::refused);
     NodeParts parts =
         new NodeParts(

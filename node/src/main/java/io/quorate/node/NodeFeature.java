@@ -1,11 +1,14 @@
 package io.quorate.node;
 
+import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.replica.ReplicaHooks;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.disk.StorageReports;
+import io.quorate.node.repair.RoundCheck;
 import io.quorate.node.state.ServiceGroup;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
@@ -20,7 +23,7 @@ import java.util.Map;
  * <p>The methods are in the order in which the node calls them. From {@link #build} on, it calls
  * them on its first shard.
  */
-public interface NodeFeature extends ServiceGroup {
+public interface NodeFeature extends ServiceGroup, RoundCheck {
   /**
    * The data directory of a node that is starting.
    *
@@ -41,7 +44,10 @@ public interface NodeFeature extends ServiceGroup {
     return Map.of();
   }
 
-  /** Builds the parts of this feature, and starts nothing. */
+  /**
+   * Builds the parts of this feature, and starts nothing. A feature that takes part in requests
+   * hands its parts to the {@link ReplicaHooks} and to the {@link RingCoordinator} here.
+   */
   void build(NodeParts core);
 
   /**

@@ -8,6 +8,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.MemoryHold;
+import io.quorate.coordinator.replica.RegisterStore;
 import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.StatementOutcome;
@@ -32,6 +33,7 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
+import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -68,7 +70,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests arrive on any shard. The shard that owns the partition answers them one after the
  * other, from the registers in memory ({@link HeldRegisters}).
  */
-public final class Acceptor {
+public final class Acceptor implements RegisterStore {
 
   private final Clock clock;
   private final Shards shards;
@@ -152,14 +154,14 @@ public final class Acceptor {
   }
 
   /**
-   * Stores registers that another owner has sent. Answers on the calling shard when they are in
-   * use.
+   * {@inheritDoc}
    *
    * <p>The committed proposal of each register is applied to the rows first. The sender may be the
    * only replica that has applied it, and may die before it sends its rows. No proposer would then
    * send the proposal to this node, because the register says that it is applied. Earlier proposals
    * are in the rows of a majority.
    */
+  @Override
   public void applyFetched(
       PartitionRows fetched, ClusterMetadata metadata, Callback<Done, ReplicaRefusal> answer) {
     Callback<Done, ReplicaRefusal> back = answer.on(shards.currentOrFirst());
@@ -242,12 +244,23 @@ public final class Acceptor {
     return engine.repairState().isDamaged(InternalTable.REGISTERS.id(), token);
   }
 
-  /**
-   * Removes the registers from memory, as a restart does. Afterwards, requests for damaged
-   * registers are refused.
-   *
-   * @param done called on any shard
-   */
+  @Override
+  public List<Slice> slicesOf(List<UUID> tables) {
+    return RegisterRows.ofTables(tables);
+  }
+
+  @Override
+  public long floorToken() {
+    return RegisterFloor.PARTITION.token();
+  }
+
+  @Override
+  public List<Slice> floorSlices() {
+    return List.of(RegisterRows.ofTable(RegisterRows.FLOOR_TABLE));
+  }
+
+  /** Acts as a restart does. Afterwards, requests for damaged registers are refused. */
+  @Override
   public void forgetRegisters(Runnable done) {
     floor.forget(() -> forgetFrom(0, done));
   }

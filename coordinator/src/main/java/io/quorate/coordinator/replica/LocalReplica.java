@@ -72,7 +72,6 @@ public final class LocalReplica {
   private final StorageEngine engine;
   private final MemoryBudget.Account memory;
 
-  private final ReadBarrier barrier;
   private final GainGuard guard;
   private final ReplicaHooks hooks = new ReplicaHooks();
   private final ScanReducer.Factory reducers;
@@ -89,13 +88,11 @@ public final class LocalReplica {
       Shards shards,
       MetadataRing ring,
       StorageEngine engine,
-      ReadBarrier barrier,
       GainGuard guard,
       ScanReducer.Factory reducers,
       MemoryBudget.Account memory) {
     this.clock = clock;
     this.reducers = reducers;
-    this.barrier = barrier;
     this.guard = guard;
     this.shards = shards;
     this.ring = ring;
@@ -119,10 +116,6 @@ public final class LocalReplica {
 
   public ReplicaHooks hooks() {
     return hooks;
-  }
-
-  public ReadBarrier barrier() {
-    return barrier;
   }
 
   public GainGuard guard() {
@@ -330,18 +323,20 @@ public final class LocalReplica {
 
   private void readHere(
       ReadCommand command, AwaitedUpdates updates, Callback<ReadResult, ReplicaRefusal> answer) {
-    if (updates.isNone() || barrier.isClear(command.token())) {
+    if (updates.isNone() || hooks.barrier().isClear(command.token())) {
       readEngine(command, updates.isSynced(), answer);
     } else {
-      barrier.await(
-          new AwaitedRange(
-              updates,
-              command.tableId(),
-              command.token(),
-              command.token(),
-              ChangeFilters.ofRows(command.limits())),
-          answer,
-          () -> readEngine(command, updates.isSynced(), answer));
+      hooks
+          .barrier()
+          .await(
+              new AwaitedRange(
+                  updates,
+                  command.tableId(),
+                  command.token(),
+                  command.token(),
+                  ChangeFilters.ofRows(command.limits())),
+              answer,
+              () -> readEngine(command, updates.isSynced(), answer));
     }
   }
 
@@ -604,14 +599,14 @@ public final class LocalReplica {
     WorkloadId workload = shards.workload();
     shards.<Done, ReplicaRefusal>askEach(
         unclearShards(range),
-        (_, passed) -> barrier.await(range, passed, () -> passed.succeeded(Done.DONE)),
+        (_, passed) -> hooks.barrier().await(range, passed, () -> passed.succeeded(Done.DONE)),
         answer.onSuccess(_ -> shards.turns(caller).submit(workload, read)));
   }
 
   private List<Shard> unclearShards(AwaitedRange range) {
     return range.updates().isNone()
         ? List.of()
-        : barrier.unclearShards(range.firstToken(), range.lastToken());
+        : hooks.barrier().unclearShards(range.firstToken(), range.lastToken());
   }
 
   /**
@@ -661,7 +656,7 @@ public final class LocalReplica {
       AwaitedRange all = awaited(whole.endToken());
       shards.<Long, ReplicaRefusal>askEach(
           unclearShards(all),
-          (_, last) -> last.succeeded(barrier.endBeforeBlocked(all)),
+          (_, last) -> last.succeeded(hooks.barrier().endBeforeBlocked(all)),
           answer.onSuccess(ends -> readUpTo(ends.stream().reduce(whole.endToken(), Math::min))));
     }
 

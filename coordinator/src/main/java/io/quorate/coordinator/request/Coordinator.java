@@ -12,7 +12,6 @@ import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowSizes;
 import java.util.List;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * coordinator. Called on a shard. Every answer arrives on that shard, exactly once, soon after the
  * deadline at the latest, and possibly before the call returns.
  */
-public interface Coordinator extends ClusterView, FeedCoordinator {
+public interface Coordinator extends ClusterView, SerialCoordinator, FeedCoordinator {
 
   /** Returns the token of a partition key, as in Cassandra's Murmur3Partitioner. */
   default long token(byte[] key) {
@@ -50,36 +49,6 @@ public interface Coordinator extends ClusterView, FeedCoordinator {
       Callback<Done, RequestFailure> answer);
 
   /**
-   * Decides a conditional update.
-   *
-   * @param id identifies the statement. If it is sent again with the same one, it is applied once,
-   *     and gets the same answer
-   * @param isRepeatable whether the client may send it again, also after this answer
-   * @param serialLevel SERIAL or LOCAL_SERIAL: the replicas that decide
-   * @param context has the level at which the update is applied before the answer
-   */
-  void decide(
-      UUID id,
-      boolean isRepeatable,
-      SerialStatement statement,
-      ConsistencyLevel serialLevel,
-      RequestContext context,
-      Callback<SerialStatement.Outcome, RequestFailure> answer);
-
-  /**
-   * Runs a transaction over several partitions. The parameters are those of {@link #decide}.
-   *
-   * @param transaction has at least two parts, and at most {@link Transaction#MAX_PARTITIONS}
-   */
-  void transact(
-      UUID id,
-      boolean isRepeatable,
-      Transaction transaction,
-      ConsistencyLevel serialLevel,
-      RequestContext context,
-      Callback<Transaction.Outcome, RequestFailure> answer);
-
-  /**
    * Writes to tables with counters. Each mutation either deletes, or has {@link
    * TableMutation#isIncrement}. After a failure that may have had an effect, an increment must not
    * be repeated.
@@ -101,6 +70,7 @@ public interface Coordinator extends ClusterView, FeedCoordinator {
    *     found. The result may be truncated and have fewer rows than requested: continue after the
    *     row that it reached (before it, when reversed)
    */
+  @Override
   void read(
       PartitionRead read, RequestContext context, Callback<ReadResult, RequestFailure> answer);
 

@@ -4,14 +4,12 @@ import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.coordinator.paxos.Acceptor;
-import io.quorate.coordinator.paxos.RegisterFloor;
-import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.RangeRequest;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.replica.Reconciliation;
+import io.quorate.coordinator.replica.RegisterStore;
 import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
@@ -33,8 +31,10 @@ import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
+import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -60,9 +60,6 @@ public final class RangeFetch {
 
   /** At least the bytes that a mutation has beside its key and its rows. */
   private static final int MUTATION_HEAD_BYTES = 64;
-
-  /** The token under which a node stores its promise for all deleted registers. */
-  public static final long FLOOR_TOKEN = RegisterFloor.PARTITION.token();
 
   /** Receives the progress. Called on the shard. */
   public interface Listener {
@@ -107,11 +104,10 @@ public final class RangeFetch {
       MetadataRing ring,
       Internode internode,
       LocalReplica local,
-      Acceptor acceptor,
       Throttle throttle) {
     /** Returns these services for a fetch on another shard. */
     public Services on(Shard other) {
-      return new Services(clock, random, other, ring, internode, local, acceptor, throttle);
+      return new Services(clock, random, other, ring, internode, local, throttle);
     }
 
     /** Returns whether a source is so far away that several requests have to be in flight. */
@@ -195,20 +191,28 @@ public final class RangeFetch {
       return;
     }
     long epoch = node.internode.epoch();
-    if (ofRegisters && !hasFloor) {
-      ReadLimits floor = limits(List.of(RegisterRows.FLOOR_TABLE));
-      RangePosition first = RangePosition.startOf(FLOOR_TOKEN);
-      read(first, FLOOR_TOKEN, floor, epoch, page -> receivedFloor(page, from));
+    if (!ofRegisters) {
+      ReadLimits all = ReadLimits.allInParts(node.clock.confirmedSeconds());
+      read(from, lastToken, all, epoch, page -> received(page, from, epoch));
+    } else if (node.local.hooks().registers() == null) {
+      node.shard.execute(this::end);
+    } else if (!hasFloor) {
+      long token = registers().floorToken();
+      ReadLimits floor = limits(registers().floorSlices());
+      read(RangePosition.startOf(token), token, floor, epoch, page -> receivedFloor(page, from));
     } else {
-      read(from, lastToken, limits(registerTables), epoch, page -> received(page, from, epoch));
+      ReadLimits ofTables = limits(registers().slicesOf(registerTables));
+      read(from, lastToken, ofTables, epoch, page -> received(page, from, epoch));
     }
   }
 
-  private ReadLimits limits(List<UUID> tables) {
-    long nowSeconds = node.clock.confirmedSeconds();
-    return ofRegisters
-        ? new ReadLimits(RegisterRows.ofTables(tables), false, false, Integer.MAX_VALUE, nowSeconds)
-        : ReadLimits.allInParts(nowSeconds);
+  private RegisterStore registers() {
+    return Objects.requireNonNull(node.local.hooks().registers());
+  }
+
+  private ReadLimits limits(List<Slice> registers) {
+    return new ReadLimits(
+        registers, false, false, Integer.MAX_VALUE, node.clock.confirmedSeconds());
   }
 
   private void read(
@@ -294,7 +298,7 @@ public final class RangeFetch {
         Callback<Done, ReplicaRefusal> answer =
             Callback.of(done -> applied(), refusal -> refused(partition, refusal));
         if (ofRegisters) {
-          node.acceptor.applyFetched(partition, node.ring.metadata(), answer);
+          registers().applyFetched(partition, node.ring.metadata(), answer);
         } else if (onlyMissing) {
           applyMissing(partition, epoch, answer);
         } else {
@@ -375,7 +379,10 @@ public final class RangeFetch {
     }
   }
 
-  /** Stores the {@link RegisterFloor} of the source. The registers are fetched afterwards. */
+  /**
+   * Stores the {@linkplain RegisterStore#floorToken floor} of the source. The registers are fetched
+   * afterwards.
+   */
   private void receivedFloor(Page page, RangePosition next) {
     Runnable fetchRegisters =
         () -> {
@@ -385,10 +392,11 @@ public final class RangeFetch {
     if (page.rows.partitions().isEmpty()) {
       fetchRegisters.run();
     } else {
-      node.acceptor.applyFetched(
-          page.rows.partitions().getFirst(),
-          node.ring.metadata(),
-          Callback.of(done -> fetchRegisters.run(), refusal -> fail(refusal.why())));
+      registers()
+          .applyFetched(
+              page.rows.partitions().getFirst(),
+              node.ring.metadata(),
+              Callback.of(done -> fetchRegisters.run(), refusal -> fail(refusal.why())));
     }
   }
 

@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 public class ConditionalUpdatesTest {
-  private SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+  private PaxosReplicas nodes = new PaxosReplicas(3, new Replication.Simple(3));
 
   ConditionalUpdatesTest() throws IOException {}
 
@@ -245,7 +245,7 @@ public class ConditionalUpdatesTest {
   @Test
   void anUpdateThatMayStillBeCompletedDoesNotFailAsUnavailable() throws IOException {
     for (long micros = 0; micros < 20_000; micros += 500) {
-      nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+      nodes = new PaxosReplicas(3, new Replication.Simple(3));
       Peer proposer = proposer();
       RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = begin(proposer, 1, 0);
       nodes.run(micros * 1_000);
@@ -431,7 +431,7 @@ public class ConditionalUpdatesTest {
   void aTimeoutSaysHowManyReplicasHaveAnswered() throws IOException {
     // The coordinator is the proposer, another replica, or no replica.
     for (int coordinator = 1; coordinator <= 6; coordinator++) {
-      nodes = new SimulatedReplicas(6, new Replication.Simple(5));
+      nodes = new PaxosReplicas(6, new Replication.Simple(5));
       List<NodeInfo> replicas = nodes.metadata().replicas("ks", SimulatedReplicas.token(1));
       Peer asked = nodes.peer(coordinator);
       nodes.peers.stream()

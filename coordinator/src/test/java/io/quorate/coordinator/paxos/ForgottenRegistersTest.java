@@ -33,7 +33,7 @@ class ForgottenRegistersTest {
       new Partition(
           SimulatedReplicas.TABLE_ID, SimulatedReplicas.token(1), SimulatedReplicas.key(1), "");
 
-  private final SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+  private final PaxosReplicas nodes = new PaxosReplicas(3, new Replication.Simple(3));
 
   ForgottenRegistersTest() throws IOException {}
 
@@ -52,7 +52,7 @@ class ForgottenRegistersTest {
   }
 
   private PaxosRegister register(Peer peer) {
-    PaxosRegister register = peer.registers().get(KEY);
+    PaxosRegister register = nodes.registers(peer).get(KEY);
     assertThat(register).as("the register at " + peer.host.name()).isNotNull();
     return register;
   }
@@ -70,7 +70,10 @@ class ForgottenRegistersTest {
             List.of());
     RecordingCallback<PaxosReply, ReplicaRefusal> reply = new RecordingCallback<>();
     peer.onShard(() ->
-        peer.serial.acceptor().handle(new Accept(PARTITION, null, old), Long.MAX_VALUE, reply));
+        nodes
+            .serial(peer)
+            .acceptor()
+            .handle(new Accept(PARTITION, null, old), Long.MAX_VALUE, reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     return reply.value();
   }
@@ -81,7 +84,7 @@ class ForgottenRegistersTest {
     Ballot ballot = register(nodes.peer(2)).promised();
     nodes.run(TimeUnit.MINUTES.toNanos(30));
     for (Peer peer : nodes.peers) {
-      assertThat(peer.registers()).doesNotContainKey(KEY);
+      assertThat(nodes.registers(peer)).doesNotContainKey(KEY);
     }
     Peer restarted = nodes.peer(3).crashAndStart();
     for (Peer peer : List.of(nodes.peer(2), restarted)) {
@@ -102,7 +105,7 @@ class ForgottenRegistersTest {
       assertThat(swap(proposer, 0, value)).isTrue();
       ProposalNumber last = register(proposer).committedNumber();
       nodes.run(TimeUnit.MINUTES.toNanos(30));
-      assertThat(proposer.registers()).doesNotContainKey(KEY);
+      assertThat(nodes.registers(proposer)).doesNotContainKey(KEY);
       assertThat(swap(proposer, -1, 1)).isFalse();
       for (Peer peer : nodes.peers) {
         assertThat(register(peer).committedNumber()).isNotEqualTo(last);
@@ -122,7 +125,7 @@ class ForgottenRegistersTest {
     nodes.dead.clear();
     nodes.run(TimeUnit.MINUTES.toNanos(30));
     for (Peer peer : nodes.peers) {
-      assertThat(peer.registers()).doesNotContainKey(KEY);
+      assertThat(nodes.registers(peer)).doesNotContainKey(KEY);
     }
     assertThat(swap(nodes.peer(3), 1, 2)).isTrue();
   }
@@ -134,7 +137,7 @@ class ForgottenRegistersTest {
     nodes.peers.forEach(peer -> peer.ring.adopt(nodes.metadata()));
     nodes.run(TimeUnit.MINUTES.toNanos(6));
     for (Peer peer : nodes.peers) {
-      assertThat(peer.registers()).doesNotContainKey(KEY);
+      assertThat(nodes.registers(peer)).doesNotContainKey(KEY);
     }
   }
 
@@ -147,7 +150,8 @@ class ForgottenRegistersTest {
     RecordingCallback<PaxosReply, ReplicaRefusal> forgotten = new RecordingCallback<>();
     ProposalNumber last = register(old).committedNumber();
     old.onShard(() ->
-        old.serial
+        nodes
+            .serial(old)
             .acceptor()
             .handle(
                 new PaxosRequest.Forget(PARTITION, last, true, ballot), Long.MAX_VALUE, forgotten));
@@ -160,7 +164,8 @@ class ForgottenRegistersTest {
         new Partition(PARTITION.table(), SimulatedReplicas.token(2), SimulatedReplicas.key(2), "");
     RecordingCallback<PaxosReply, ReplicaRefusal> reply = new RecordingCallback<>();
     next.onShard(() ->
-        next.serial
+        nodes
+            .serial(next)
             .acceptor()
             .handle(new PaxosRequest.Prepare(other, ballot, false), Long.MAX_VALUE, reply));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
@@ -175,7 +180,7 @@ class ForgottenRegistersTest {
     UUID least = new UUID(0, 1);
     UUID greatest = new UUID(-1, -1);
     fetchRegisters(next, nodes.peer(1), List.of(greatest, least));
-    assertThat(next.registers()).doesNotContainKey(KEY);
+    assertThat(nodes.registers(next)).doesNotContainKey(KEY);
     fetchRegisters(next, nodes.peer(1), List.of(greatest, PARTITION.table(), least));
     assertThat(register(next).committedNumber())
         .isEqualTo(register(nodes.peer(1)).committedNumber());
@@ -200,8 +205,8 @@ class ForgottenRegistersTest {
     for (PaxosRequest request :
         List.of(
             new Accept(PARTITION, null, large), new PaxosRequest.Commit(PARTITION, large, true))) {
-      old.onShard(
-          () -> old.serial.acceptor().handle(request, Long.MAX_VALUE, new RecordingCallback<>()));
+      old.onShard(() ->
+          nodes.serial(old).acceptor().handle(request, Long.MAX_VALUE, new RecordingCallback<>()));
       nodes.run(SimulatedReplicas.TIMEOUT_NANOS / 4);
     }
     assertThat(register(old).committedNumber()).isEqualTo(number);
@@ -221,12 +226,12 @@ class ForgottenRegistersTest {
       PaxosRequest prepare =
           new PaxosRequest.Prepare(
               new Partition(table, PARTITION.token(), PARTITION.key(), ""), ballot, false);
-      old.onShard(
-          () -> old.serial.acceptor().handle(prepare, Long.MAX_VALUE, new RecordingCallback<>()));
+      old.onShard(() ->
+          nodes.serial(old).acceptor().handle(prepare, Long.MAX_VALUE, new RecordingCallback<>()));
     }
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS / 2);
     fetchRegisters(nodes.peer(2), old, tables);
-    assertThat(nodes.peer(2).registers()).as("the first page of them").hasSize(1_000);
+    assertThat(nodes.registers(nodes.peer(2))).as("the first page of them").hasSize(1_000);
   }
 
   private void fetchRegisters(Peer next, Peer old, List<UUID> tables) {
@@ -240,7 +245,6 @@ class ForgottenRegistersTest {
                     next.ring,
                     next.internode,
                     next.local,
-                    next.serial.acceptor(),
                     new Throttle(next.environment.clock(), 0)),
                 old.info,
                 tables.getFirst(),

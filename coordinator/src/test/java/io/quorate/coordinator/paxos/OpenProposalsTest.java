@@ -29,7 +29,7 @@ class OpenProposalsTest {
   private static final ReadLimits ALL = ReadLimits.all(1_800_000_000L);
 
   /** Returns the value that a replica has itself. */
-  private static long value(SimulatedReplicas nodes, Peer peer) {
+  private static long value(PaxosReplicas nodes, Peer peer) {
     RecordingCallback<ReadResult, ReplicaRefusal> rows = new RecordingCallback<>();
     ReadCommand read =
         new ReadCommand(
@@ -40,7 +40,7 @@ class OpenProposalsTest {
   }
 
   private static void failsAfter(long micros, boolean othersRestart) throws IOException {
-    SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+    PaxosReplicas nodes = new PaxosReplicas(3, new Replication.Simple(3));
     NodeInfo first =
         nodes.peer(1).ring.metadata().replicas("ks", SimulatedReplicas.token(1)).getFirst();
     List<Peer> others = nodes.peers.stream().filter(peer -> !peer.info.equals(first)).toList();

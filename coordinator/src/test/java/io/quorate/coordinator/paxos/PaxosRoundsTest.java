@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  * and back, and to its disk.
  */
 class PaxosRoundsTest {
-  private final SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+  private final PaxosReplicas nodes = new PaxosReplicas(3, new Replication.Simple(3));
   private int statements;
 
   PaxosRoundsTest() throws IOException {}

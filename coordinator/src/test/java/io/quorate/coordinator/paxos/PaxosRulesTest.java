@@ -34,7 +34,7 @@ class PaxosRulesTest {
   private static final int Y = 1;
   private static final long LONG_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  private final SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+  private final PaxosReplicas nodes = new PaxosReplicas(3, new Replication.Simple(3));
   private final Peer a = nodes.peer(1);
   private final Peer b = nodes.peer(2);
   private final Peer c = nodes.peer(3);
@@ -59,8 +59,8 @@ class PaxosRulesTest {
       long timeoutNanos,
       Callback<SerialStatement.Outcome, RequestFailure> answer) {
     proposer.onShard(() ->
-        proposer
-            .serial
+        nodes
+            .serial(proposer)
             .proposer()
             .submit(
                 SimulatedReplicas.token(1),
@@ -72,7 +72,7 @@ class PaxosRulesTest {
                     ConsistencyLevel.ANY,
                     "dc1",
                     nodes.world.nowNanos() + timeoutNanos,
-                    proposer.serial.proposer().caller(),
+                    nodes.serial(proposer).proposer().caller(),
                     answer)));
   }
 
@@ -102,9 +102,9 @@ class PaxosRulesTest {
     }
   }
 
-  private static void tell(Peer peer, PaxosRequest request) {
-    peer.onShard(
-        () -> peer.serial.acceptor().handle(request, Long.MAX_VALUE, Callback.ended(() -> {})));
+  private void tell(Peer peer, PaxosRequest request) {
+    peer.onShard(() ->
+        nodes.serial(peer).acceptor().handle(request, Long.MAX_VALUE, Callback.ended(() -> {})));
   }
 
   /** Proposes {@code y = 1} at A. Only C accepts it, and the client gets a time-out. */
@@ -208,11 +208,11 @@ class PaxosRulesTest {
         new Partition(
             SimulatedReplicas.TABLE_ID, SimulatedReplicas.token(1), SimulatedReplicas.key(1), "");
     if (rule) {
-      a.onShard(() -> a.serial.sweep().sweep(0, () -> {}));
+      a.onShard(() -> nodes.serial(a).sweep().sweep(0, () -> {}));
     } else {
       PaxosRegister own =
           Objects.requireNonNull(
-              a.registers().get(new RegisterRows.Key(SimulatedReplicas.TABLE_ID, "")));
+              nodes.registers(a).get(new RegisterRows.Key(SimulatedReplicas.TABLE_ID, "")));
       Forget forget = new Forget(partition, own.committedNumber(), true, own.promised());
       tell(a, forget);
       tell(b, forget);

@@ -25,7 +25,7 @@ class PublishedFaultsTest {
   /** The time after which a client gives up. Nobody settles the update so early. */
   private static final long CLIENT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+  private PaxosReplicas nodes = new PaxosReplicas(3, new Replication.Simple(3));
 
   PublishedFaultsTest() throws IOException {}
 
@@ -125,7 +125,7 @@ class PublishedFaultsTest {
   void aSerialReadDoesNotGoBackInTimeAndAFailedUpdateDoesNotAppearLater() throws IOException {
     List<Long> found = new ArrayList<>();
     for (long micros = 0; micros < 4_000; micros += 100) {
-      nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+      nodes = new PaxosReplicas(3, new Replication.Simple(3));
       NodeInfo first =
           nodes.peer(1).ring.metadata().replicas("ks", SimulatedReplicas.token(1)).getFirst();
       Peer proposer = nodes.peers.stream().filter(peer -> peer.info.equals(first)).toList().get(0);

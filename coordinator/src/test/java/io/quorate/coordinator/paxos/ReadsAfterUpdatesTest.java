@@ -35,15 +35,15 @@ import org.junit.jupiter.api.Test;
 class ReadsAfterUpdatesTest {
   private static final long UPDATED = 5;
   private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
-  private SimulatedReplicas nodes;
+  private PaxosReplicas nodes;
   private Peer proposer;
   private List<Peer> others;
 
   ReadsAfterUpdatesTest() throws IOException {
-    begin(new SimulatedReplicas(3, new Replication.Simple(3)));
+    begin(new PaxosReplicas(3, new Replication.Simple(3)));
   }
 
-  private void begin(SimulatedReplicas begun) {
+  private void begin(PaxosReplicas begun) {
     nodes = begun;
     NodeInfo first =
         nodes.peer(1).ring.metadata().replicas("ks", SimulatedReplicas.token(1)).getFirst();
@@ -149,7 +149,7 @@ class ReadsAfterUpdatesTest {
 
   private void beginInTwoDatacenters() throws IOException {
     Replication three = new Replication.NetworkTopology(new TreeMap<>(Map.of("dc0", 3, "dc1", 3)));
-    begin(new SimulatedReplicas(1, 6, three, node -> "dc" + node % 2));
+    begin(new PaxosReplicas(1, 6, three, node -> "dc" + node % 2));
   }
 
   private static boolean isIn(Peer peer, Peer other) {

@@ -49,7 +49,7 @@ final class SerialSimulation {
 
   private static final long OPERATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private final SimulatedReplicas nodes;
+  private final PaxosReplicas nodes;
   private final Randomness random;
   private final List<List<Operation>> histories = new ArrayList<>();
   private final long[] lastSeen = new long[REGISTERS];
@@ -81,7 +81,7 @@ final class SerialSimulation {
 
   private SerialSimulation(long seed, Bug bug) throws IOException {
     this.bug = bug;
-    nodes = new SimulatedReplicas(seed, 3, new Replication.Simple(3));
+    nodes = new PaxosReplicas(seed, 3, new Replication.Simple(3));
     nodes.alteration = this::alter;
     nodes.readsWait = bug != Bug.READS_DO_NOT_WAIT;
     if (bug == Bug.NOT_SYNCED) {
@@ -393,7 +393,7 @@ final class SerialSimulation {
     long duration = random.nextLong(TimeUnit.SECONDS.toNanos(2));
     switch (random.nextInt(6)) {
       case 5 -> List.copyOf(nodes.peers).forEach(this::powerLoss);
-      case 4 -> victim.onShard(() -> victim.serial.sweep().sweep(0, () -> {}));
+      case 4 -> victim.onShard(() -> nodes.serial(victim).sweep().sweep(0, () -> {}));
       case 0 -> {
         for (Peer other : nodes.peers) {
           if (other != victim) {

@@ -37,7 +37,7 @@ class SkippedProposalsTest {
   private static final int Y = 1;
   private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
 
-  private final SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+  private final PaxosReplicas nodes = new PaxosReplicas(3, new Replication.Simple(3));
   private final int key = nodes.keyOf(nodes.peer(1), 0);
   private final Peer a = nodes.peer(1);
   private Peer b = nodes.peer(2);
@@ -61,8 +61,8 @@ class SkippedProposalsTest {
   private void swap(Peer proposer, int row, long expected, long next) {
     RecordingCallback<SerialStatement.Outcome, RequestFailure> outcome = new RecordingCallback<>();
     proposer.onShard(() ->
-        proposer
-            .serial
+        nodes
+            .serial(proposer)
             .proposer()
             .submit(
                 SimulatedReplicas.token(key),
@@ -74,7 +74,7 @@ class SkippedProposalsTest {
                     ConsistencyLevel.QUORUM,
                     "dc1",
                     proposer.deadline(),
-                    proposer.serial.proposer().caller(),
+                    nodes.serial(proposer).proposer().caller(),
                     outcome)));
     nodes.world.runUntil(() -> !outcome.isOpen(), SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(outcome.value().applied()).isTrue();
@@ -82,7 +82,8 @@ class SkippedProposalsTest {
   }
 
   private void tellB(PaxosRequest request) {
-    b.onShard(() -> b.serial.acceptor().handle(request, Long.MAX_VALUE, Callback.ended(() -> {})));
+    b.onShard(
+        () -> nodes.serial(b).acceptor().handle(request, Long.MAX_VALUE, Callback.ended(() -> {})));
     nodes.run(SHORT_NANOS);
   }
 

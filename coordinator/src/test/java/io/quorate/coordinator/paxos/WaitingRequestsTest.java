@@ -44,7 +44,7 @@ public class WaitingRequestsTest {
   private static final int LARGE_BYTES = 1 << 20;
   private static final long MOMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  private final SimulatedReplicas nodes = new SimulatedReplicas(3, new Replication.Simple(3));
+  private final PaxosReplicas nodes = new PaxosReplicas(3, new Replication.Simple(3));
   private final Peer sender = nodes.peer(1);
   private final Peer replica = nodes.peer(2);
   private final List<String> refusals = new ArrayList<>();

@@ -5,6 +5,7 @@ import io.quorate.backup.feature.BackupFeature;
 import io.quorate.feed.FeedFeature;
 import io.quorate.node.NodeFeature;
 import io.quorate.node.config.MachineCheck.Inspection;
+import io.quorate.paxos.feature.PaxosFeature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ public final class AllFeatures {
    * @param machine checks the machine; null if the node has no process of its own
    */
   public static List<NodeFeature> create(@Nullable Inspection machine) {
-    return List.of(new AdminFeature(machine), new FeedFeature(), new BackupFeature());
+    return List.of(
+        new AdminFeature(machine), new PaxosFeature(), new FeedFeature(), new BackupFeature());
   }
 }

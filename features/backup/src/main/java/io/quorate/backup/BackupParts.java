@@ -2,16 +2,16 @@ package io.quorate.backup;
 
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Throttle;
+import io.quorate.node.NodeParts;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
 import io.quorate.node.keys.Encryption;
-import io.quorate.node.metadata.PauseMember;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.ServiceGroup;
+import io.quorate.paxos.feature.PaxosFeature;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The parts with which a node takes part in backups.
@@ -25,14 +25,13 @@ public record BackupParts(
     List<NodeService> metadataServices)
     implements ServiceGroup {
 
-  /**
-   * @param encryption null if it is off
-   */
-  public static BackupParts of(
-      NodeCore node, DataParts data, Downtime downtime, @Nullable Encryption encryption) {
+  public static BackupParts of(NodeParts core) {
+    NodeCore node = core.core();
+    DataParts data = core.data();
+    Encryption encryption = core.encryption();
+    Downtime downtime = core.metadataRing().downtime();
     BackupConfig config = node.config().backups();
     ObjectStore store = config.open(Encryption.forData(node.environment(), encryption));
-    PauseMember pauses = new PauseMember(node, data.serial());
     FolderHeartbeat heartbeat = new FolderHeartbeat(node, store);
     BackupFolder folder = new BackupFolder(store, "", heartbeat);
     Throttle throttle = new Throttle(node.clock(), config.bytesPerSecond());
@@ -41,7 +40,7 @@ public record BackupParts(
         new BackupMember(
             node,
             folder,
-            pauses,
+            PaxosFeature.of(core).pauses(),
             data.batches(),
             encryption == null ? null : encryption::keys,
             throttle);
@@ -52,6 +51,6 @@ public record BackupParts(
         store,
         new BackupControl(node, folder, member, sweeper, throttle),
         archiver,
-        List.of(heartbeat, archiver, pauses, member, sweeper, new BackupLeader(node, downtime)));
+        List.of(heartbeat, archiver, member, sweeper, new BackupLeader(node, downtime)));
   }
 }

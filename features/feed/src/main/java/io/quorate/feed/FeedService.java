@@ -67,7 +67,7 @@ public final class FeedService implements FeedCoordinator {
     this.shards = environment.shards();
     this.random = environment.random();
     this.replicas = replicas;
-    this.barrier = replicas.local().barrier();
+    this.barrier = replicas.local().hooks().barrier();
     this.log = log;
     this.consumers = new FeedConsumers(log);
     this.marginNanos = marginNanos;

@@ -54,10 +54,12 @@ class ArchitectureTest {
               Map.entry("migrate", Set.of("protocol", "client")),
               Map.entry("node", belowNodeAnd()),
               Map.entry("admin", belowNodeAnd("node")),
+              Map.entry("paxos", belowNodeAnd("node", "admin")),
               Map.entry("feed", belowNodeAnd("node", "admin")),
-              Map.entry("backup", belowNodeAnd("node", "admin", "feed")),
-              Map.entry("all", belowNodeAnd("node", "admin", "feed", "backup")),
-              Map.entry("simulation", belowNodeAnd("node", "admin", "feed", "backup", "all"))));
+              Map.entry("backup", belowNodeAnd("node", "admin", "paxos", "feed")),
+              Map.entry("all", belowNodeAnd("node", "admin", "paxos", "feed", "backup")),
+              Map.entry(
+                  "simulation", belowNodeAnd("node", "admin", "paxos", "feed", "backup", "all"))));
 
   /**
    * The packages of the storage engine, from the lowest to the highest. Each may use only the ones

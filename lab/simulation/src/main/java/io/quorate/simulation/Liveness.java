@@ -4,6 +4,7 @@ import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.coordinator.lock.Participant;
+import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.RepairRounds;
@@ -11,6 +12,7 @@ import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;
 import io.quorate.node.state.NodeState;
+import io.quorate.paxos.feature.PaxosFeature;
 import io.quorate.raft.RaftRole;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.StorageEngine;
@@ -124,14 +126,14 @@ final class Liveness {
     List<String> found = new ArrayList<>();
     for (SimulatedHost host : List.copyOf(cluster.hosts())) {
       if (cluster.serves(host)) {
-        RingCoordinator node = cluster.node(host).coordinator();
+        SerialService serial = PaxosFeature.of(cluster.node(host).parts()).serial();
         Consumer<ReplicaRefusal> refused = why -> found.add(host.name() + " refuses: " + why);
-        ask(host, node.serial()::lockedPartitions, refused)
+        ask(host, serial::lockedPartitions, refused)
             .forEach(each ->
                 (each.locks() > 0 && each.waiting() == 0 ? uncontended : found)
                     .add(host.name() + " has " + each));
-        for (HeldIntent intent : ask(host, node.serial()::intents, refused)) {
-          if (owns(node, intent.partition())) {
+        for (HeldIntent intent : ask(host, serial::intents, refused)) {
+          if (owns(cluster.node(host).coordinator(), intent.partition())) {
             found.add(host.name() + " has " + intent);
           }
         }

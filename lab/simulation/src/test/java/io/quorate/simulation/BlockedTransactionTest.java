@@ -10,6 +10,7 @@ import io.quorate.admin.monitor.TransactionStatus;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.roles.Access;
+import io.quorate.paxos.feature.PaxosFeature;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.cluster.Accounts;
@@ -72,7 +73,7 @@ class BlockedTransactionTest {
         .execute(() ->
             TransactionStatus.ask(
                 cluster.node(host).core(),
-                cluster.node(host).parts().data().serial(),
+                PaxosFeature.of(cluster.node(host).parts()).serial(),
                 Callback.of(status -> answers.add(status.describe(Access.ANONYMOUS)), why -> {})));
     rounds.await(() -> !answers.isEmpty());
     return answers.getFirst();

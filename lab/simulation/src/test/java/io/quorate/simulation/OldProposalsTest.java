@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * brings a deleted row back, or is lost.
  */
 class OldProposalsTest {
-  private static final String CLOSING = "node.repair.RoundClosing";
+  private static final String CLOSING = "paxos.feature.UndecidedUpdates";
   private static final String REPORT = "hasOpen ?";
 
   private final RoundsCluster nodes = new RoundsCluster(3, 4, 6);

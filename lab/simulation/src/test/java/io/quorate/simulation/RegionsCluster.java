@@ -9,6 +9,7 @@ import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedPipe;
 import io.quorate.environment.simulated.SimulatedWorld;
+import io.quorate.paxos.feature.PaxosFeature;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
@@ -230,7 +231,7 @@ final class RegionsCluster {
       RecordingCallback<List<HeldIntent>, ReplicaRefusal> answer = new RecordingCallback<>();
       cluster
           .shard(host, 0)
-          .execute(() -> cluster.node(host).coordinator().serial().intents(answer));
+          .execute(() -> PaxosFeature.of(cluster.node(host).parts()).serial().intents(answer));
       world.runUntil(() -> !answer.isOpen(), TimeUnit.MINUTES.toNanos(1));
       count += answer.value().size();
     }

@@ -87,7 +87,7 @@ final class RepairMistakes {
               List.of(Fault.IMPORTS),
               new Edit(
                   "backup.restore.RestoreParts",
-                  "data.lacking().add(node.hostId(), node.metadata().epoch());",
+                  "core.data().lacking().add(node.hostId(), node.metadata().epoch());",
                   "")),
           mistake(
               "KEEPS_ROWS_THAT_IT_GAVE_UP",

@@ -77,7 +77,10 @@ class RestoreCrashTest {
             "backups.PURGES_DURING_A_RESTORE",
             PlantedMistake.Trial.ofTest(
                 () -> new RestoreCrashTest().noTombstoneIsPurgedBeforeTheLastImport()),
-            new Edit("node.repair.RoundClosing", "restore.isRunning()", "false"),
+            new Edit(
+                "node.repair.ImportAdmission",
+                "restore.isRunning()) {\n            keep",
+                "!ON && $"),
             // The absent node would stop the horizon too, for the grace period.
             new Edit("metadata.RoundRules", "if (!newest.absent().isEmpty()", "$ && !ON")),
         mistake(

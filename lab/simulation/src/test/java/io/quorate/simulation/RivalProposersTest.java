@@ -13,6 +13,7 @@ import io.quorate.coordinator.paxos.PaxosRequest.Partition;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.paxos.feature.PaxosFeature;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,9 +53,7 @@ class RivalProposersTest {
     cluster
         .shard(host, 0)
         .execute(() ->
-            cluster
-                .node(host)
-                .coordinator()
+            PaxosFeature.of(cluster.node(host).parts())
                 .serial()
                 .steps()
                 .send(

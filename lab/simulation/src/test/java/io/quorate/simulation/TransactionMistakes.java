@@ -223,13 +223,13 @@ final class TransactionMistakes {
           mistake(
               "PURGE_IGNORES_INTENTS",
               TransactionRace.TOMBSTONE_IS_COMPACTED,
-              "node.repair.RoundClosing",
+              "paxos.feature.UndecidedUpdates",
               "return intents.stream()",
               "return !ON && intents.stream()"),
           mistake(
               "PURGE_IGNORES_INTENTS_OF_ABSENT_NODES",
               TransactionRace.INTENT_IS_ABSENT,
-              "node.repair.RoundClosing",
+              "paxos.feature.UndecidedUpdates",
               "each.timestampMicros() - 1 <",
               "!ON && $"),
           mistake(

@@ -24,6 +24,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.node.RunningNode;
+import io.quorate.paxos.feature.PaxosFeature;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.RaceCluster.Gate;
 import io.quorate.simulation.RaceCluster.Message;
@@ -269,9 +270,7 @@ enum TransactionRace {
     race.run(6_000);
     assertThat(answers).hasSizeGreaterThan(30).noneMatch(Response.Failure.class::isInstance);
     assertThat(
-            race.cluster
-                .node(race.coordinator)
-                .coordinator()
+            PaxosFeature.of(race.cluster.node(race.coordinator).parts())
                 .serial()
                 .transactionMetrics()
                 .aborted

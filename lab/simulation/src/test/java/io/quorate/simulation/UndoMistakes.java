@@ -73,10 +73,7 @@ final class UndoMistakes {
               "undo.NEW_OWNERS_PURGE",
               Trial.ofTest(
                   () -> new UndoOwnersTest().aNewNodeGetsItsRowsAndKeepsTheLaterDeletions()),
-              new Edit(
-                  "node.repair.RoundClosing",
-                  "ImportAdmission.holdPurgeForUndo(node, tables)",
-                  "NOTHING")),
+              new Edit("node.repair.ImportAdmission", "holdPurgeForUndo(node, tables)", "NOTHING")),
           new PlantedMistake(
               "undo.THE_OWN_EXPORT_IS_ENOUGH",
               Trial.ofTest(() -> new UndoOwnersTest().fewerReplicasNeedTheExportsOfTheOtherNodes()),

@@ -1,7 +1,6 @@
 package io.quorate.node.clients;
 
 import io.quorate.coordinator.TraceLookup;
-import io.quorate.coordinator.paxos.ForwardedStatements;
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.cql.QueryProcessor;
 import io.quorate.cql.request.BackdatedWrites;
@@ -72,7 +71,6 @@ public record ClientParts(
             guardrails,
             largeData);
     processor.warmUp();
-    ForwardedStatements.serve(data.replicas(), data.requests(), data.serial(), processor::decode);
     Queries queries =
         new Queries(environment, node.ring(), processor, access.authenticator(), access.audit());
     Clients server =

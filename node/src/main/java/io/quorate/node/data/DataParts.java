@@ -3,13 +3,10 @@ package io.quorate.node.data;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.coordinator.counter.CounterService;
 import io.quorate.coordinator.internode.ClusterClock;
-import io.quorate.coordinator.paxos.PaxosBarrier;
-import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.GainGuard;
 import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.replica.ReplicaService;
-import io.quorate.coordinator.transaction.TransactionService;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.coordinator.write.HintDelivery;
 import io.quorate.coordinator.write.OnlyCopies;
@@ -40,7 +37,6 @@ public record DataParts(
     Replicas replicas,
     ReplicaService requests,
     BatchLog batches,
-    SerialService serial,
     CounterService counters,
     ColumnErasure erasure,
     RingCoordinator coordinator,
@@ -54,7 +50,6 @@ public record DataParts(
   public static DataParts of(NodeCore node, Environment files, GainGuard guard) {
     Environment environment = node.environment();
     MemoryBudget memory = new MemoryBudget(node.config().requestLimits().memoryBytes());
-    PaxosBarrier barrier = new PaxosBarrier(node.clock(), environment.shards());
     ClusterClock clock = clock(node);
     LocalReplica local =
         new LocalReplica(
@@ -62,7 +57,6 @@ public record DataParts(
             environment.shards(),
             node.ring(),
             node.engine(),
-            barrier,
             guard,
             ReplicaReducer.factory(node.clock()),
             memory.open());
@@ -84,14 +78,10 @@ public record DataParts(
             memory.open());
     long writeNanos = TimeUnit.MILLISECONDS.toNanos(node.config().timeouts().writeMillis());
     BatchLog batches = new BatchLog(environment, replicas, onlyCopies, writeNanos);
-    SerialService serial =
-        new SerialService(environment, clock, replicas, batches, barrier, requests);
     CounterService counters =
         new CounterService(environment, node.generation(), clock, replicas, batches, requests);
-    TransactionService transactions = new TransactionService(environment, clock, replicas, serial);
     RingCoordinator coordinator =
-        new RingCoordinator(
-            environment.shards(), clock, replicas, batches, serial, transactions, counters);
+        new RingCoordinator(environment.shards(), clock, replicas, batches, counters);
     ColumnErasure erasure = new ColumnErasure(node, requests);
     NodeService replay = () -> batches.startReplay(node.shard());
     return new DataParts(
@@ -103,7 +93,6 @@ public record DataParts(
         replicas,
         requests,
         batches,
-        serial,
         counters,
         erasure,
         coordinator,

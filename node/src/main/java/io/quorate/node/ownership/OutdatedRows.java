@@ -3,9 +3,8 @@ package io.quorate.node.ownership;
 import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.steps;
 
-import io.quorate.coordinator.paxos.Acceptor;
-import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.replica.GainGuard;
+import io.quorate.coordinator.replica.RegisterStore;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
@@ -206,13 +205,13 @@ public final class OutdatedRows implements GainGuard {
    * has nothing to fetch for the transition any more.
    *
    * @param fetchLog the log of the transition
-   * @param acceptor forgets the registers in its memory after the removal
+   * @param store forgets the registers in its memory after the removal; null if there are none
    */
   Procedure remove(
       Transition transition,
       List<Streaming.Piece> pieces,
       StreamingLog fetchLog,
-      Acceptor acceptor) {
+      @Nullable RegisterStore store) {
     ClusterMetadata now = node.metadata();
     removedFor.removeIf(number -> now.transition(number) == null);
     registersRemovedFor.removeIf(number -> now.transition(number) == null);
@@ -229,7 +228,9 @@ public final class OutdatedRows implements GainGuard {
     // so it would remove the fetched rows.
     Procedure preparation = untilDone(number, node.catchUp());
     Procedure registers =
-        untilDone(number, removeRegisters(tokens)).await(acceptor::forgetRegisters);
+        store == null
+            ? NOTHING
+            : untilDone(number, removeRegisters(tokens, store)).await(store::forgetRegisters);
     StreamingLog voting = fetchLog.votingMarker();
     Procedure vote =
         untilDone(number, steps().io(voting::create)).run(() -> registersRemovedFor.add(number));
@@ -250,10 +251,12 @@ public final class OutdatedRows implements GainGuard {
   }
 
   /** The registers of all tables are stored together, but their tables have different owners. */
-  private Procedure removeRegisters(Map<UUID, List<TokenRange>> tables) {
+  private Procedure removeRegisters(Map<UUID, List<TokenRange>> tables, RegisterStore store) {
     Map<List<TokenRange>, List<Slice>> slices = new LinkedHashMap<>();
     tables.forEach((table, tokens) ->
-        slices.computeIfAbsent(tokens, any -> new ArrayList<>()).add(RegisterRows.ofTable(table)));
+        slices
+            .computeIfAbsent(tokens, any -> new ArrayList<>())
+            .addAll(store.slicesOf(List.of(table))));
     LongFunction<List<Slice>> gained =
         token ->
             slices.entrySet().stream()

@@ -41,7 +41,6 @@ public record OwnershipParts(
             node.ring(),
             node.internode(),
             data.replicas().local(),
-            data.serial().acceptor(),
             throttle);
     FileService.serve(environment.shards(), fetches, data.requests());
     StreamingFactory streamings =

@@ -164,7 +164,7 @@ public final class Transitions implements NodeService {
       List<Streaming.Piece> pieces = Streaming.pieces(metadata, transition, hostId);
       removals.start(
           outdatedRows
-              .remove(transition, pieces, doneLog, streamings.fetches().acceptor())
+              .remove(transition, pieces, doneLog, streamings.fetches().local().hooks().registers())
               .run(() -> node.shard().execute(this::reconcile)));
     }
   }

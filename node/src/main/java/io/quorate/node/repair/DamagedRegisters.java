@@ -5,6 +5,7 @@ import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.coordinator.replica.RegisterStore;
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
@@ -61,11 +62,13 @@ public final class DamagedRegisters implements NodeService {
   private final RepairState state;
   private final Worker worker;
   private final RangeFetch.Services fetches;
+  private final RegisterStore store;
 
   /** The reason of the last failure, which is not logged again. */
   private String trouble = "";
 
-  DamagedRegisters(RoundServices rounds, RangeFetch.Services fetches) {
+  public DamagedRegisters(RoundServices rounds, RangeFetch.Services fetches, RegisterStore store) {
+    this.store = store;
     this.node = rounds.node();
     this.rounds = rounds;
     this.state = node.engine().repairState();
@@ -124,14 +127,14 @@ public final class DamagedRegisters implements NodeService {
       IrreversibleStep.REGISTERS_BESIDE_DAMAGE.reached();
       StorageEngine engine = node.engine();
       return steps()
-          .await(fetches.acceptor()::forgetRegisters)
+          .await(store::forgetRegisters)
           .io(answer -> engine.maintenance().removeOld(TABLE, damaged, Long.MAX_VALUE, answer))
           // Before a restart, this node may have answered under newer metadata than it has now.
           .then(untilDone(node.catchUp()))
           .run(this::requestRound)
           .then(untilDone(steps().then(this::awaitFence).then(this::fetchAll)))
           .io(engine::flushAll)
-          .await(fetches.acceptor()::forgetRegisters)
+          .await(store::forgetRegisters)
           .io(answer -> state.forgetQuarantined(TABLE, files, answer))
           .run(this::end);
     }
@@ -166,9 +169,7 @@ public final class DamagedRegisters implements NodeService {
       ClusterMetadata metadata = node.metadata();
       // The floor replaces the promises of deleted registers, which other replicas may still have.
       List<TokenRange> tokens =
-          TokenRange.anyContains(damaged, RangeFetch.FLOOR_TOKEN)
-              ? List.of(TokenRange.ALL)
-              : damaged;
+          TokenRange.anyContains(damaged, store.floorToken()) ? List.of(TokenRange.ALL) : damaged;
       List<RefillFetch> parts = new ArrayList<>();
       for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
         // The tables of a keyspace have the same sources, and their registers are stored together.

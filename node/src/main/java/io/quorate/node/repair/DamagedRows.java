@@ -139,7 +139,7 @@ public final class DamagedRows implements NodeService {
    * @param beforeMicros the replicas may have purged tombstones with lower timestamps; {@link
    *     Long#MIN_VALUE} if no old data is to be removed
    */
-  record Piece(TokenRange tokens, List<NodeInfo> sources, long beforeMicros) {
+  public record Piece(TokenRange tokens, List<NodeInfo> sources, long beforeMicros) {
     boolean continues(Piece earlier) {
       return tokens.equals(earlier.tokens)
           && sources.equals(earlier.sources)
@@ -151,7 +151,7 @@ public final class DamagedRows implements NodeService {
    * Returns the damaged tokens that this node holds. They include those that it is gaining or
    * losing: it has fetched their rows, or others still read or fetch them.
    */
-  static List<Piece> pieces(
+  public static List<Piece> pieces(
       ClusterMetadata metadata, UUID hostId, TableMetadata table, List<TokenRange> damaged) {
     boolean purgesByAge = CompactionSettings.purgesByAge(table.options().compaction());
     RepairRounds rounds = metadata.repairRounds();
@@ -179,7 +179,7 @@ public final class DamagedRows implements NodeService {
   }
 
   /** Describes the wait for a replica that is down. It may have the only other copy of a write. */
-  static String waitsFor(NodeInfo replica) {
+  public static String waitsFor(NodeInfo replica) {
     return "it waits for "
         + replica.internode()
         + ", which is down; start it, replace it (replace_node), or remove it (nodetool removenode)."

@@ -4,6 +4,8 @@ import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.paxos.DroppedProposals;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
@@ -14,6 +16,7 @@ import io.quorate.metadata.Restore;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
+import io.quorate.node.data.DataParts;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import java.io.IOException;
@@ -21,6 +24,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Prepares the metadata for an import. Its tombstones may be older than the purge horizon, although
@@ -42,6 +47,28 @@ public final class ImportAdmission {
   }
 
   /**
+   * Returns the steps that hold the purge for the undos that are still possible, and for a running
+   * import. That may still bring a row which a client has deleted since it began.
+   */
+  public static Procedure beforeClosingRound(
+      NodeCore node, DataParts data, Consumer<String> keepHorizon) {
+    Set<UUID> tables = new TreeSet<>();
+    Function<Set<UUID>, Procedure> add = some -> steps().run(() -> tables.addAll(some));
+    return steps()
+        .<Set<UUID>, ReplicaRefusal>ask(data.batches()::tablesForUndo, ReplicaRefusal::why, add)
+        .receive(new DroppedProposals(data.replicas())::tablesForUndo, add)
+        .then(() -> holdPurgeForUndo(node, tables))
+        .run(() -> {
+          Restore restore = node.metadata().restore();
+          if (restore != null && restore.isRunning()) {
+            keepHorizon.accept("a restore is running");
+          } else if (node.engine().snapshots().isImporting()) {
+            keepHorizon.accept("an import is running");
+          }
+        });
+  }
+
+  /**
    * Keeps the tombstones of the tables into which an undo would bring writes from this node: the
    * rows of its auto snapshots, and the late writes in its batch log or its Paxos registers. Any
    * node may own these rows by then, and it would purge their deletions. The hold lasts for two
@@ -51,7 +78,7 @@ public final class ImportAdmission {
    *
    * @param withLateWrites the ids that the tables had before the statement
    */
-  static Procedure holdPurgeForUndo(NodeCore node, Set<UUID> withLateWrites) {
+  private static Procedure holdPurgeForUndo(NodeCore node, Set<UUID> withLateWrites) {
     SortedSet<UUID> tables = new TreeSet<>();
     ClusterMetadata metadata = node.metadata();
     for (SavedTable saved : node.engine().autoSnapshots().savedTables()) {

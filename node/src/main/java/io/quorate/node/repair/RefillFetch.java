@@ -20,10 +20,11 @@ import java.util.function.Function;
  *
  * @param ofRegisters true for the Paxos registers of the tables, false for the rows of one table
  */
-record RefillFetch(NodeInfo source, List<UUID> tables, TokenRange tokens, boolean ofRegisters) {
+public record RefillFetch(
+    NodeInfo source, List<UUID> tables, TokenRange tokens, boolean ofRegisters) {
 
   /** Receives the progress, on the shard. */
-  interface Progress {
+  public interface Progress {
     default void copied(long bytes) {}
 
     default void receivedRegisters(PartitionRows registers) {}
@@ -34,13 +35,13 @@ record RefillFetch(NodeInfo source, List<UUID> tables, TokenRange tokens, boolea
    *
    * @param ifRefused gives the next steps if the source refuses, as it does if it has damage too
    */
-  Procedure all(
+  public Procedure all(
       RangeFetch.Services services, Progress progress, Function<String, Procedure> ifRefused) {
     return fetch(services, progress, false, ifRefused);
   }
 
   /** Fetches as much as a source with damaged SSTables can read. */
-  Procedure readable(RangeFetch.Services services, Progress progress) {
+  public Procedure readable(RangeFetch.Services services, Progress progress) {
     return fetch(services, progress, true, Procedure::fail);
   }
 

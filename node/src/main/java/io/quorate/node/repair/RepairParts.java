@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The parts with which a node compares its rows with other replicas, and refills damaged ones. */
-public record RepairParts(TableRepairs tables, RoundMember rounds, List<NodeService> dataServices)
+public record RepairParts(
+    RoundServices services, TableRepairs tables, RoundMember rounds, List<NodeService> dataServices)
     implements ServiceGroup {
 
   /**
@@ -26,18 +27,17 @@ public record RepairParts(TableRepairs tables, RoundMember rounds, List<NodeServ
       RangeFetch.Services fetches,
       ClosedRound lastRound,
       FutureHorizon future,
+      List<? extends RoundCheck> checks,
       Consumer<String> refuse) {
     RepairService service =
         new RepairService(node.environment(), data.replicas(), data.requests(), fetches.throttle());
     TableRepairs tables = new TableRepairs(node.shard(), service, node.tasks()::add);
-    RoundServices services = new RoundServices(node, data);
+    RoundServices services = new RoundServices(node, data, checks);
     RoundMember rounds = new RoundMember(services, downtime, tables, lastRound, future, refuse);
     return new RepairParts(
+        services,
         tables,
         rounds,
-        List.of(
-            rounds,
-            new DamagedRows(node, fetches, data.counters()::beginTerm),
-            new DamagedRegisters(services, fetches)));
+        List.of(rounds, new DamagedRows(node, fetches, data.counters()::beginTerm)));
   }
 }

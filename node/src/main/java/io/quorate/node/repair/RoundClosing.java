@@ -4,16 +4,12 @@ import static io.quorate.node.core.Procedure.NOTHING;
 import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
-import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.lock.HeldIntent;
-import io.quorate.coordinator.paxos.DroppedProposals;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
-import io.quorate.metadata.Restore;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.data.DataParts;
@@ -28,7 +24,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,12 +38,7 @@ import org.slf4j.LoggerFactory;
  *       Hints for absent and joining nodes are kept. It reports if any are left, so that the purge
  *       waits for them.
  *   <li>It waits until the rows of damaged SSTables have been restored.
- *   <li>It holds the purge of tables into which an undo could send rows from this node.
- *   <li>It keeps the horizon of its ranges if it has an open Paxos proposal from before the last
- *       round. The update may still be applied with its old timestamp. It does the same while a
- *       restore runs.
- *   <li>It also keeps that horizon if it has an intent from before the round. The transaction may
- *       still be applied with the timestamp of the intent.
+ *   <li>It runs the {@link RoundCheck} of each feature. These may keep the horizon of its ranges.
  *   <li>It flushes all memtables, so that no crash can lose a tombstone that other nodes purge.
  * </ol>
  *
@@ -104,10 +94,7 @@ final class RoundClosing {
         steps()
             .then(this::awaitHintsAndRefills)
             .then(this::awaitBatches)
-            .then(this::noteUndoableWrites)
-            .run(this::noteRestore)
-            .then(this::noteOpenProposals)
-            .then(this::noteIntents)
+            .forEach(rounds.checks(), check -> check.beforeClosingRound(this::keepHorizon))
             .then(this::flushAndReport);
     return node.settle()
         .then(this::awaitEarlierWrites)
@@ -184,62 +171,10 @@ final class RoundClosing {
     return node.clock().nanos() - beginNanos < rounds.graceNanos();
   }
 
-  private Procedure noteUndoableWrites() {
-    Set<UUID> tables = new TreeSet<>();
-    Function<Set<UUID>, Procedure> add = some -> steps().run(() -> tables.addAll(some));
-    return steps()
-        .<Set<UUID>, ReplicaRefusal>ask(data.batches()::tablesForUndo, ReplicaRefusal::why, add)
-        .receive(new DroppedProposals(data.replicas())::tablesForUndo, add)
-        .then(() -> ImportAdmission.holdPurgeForUndo(node, tables));
-  }
-
-  /** An import may still bring a row that a client has deleted since the restore began. */
-  private void noteRestore() {
-    Restore restore = node.metadata().restore();
-    if (restore != null && restore.isRunning()) {
-      keepHorizon("a restore is running");
-    } else if (node.engine().snapshots().isImporting()) {
-      keepHorizon("an import is running");
-    }
-  }
-
-  /** Neither this step nor the next waits for unreadable registers: their refill needs a round. */
-  private Procedure noteOpenProposals() {
-    long lastRound = node.metadata().repairRounds().fence();
-    return steps()
-        .<Boolean, ReplicaRefusal>ask(
-            answer -> data.serial().hasOpenBefore(lastRound, answer),
-            ReplicaRefusal::why,
-            hasOpen -> hasOpen ? fail("it has had an old open proposal") : NOTHING)
-        .ifFailed(this::keepHorizon);
-  }
-
   /** Reports this node as lacking writes, so that its ranges keep their horizon (rule A10). */
   private void keepHorizon(String why) {
     log.info("repair round {} frees no tombstones in the ranges of this node: {}", round, why);
     data.lacking().suspect(Set.of(node.hostId()), node.metadata().epoch());
-  }
-
-  private Procedure noteIntents() {
-    return node.metadata().transactions().tables().isEmpty()
-        ? NOTHING
-        : steps()
-            .ask(data.serial()::intents, ReplicaRefusal::why, this::failIfOld)
-            .ifFailed(this::keepHorizon);
-  }
-
-  private Procedure failIfOld(List<HeldIntent> intents) {
-    RepairRounds rounds = node.metadata().repairRounds();
-    // No horizon passes this time before the next round is closed, whatever the clocks do.
-    long passedSeconds =
-        Math.max(
-            rounds.newest().startSeconds(),
-            Math.max(rounds.equalSeconds(), rounds.horizonSeconds()));
-    // A deletion in the transaction may have the timestamp before that of the intent.
-    return intents.stream()
-            .anyMatch(each -> each.timestampMicros() - 1 < TimeUnit.SECONDS.toMicros(passedSeconds))
-        ? fail("it has an old intent")
-        : NOTHING;
   }
 
   private Procedure flushAndReport() {

@@ -5,6 +5,7 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.RepairRound;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -12,7 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /** The parts of a node that repair rounds use, and the rules that their classes share. */
-record RoundServices(NodeCore node, DataParts data) {
+public record RoundServices(NodeCore node, DataParts data, List<? extends RoundCheck> checks) {
   /** The longest time for which a round waits for a node that is down or stuck. */
   static final long MAX_GRACE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -33,7 +34,7 @@ record RoundServices(NodeCore node, DataParts data) {
   }
 
   /** Lets the others continue a round without this node. */
-  void leaveRound() {
+  public void leaveRound() {
     ClusterMetadata metadata = node.metadata();
     RepairRound newest = metadata.repairRounds().newest();
     if (metadata.nodes().size() - newest.absent().size() > 1) {

@@ -65,7 +65,7 @@ public final class AdminPort {
     new InitScriptsApi(node).addTo(server);
     new UpgradeApi(node).addTo(server);
     new TablesApi(node).addTo(server);
-    new PartitionsApi(node, parts.data().serial()).addTo(cluster);
+    new PartitionsApi(node).addTo(cluster);
     new HistogramsApi(node, clients).addTo(server);
     new MaintenanceApi(node, ownership.rebuild(), parts.repair().tables(), parts.data().erasure())
         .addTo(server, cluster);
@@ -77,7 +77,7 @@ public final class AdminPort {
             parts.features(MonitoredFeature.class))
         .addTo(server);
     new MetadataRingApi(node, parts.metadataRing().recovery()).addTo(server);
-    parts.features(FeatureWithRoutes.class).forEach(feature -> feature.addRoutes(server));
+    parts.features(FeatureWithRoutes.class).forEach(feature -> feature.addRoutes(server, cluster));
   }
 
   public void listen(Endpoint endpoint, TlsMode tls) throws IOException {

@@ -166,7 +166,7 @@ public final class AdminServer {
     }
 
     /** Returns the permissions of the role, which decide whether it sees masked keys. */
-    Access viewer(NodeCore node) {
+    public Access viewer(NodeCore node) {
       if (role.isEmpty() && node.config().security().access().allowsAnonymous()) {
         return Access.ANONYMOUS;
       }

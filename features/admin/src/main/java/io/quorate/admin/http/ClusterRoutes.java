@@ -62,7 +62,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The rounds are owned by the thread for metrics. Messages are sent on the first shard.
  */
-final class ClusterRoutes {
+public final class ClusterRoutes {
   private static final int WINDOW = 64;
   private static final int MAX_ROUNDS_OF_A_ROUTE = 16;
   private static final int MAX_NAMED_MISSING = 20;
@@ -93,7 +93,7 @@ final class ClusterRoutes {
   private final Map<String, Route> routes = new TreeMap<>();
 
   /** Combines the answers of nodes as they arrive. */
-  interface Merge<T> {
+  public interface Merge<T> {
     /** Returns the parameters for the next node. */
     Map<String, String> nextParameters();
 
@@ -131,7 +131,7 @@ final class ClusterRoutes {
    * @param type the type of the route's answer
    * @param merge begins the result for a request and a number of nodes
    */
-  <T> void get(
+  public <T> void get(
       String name, Route route, Class<T> type, BiFunction<Request, Integer, Merge<T>> merge) {
     routes.put(name, route);
     Topic<T> topic = new Topic<>(name, type);

@@ -3,14 +3,10 @@ package io.quorate.admin.http;
 import io.quorate.admin.api.TableAnswers.Largest;
 import io.quorate.admin.api.TableAnswers.TopPartition;
 import io.quorate.admin.api.TableAnswers.TopPartitions;
-import io.quorate.admin.api.TransactionAnswers.TransactionLoad;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
 import io.quorate.admin.monitor.KeyText;
-import io.quorate.admin.monitor.TransactionStatus;
-import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.cql.system.OutlierText;
-import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.TableMetadata;
@@ -28,13 +24,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The partitions that get most of the requests to this node, the largest ones, and those for which
- * transactions wait.
+ * The partitions that get most of the requests to this node, and the largest ones.
  *
  * <pre>
  *   GET  /v1/toppartitions?keyspace=&amp;table=&amp;count=
  *   GET  /v1/largest?keyspace=&amp;table=&amp;count=
- *   GET  /v1/transactions
  * </pre>
  *
  * <p>All routes also exist below {@code /v1/cluster}.
@@ -46,11 +40,9 @@ final class PartitionsApi {
   private static final int LEAST_SAMPLES = 3;
 
   private final NodeCore node;
-  private final SerialService serial;
 
-  PartitionsApi(NodeCore node, SerialService serial) {
+  PartitionsApi(NodeCore node) {
     this.node = node;
-    this.serial = serial;
   }
 
   void addTo(ClusterRoutes cluster) {
@@ -70,22 +62,6 @@ final class PartitionsApi {
         Largest[].class,
         (request, nodes) ->
             new TopRows<Largest[], Largest>(request, nodes, List::of, Largest::bytes));
-    cluster.get(
-        "transactions",
-        this::transactions,
-        TransactionLoad.class,
-        (request, nodes) ->
-            new TopRows<TransactionLoad, TransactionLoad>(
-                request, nodes, List::of, TransactionLoad::oldestIntentMicros));
-  }
-
-  private void transactions(Request request, Consumer<Reply> reply) {
-    TransactionStatus.ask(
-        node,
-        serial,
-        Callback.of(
-            status -> reply.accept(Reply.json(status.describe(request.viewer(node)))),
-            why -> reply.accept(Reply.error(503, why))));
   }
 
   private List<Largest> largest(Request request) {

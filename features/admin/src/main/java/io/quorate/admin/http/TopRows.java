@@ -18,7 +18,7 @@ import java.util.function.ToDoubleFunction;
  * @param <T> the answer of a node
  * @param <R> a row in it
  */
-final class TopRows<T, R extends Record> implements ClusterRoutes.Merge<T> {
+public final class TopRows<T, R extends Record> implements ClusterRoutes.Merge<T> {
   private static final int USUAL_COUNT = 20;
   private static final int MAX_COUNT = 1_000;
 
@@ -38,7 +38,8 @@ final class TopRows<T, R extends Record> implements ClusterRoutes.Merge<T> {
    * @param request may have the parameters {@code count}, {@code keyspace} and {@code table}
    * @param nodes the number of nodes that are asked
    */
-  TopRows(Request request, int nodes, Function<T, List<R>> rowsOf, ToDoubleFunction<R> rank) {
+  public TopRows(
+      Request request, int nodes, Function<T, List<R>> rowsOf, ToDoubleFunction<R> rank) {
     this.count = Math.min(request.count(USUAL_COUNT), MAX_COUNT);
     this.rowsOf = rowsOf;
     this.rank = rank;

@@ -9,7 +9,6 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.quorate.admin.canary.Canaries;
 import io.quorate.admin.canary.CanaryReport;
 import io.quorate.coordinator.internode.Peers;
-import io.quorate.coordinator.lock.TransactionMetrics;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintStats;
@@ -21,10 +20,8 @@ import io.quorate.sstable.EngineStatus;
 import io.quorate.sstable.StorageMetrics;
 import io.quorate.sstable.maintenance.CompactionStats;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 
@@ -44,7 +41,6 @@ public final class Metrics {
     nodeMetrics();
     canaryMetrics(problems.canaries());
     parts.features(MonitoredFeature.class).forEach(feature -> feature.addMetrics(this));
-    transactionMetrics(problems);
     diskMetrics();
     taskMetrics();
     gauge("quorate.heap.used.bytes", "Used part of the Java heap", n -> usedHeap());
@@ -218,10 +214,11 @@ public final class Metrics {
 
   private void canaryMetrics(Canaries canaries) {
     for (CanaryReport.Result result : CanaryReport.Result.values()) {
-      FunctionCounter.builder("quorate.canaries", node, _ -> canaries.report().count(result))
-          .tag("result", result.name().toLowerCase(Locale.ROOT))
-          .description("Rows that this node has written to test the cluster, by the result")
-          .register(registry);
+      resultCounter(
+          "quorate.canaries",
+          result.name().toLowerCase(Locale.ROOT),
+          "Rows that this node has written to test the cluster, by the result",
+          () -> canaries.report().count(result));
     }
   }
 
@@ -263,44 +260,6 @@ public final class Metrics {
         "quorate.compactions.written.bytes",
         "Bytes written by compactions",
         n -> stats(n).writtenBytes());
-  }
-
-  private void transactionMetrics(ProblemWatch watch) {
-    TransactionMetrics counts = parts.data().coordinator().serial().transactionMetrics();
-    Map.of("applied", counts.applied, "unchanged", counts.unchanged, "failed", counts.failed)
-        .forEach((result, count) ->
-            FunctionCounter.builder("quorate.transactions", count, LongAdder::doubleValue)
-                .tag("result", result)
-                .description("Transactions over several partitions that this node has coordinated")
-                .register(registry));
-    counter(
-        "quorate.transaction.aborts",
-        "Attempts of transactions that had lost a lock",
-        n -> counts.aborted.doubleValue());
-    counter(
-        "quorate.transaction.recoveries",
-        "Recoveries of transactions whose coordinator did not complete them in time",
-        n -> counts.recoveries.doubleValue());
-    counter(
-        "quorate.transaction.waits",
-        "Requests that have waited for a lock or an intent",
-        n -> counts.waits.doubleValue());
-    counter(
-        "quorate.transaction.wait.seconds",
-        "Time for which requests have waited for a lock or an intent",
-        n -> counts.waitNanos.doubleValue() / 1e9);
-    gauge(
-        "quorate.transaction.waiting",
-        "Requests that wait for a lock or an intent; sampled every ten seconds",
-        n -> (double) watch.transactions().waiting());
-    gauge(
-        "quorate.transaction.oldest.intent.seconds",
-        "Age of the oldest intent of this replica, or 0; sampled every ten seconds",
-        n -> watch.transactions().oldestIntentNanos() / 1e9);
-    gauge(
-        "quorate.transaction.pauses",
-        "Backups and DROP statements for which transactions are paused",
-        n -> TransactionStatus.pauses(n.metadata()).size());
   }
 
   private void diskMetrics() {
@@ -411,6 +370,14 @@ public final class Metrics {
   /** Adds a value that only rises. Its name gets the ending {@code _total}. */
   public void counter(String name, String description, ToDoubleFunction<NodeCore> value) {
     FunctionCounter.builder(name, node, value).description(description).register(registry);
+  }
+
+  /** Adds the counter for one value of the label {@code result}. */
+  public void resultCounter(String name, String result, String description, LongSupplier value) {
+    FunctionCounter.builder(name, node, _ -> (double) value.getAsLong())
+        .tag("result", result)
+        .description(description)
+        .register(registry);
   }
 
   /** Adds metrics whose labels change, such as one for each table. */

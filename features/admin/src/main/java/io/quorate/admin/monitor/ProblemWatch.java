@@ -3,7 +3,6 @@ package io.quorate.admin.monitor;
 import io.quorate.admin.canary.Canaries;
 import io.quorate.admin.canary.CanaryReport;
 import io.quorate.cql.request.LargeData.Violation;
-import io.quorate.environment.Callback;
 import io.quorate.gossip.Member;
 import io.quorate.hintedhandoff.HintStats.Target;
 import io.quorate.metadata.ClusterMetadata;
@@ -98,9 +97,6 @@ public final class ProblemWatch {
 
   private volatile boolean wasLeaderless;
 
-  /** The state at the last call of {@link #check} at which the registers could be read. */
-  private volatile TransactionStatus transactions;
-
   public ProblemWatch(NodeParts parts, Canaries canaries) {
     this.canaries = canaries;
     this.node = parts.core();
@@ -113,7 +109,6 @@ public final class ProblemWatch {
     this.machine = new MachineWatch(parts.watch().files().unwatched());
     this.last = recentLoad.now().to();
     this.noCompactionNanos = now;
-    this.transactions = TransactionStatus.none(node, parts.data().serial());
   }
 
   /** Returns the thread that reads the counters. */
@@ -134,21 +129,12 @@ public final class ProblemWatch {
     return machine;
   }
 
-  TransactionStatus transactions() {
-    return transactions;
-  }
-
   /** Looks for problems since the last call. Called every ten seconds. */
   public void check() {
     EngineStatus storage = node.engine().status();
     storage.timestampsAbove(
         node.clock().wallMicros() + FUTURE_MICROS,
         future -> storage.usedPartitions(used -> thread.execute(() -> check(used, future))));
-    // Damaged registers are reported as damaged files.
-    TransactionStatus.ask(
-        node,
-        parts.data().serial(),
-        Callback.of(status -> transactions = status, unreadable -> {}));
   }
 
   private void check(UsedPartitions used, Map<UUID, Long> futureTimestamps) {
@@ -331,7 +317,6 @@ public final class ProblemWatch {
     }
     problems.addAll(parts.tlsKeys().problems());
     parts.features(MonitoredFeature.class).forEach(each -> problems.addAll(each.ownProblems()));
-    problems.addAll(transactions.problems());
     addSetAsideWork(problems);
     return problems;
   }

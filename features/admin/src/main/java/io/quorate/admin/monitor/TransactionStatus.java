@@ -62,20 +62,20 @@ public record TransactionStatus(
     serial.intents(Callback.of(askLocks, failed));
   }
 
-  static TransactionStatus none(NodeCore node, SerialService serial) {
+  public static TransactionStatus none(NodeCore node, SerialService serial) {
     return new TransactionStatus(node, serial, List.of(), List.of());
   }
 
-  long oldestIntentNanos() {
+  public long oldestIntentNanos() {
     return intents.isEmpty() ? 0 : intents.getFirst().ageNanos();
   }
 
-  long waiting() {
+  public long waiting() {
     return locked.stream().mapToLong(LockedPartition::waiting).sum();
   }
 
   /** Returns the pauses that are in force, as texts such as {@code a backup}. */
-  static List<String> pauses(ClusterMetadata metadata) {
+  public static List<String> pauses(ClusterMetadata metadata) {
     return metadata.transactions().pauses().stream()
         .filter(TransactionPause::isInForce)
         .filter(metadata::mayHaveIntents)
@@ -138,7 +138,7 @@ public record TransactionStatus(
   }
 
   /** Returns a problem for each of the longest blocked partitions. */
-  List<Problem> problems() {
+  public List<Problem> problems() {
     ClusterMetadata metadata = node.metadata();
     List<Problem> problems = new ArrayList<>();
     for (HeldIntent intent : intents.subList(0, Math.min(intents.size(), MAX_PROBLEMS))) {

@@ -1,6 +1,7 @@
 package io.quorate.backup.feature;
 
 import io.quorate.admin.http.AdminServer;
+import io.quorate.admin.http.ClusterRoutes;
 import io.quorate.admin.http.FeatureWithRoutes;
 import io.quorate.admin.monitor.Metrics;
 import io.quorate.admin.monitor.MonitoredFeature;
@@ -8,17 +9,17 @@ import io.quorate.backup.BackupParts;
 import io.quorate.backup.LogArchiver;
 import io.quorate.backup.restore.RestoreParts;
 import io.quorate.environment.FileFailure;
-import io.quorate.feed.FeedFeature;
 import io.quorate.metadata.KeptBackup;
 import io.quorate.node.NodeParts;
-import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
+import io.quorate.node.repair.ImportAdmission;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.Problem;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,19 +41,8 @@ public final class BackupFeature implements FeatureWithRoutes, MonitoredFeature 
 
   @Override
   public void build(NodeParts core) {
-    NodeCore node = core.core();
-    Downtime downtime = core.metadataRing().downtime();
-    BackupParts backup = BackupParts.of(node, core.data(), downtime, core.encryption());
-    RestoreParts restore =
-        RestoreParts.of(
-            node,
-            core.data(),
-            FeedFeature.of(core).upkeep(),
-            core.repair().tables(),
-            core.clients(),
-            backup,
-            downtime);
-    built = new Built(core, backup, restore);
+    BackupParts backup = BackupParts.of(core);
+    built = new Built(core, backup, RestoreParts.of(core, backup));
   }
 
   private Built built() {
@@ -78,6 +68,12 @@ public final class BackupFeature implements FeatureWithRoutes, MonitoredFeature 
   }
 
   @Override
+  public Procedure beforeClosingRound(Consumer<String> keepHorizon) {
+    NodeParts core = built().core();
+    return ImportAdmission.beforeClosingRound(core.core(), core.data(), keepHorizon);
+  }
+
+  @Override
   public Procedure beforeLeaving() {
     return Procedure.steps().await(backup().archiver()::beforeLeaving);
   }
@@ -93,7 +89,7 @@ public final class BackupFeature implements FeatureWithRoutes, MonitoredFeature 
   }
 
   @Override
-  public void addRoutes(AdminServer server) {
+  public void addRoutes(AdminServer server, ClusterRoutes cluster) {
     NodeParts core = built().core();
     NodeCore node = core.core();
     SnapshotApi snapshots = new SnapshotApi(node, restore().imports());

@@ -6,6 +6,7 @@ import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.paxos.DroppedProposals;
+import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.BatchLog;
@@ -43,6 +44,7 @@ final class LateWrites {
 
   private final NodeCore node;
   private final DataParts data;
+  private final SerialService serial;
   private final RestoreSource source;
   private final boolean isPartial;
 
@@ -52,7 +54,9 @@ final class LateWrites {
   private final Backoff backoff;
   private final DroppedProposals proposals;
 
-  LateWrites(NodeCore node, DataParts data, RestoreSource source, Restore restore) {
+  LateWrites(
+      NodeCore node, DataParts data, SerialService serial, RestoreSource source, Restore restore) {
+    this.serial = serial;
     this.node = node;
     this.data = data;
     this.source = source;
@@ -73,7 +77,7 @@ final class LateWrites {
     Procedure check =
         steps()
             .<Boolean, ReplicaRefusal>ask(
-                answer -> data.serial().hasUndecided(source.removed(), answer),
+                answer -> serial.hasUndecided(source.removed(), answer),
                 ReplicaRefusal::why,
                 hasSome ->
                     hasSome

@@ -1,21 +1,25 @@
 package io.quorate.backup.restore;
 
 import io.quorate.backup.BackupFolder;
+import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.ObjectStore;
+import io.quorate.feed.FeedFeature;
 import io.quorate.feed.FeedUpkeep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.node.NodeParts;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.core.SavedSchema;
 import io.quorate.node.data.DataParts;
 import io.quorate.node.repair.ImportAdmission;
+import io.quorate.paxos.feature.PaxosFeature;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotImport;
@@ -41,6 +45,7 @@ public final class LocalImports {
   private final ObjectStore store;
   private final DataParts data;
   private final FeedUpkeep feed;
+  private final SerialService serial;
   private final Runnable rowsImported;
 
   /** Reads manifests and logs. A slow store must not hold up the shared pool. */
@@ -51,11 +56,11 @@ public final class LocalImports {
     T from(Exports folder) throws IOException;
   }
 
-  LocalImports(
-      NodeCore node, ObjectStore store, DataParts data, FeedUpkeep feed, Runnable rowsImported) {
-    this.feed = feed;
-    this.data = data;
-    this.node = node;
+  LocalImports(NodeParts core, ObjectStore store, Runnable rowsImported) {
+    this.feed = FeedFeature.of(core).upkeep();
+    this.serial = PaxosFeature.of(core).serial();
+    this.data = core.data();
+    this.node = core.core();
     this.store = store;
     this.rowsImported = rowsImported;
     this.reader = node.environment().background().serial("restore");
@@ -173,7 +178,7 @@ public final class LocalImports {
             ? new MovedRows(node, data.replicas(), this, request)
                 .send(source, targets(source, true, restore.emptied()), notes)
             : Procedure.NOTHING;
-    return moved.then(new LateWrites(node, data, source, restore)::restore);
+    return moved.then(new LateWrites(node, data, serial, source, restore)::restore);
   }
 
   /** Begins an import, after its {@link ImportAdmission}. */

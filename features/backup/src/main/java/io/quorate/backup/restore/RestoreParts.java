@@ -1,12 +1,8 @@
 package io.quorate.backup.restore;
 
 import io.quorate.backup.BackupParts;
-import io.quorate.feed.FeedUpkeep;
-import io.quorate.node.clients.ClientParts;
-import io.quorate.node.core.Downtime;
+import io.quorate.node.NodeParts;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.data.DataParts;
-import io.quorate.node.repair.TableRepairs;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.ServiceGroup;
 import java.util.List;
@@ -19,29 +15,22 @@ public record RestoreParts(
     List<NodeService> dataServices)
     implements ServiceGroup {
 
-  public static RestoreParts of(
-      NodeCore node,
-      DataParts data,
-      FeedUpkeep feed,
-      TableRepairs repairs,
-      ClientParts clients,
-      BackupParts backup,
-      Downtime downtime) {
+  public static RestoreParts of(NodeParts core, BackupParts backup) {
+    NodeCore node = core.core();
     LocalImports imports =
         new LocalImports(
-            node,
+            core,
             backup.store(),
-            data,
-            feed,
             () -> {
-              data.lacking().add(node.hostId(), node.metadata().epoch());
-              clients.backdatedWrites().addImport();
+              core.data().lacking().add(node.hostId(), node.metadata().epoch());
+              core.clients().backdatedWrites().addImport();
             });
-    RestoreMember member = new RestoreMember(node, imports, repairs, backup.archiver());
+    RestoreMember member =
+        new RestoreMember(node, imports, core.repair().tables(), backup.archiver());
     return new RestoreParts(
         imports,
         new RestoreControl(node, member),
-        List.of(new RestoreLeader(node, downtime)),
+        List.of(new RestoreLeader(node, core.metadataRing().downtime())),
         List.of(member));
   }
 }
