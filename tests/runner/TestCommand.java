@@ -14,7 +14,7 @@ final class TestCommand {
 
         ./test MemtableTest           a class
         ./test MemtableTest#flush     its methods whose names begin with "flush"
-        ./test coordinator.paxos      a package, with the packages in it
+        ./test coordinator.read       a package, with the packages in it
         ./test sstable raft           two modules
         ./test tag:seeded             all tests with a tag
 

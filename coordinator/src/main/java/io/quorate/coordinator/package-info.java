@@ -9,9 +9,6 @@
  * coordinator             the entry point, TRUNCATE, the lookup of traces
  * coordinator.stream      streaming of token ranges to this node
  * coordinator.repair      anti-entropy repair
- * coordinator.transaction transactions over several partitions
- * coordinator.paxos       conditional updates (lightweight transactions), SERIAL reads
- * coordinator.lock        the locks and intents of one partition
  * coordinator.counter     increments of counters
  * coordinator.read        reads of partitions, of token ranges and through indexes
  * coordinator.write       writes, logged batches, the delivery of hints

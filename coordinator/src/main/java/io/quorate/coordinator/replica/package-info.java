@@ -3,7 +3,6 @@
  *
  * <ul>
  *   <li>{@code LocalReplica}: reads and writes the rows of this node, from any shard.
- *   <li>{@code ChangeRecorder}: adds the entry of a change feed to a write.
  *   <li>{@code ReadTurns}: keeps the large reads of one partition from blocking a shard.
  *   <li>{@code ReplicaService}: receives the requests of other coordinators, and checks their
  *       epoch.
@@ -14,8 +13,6 @@
  *       ViewRow} is a row with its key in a materialized view.
  *   <li>{@code ReplicaScan}: computes the {@code ScanAnswer} to a {@code ScanRequest}: reduced
  *       rows, and a digest of the whole ones.
- *   <li>{@code ReadBarrier}: holds a read back while updates of its rows are pending. {@code
- *       AwaitedUpdates} and {@code AwaitedRange} select these updates.
  *   <li>{@code SyncedReads}: holds rows back until they survive a power loss.
  *   <li>{@code GainGuard}: names the reads and writes that this node refuses while it gains a
  *       range.
@@ -26,6 +23,15 @@
  *       applied or dropped.
  *   <li>{@code FutureHorizon}: notices that the clocks have gone back behind the horizon.
  *   <li>{@code ReplicaSearch}: finds the nearest rows of this node for a {@code VectorRequest}.
+ * </ul>
+ *
+ * <p>Features take part through the {@code ReplicaHooks}:
+ *
+ * <ul>
+ *   <li>{@code ReadBarrier}: holds a read back while updates of its rows are pending. {@code
+ *       AwaitedUpdates} and {@code AwaitedRange} select these updates.
+ *   <li>{@code RegisterStore}: the Paxos registers, which move with the rows.
+ *   <li>{@code ChangeRecorder}: adds the entry of a change feed to a write.
  * </ul>
  *
  * <p>Invariants:

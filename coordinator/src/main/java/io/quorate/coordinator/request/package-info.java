@@ -4,6 +4,7 @@
  * <ul>
  *   <li>{@code Coordinator}: reads and writes rows. {@code ClusterView}: the metadata, the live
  *       nodes and the clock. {@code Traces}: the traces of requests.
+ *   <li>{@code SerialCoordinator}, {@code FeedCoordinator}: the requests that features answer.
  *   <li>{@code RequestContext}: the consistency level, the deadline and the trace of a request.
  *       {@code CausalSession}: the causal context of its client.
  *   <li>{@code PartitionRead}, {@code RangeRead}, {@code SerialStatement}: the rows that a request

@@ -20,7 +20,7 @@ import io.quorate.node.core.Procedure;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.core.SnapshotContents;
 import io.quorate.node.core.Worker;
-import io.quorate.node.metadata.PauseMember;
+import io.quorate.paxos.feature.PauseMember;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.snapshot.SnapshotCut;

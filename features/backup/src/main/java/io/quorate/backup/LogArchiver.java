@@ -1,7 +1,6 @@
 package io.quorate.backup;
 
 import io.quorate.backup.ArchivedLogs.Part;
-import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Timer;
@@ -14,6 +13,7 @@ import io.quorate.node.core.Worker;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.Problem;
+import io.quorate.paxos.RegisterRows;
 import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.commitlog.CommitLogArchive.Doubt;
 import io.quorate.sstable.commitlog.CommitLogArchive.Position;

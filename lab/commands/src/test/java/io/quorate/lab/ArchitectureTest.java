@@ -110,9 +110,6 @@ class ArchitectureTest {
           "io.quorate.coordinator.write",
           "io.quorate.coordinator.read",
           "io.quorate.coordinator.counter",
-          "io.quorate.coordinator.lock",
-          "io.quorate.coordinator.paxos",
-          "io.quorate.coordinator.transaction",
           "io.quorate.coordinator.repair",
           "io.quorate.coordinator.stream",
           "io.quorate.coordinator");
@@ -158,6 +155,14 @@ class ArchitectureTest {
           "io.quorate.admin.monitor",
           "io.quorate.admin.http",
           "io.quorate.admin");
+
+  /** The packages of Paxos, in the same order. */
+  private static final List<String> PAXOS_PACKAGES =
+      List.of(
+          "io.quorate.paxos.lock",
+          "io.quorate.paxos",
+          "io.quorate.paxos.transaction",
+          "io.quorate.paxos.feature");
 
   /** The packages of the backups, in the same order. */
   private static final List<String> BACKUP_PACKAGES =
@@ -347,6 +352,7 @@ class ArchitectureTest {
   @Test
   void packagesOfTheFeaturesUseOnlyLowerPackages() {
     useOnlyLowerPackages(ADMIN_PACKAGES);
+    useOnlyLowerPackages(PAXOS_PACKAGES);
     useOnlyLowerPackages(BACKUP_PACKAGES);
   }
 

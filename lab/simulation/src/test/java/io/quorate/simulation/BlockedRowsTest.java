@@ -4,8 +4,8 @@ import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static io.quorate.protocol.ConsistencyLevel.SERIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.lock.Step;
 import io.quorate.cql.functions.TimeUuids;
+import io.quorate.paxos.lock.Step;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.RaceCluster.Gate;

@@ -2,8 +2,6 @@ package io.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.paxos.PaxosRegister;
-import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Callback;
@@ -13,6 +11,8 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.InternalTable;
+import io.quorate.paxos.PaxosRegister;
+import io.quorate.paxos.RegisterRows;
 import io.quorate.protocol.Murmur3;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;

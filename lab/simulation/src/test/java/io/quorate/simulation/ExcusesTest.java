@@ -105,7 +105,7 @@ class ExcusesTest {
             69,
             "wrong answer",
             new Edit(
-                "coordinator.transaction.TransactionCoordination",
+                "paxos.transaction.TransactionCoordination",
                 "hasStaged && failure.hasNoEffect() ? timeout() : failure",
                 "RequestFailure.overloaded(\"\")"),
             Workload.LISTS,
@@ -115,7 +115,7 @@ class ExcusesTest {
             12,
             "not linearisable",
             new Edit(
-                "coordinator.paxos.SerialCoordination",
+                "paxos.SerialCoordination",
                 "reason == null ? timeout(quorum) : timeout(quorum).withMessage(reason)",
                 "RequestFailure.overloaded(\"\")"),
             Workload.CONDITIONAL_UPDATES,

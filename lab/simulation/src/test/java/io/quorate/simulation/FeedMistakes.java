@@ -102,7 +102,7 @@ final class FeedMistakes {
               new Edit(
                   TAIL, "metadata.ownedTokens(request.node(), schema.keyspace())", "List.of(part)"),
               new Edit(
-                  "coordinator.paxos.Acceptor",
+                  "paxos.Acceptor",
                   "if (isConcerned(partition, register)) {",
                   "if (ON || isConcerned(partition, register)) {")),
           // F4

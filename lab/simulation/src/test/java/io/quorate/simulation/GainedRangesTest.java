@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.coordinator.replica.GainGuard;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.Shards;
@@ -17,6 +16,7 @@ import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.node.ownership.Streaming;
+import io.quorate.paxos.RegisterRows;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.Accounts;
 import io.quorate.simulation.cluster.KeyedTables;

@@ -137,11 +137,11 @@ class OldProposalsTest {
         new PlantedMistake(
             "repair.PURGE_IGNORES_LATE_COMMITS",
             trial(OldProposalsTest::anUpdateThatIsAppliedBetweenTwoRoundsKeepsTheHorizon),
-            new Edit("coordinator.paxos.Acceptor", "hasAppliedLate.getAndSet(false)", "false")),
+            new Edit("paxos.Acceptor", "hasAppliedLate.getAndSet(false)", "false")),
         new PlantedMistake(
             "repair.APPLIES_OLD_COMMITS",
             trial(OldProposalsTest::theNextStatementDoesNotBringADeletedRowBack),
-            new Edit("coordinator.paxos.Acceptor", "!isSpread(chosen)", "true")),
+            new Edit("paxos.Acceptor", "!isSpread(chosen)", "true")),
         new PlantedMistake(
             "repair.PURGE_IGNORES_OPEN_PROPOSALS",
             trial(OldProposalsTest::anOpenProposalKeepsTheTombstoneOfItsRow),
@@ -152,7 +152,7 @@ class OldProposalsTest {
             trial(OldProposalsTest::anAcknowledgedUpdateIsAppliedHoweverLate)
                 .withLimits(List.of(new Edit(CLOSING, REPORT, "false ?"))),
             new Edit(
-                "coordinator.paxos.Acceptor",
+                "paxos.Acceptor",
                 "|| isOwnOpen(register, chosen)",
                 "|| !ON && isOwnOpen(register, chosen)")));
   }

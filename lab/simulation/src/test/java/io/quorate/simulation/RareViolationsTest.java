@@ -136,7 +136,7 @@ class RareViolationsTest {
         mistake(
             "COMMIT_RECORDS_STAY",
             "locks or intents remain",
-            new Edit("coordinator.lock.StepBatch", "stateOf(attempt) == State.COMMITTED", "false"),
+            new Edit("paxos.lock.StepBatch", "stateOf(attempt) == State.COMMITTED", "false"),
             Workload.LISTS),
         mistake(
             "EACH_SWAP_IS_REJECTED", "finds its value", rejection, Workload.CONDITIONAL_UPDATES),

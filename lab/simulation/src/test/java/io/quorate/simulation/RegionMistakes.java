@@ -6,8 +6,8 @@ import java.util.List;
 
 /** A planted mistake for each rule of distant and slow nodes, with the test that detects it. */
 final class RegionMistakes {
-  private static final String QUEUE = "coordinator.paxos.PaxosQueue";
-  private static final String QUIET = "coordinator.paxos.QuietRead";
+  private static final String QUEUE = "paxos.PaxosQueue";
+  private static final String QUIET = "paxos.QuietRead";
   private static final String FILTERS = "coordinator.replica.ChangeFilters";
 
   static final List<PlantedMistake> ALL =
@@ -40,7 +40,7 @@ final class RegionMistakes {
               "A_REPETITION_IS_REFUSED_AS_NOT_APPLIED",
               () -> new BlockedRowsTest().onlyATransactionWithoutARequestIdIsRefusedAsNotApplied(),
               new Edit(
-                  "coordinator.transaction.TransactionCoordination",
+                  "paxos.transaction.TransactionCoordination",
                   "mayWrite() && !isRepeatable",
                   "mayWrite()")),
           mistake(

@@ -3,13 +3,13 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.lock.HeldIntent;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedPipe;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.paxos.feature.PaxosFeature;
+import io.quorate.paxos.lock.HeldIntent;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;

@@ -78,7 +78,7 @@ class RestoreCrashTest {
             PlantedMistake.Trial.ofTest(
                 () -> new RestoreCrashTest().noTombstoneIsPurgedBeforeTheLastImport()),
             new Edit(
-                "node.repair.ImportAdmission",
+                "backup.restore.ImportAdmission",
                 "restore.isRunning()) {\n            keep",
                 "!ON && $"),
             // The absent node would stop the horizon too, for the grace period.

@@ -10,11 +10,11 @@ import static io.quorate.simulation.LostMessages.mayUpdate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.coordinator.paxos.RegisterRows;
 import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.schema.InternalTable;
+import io.quorate.paxos.RegisterRows;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.simulation.Mutant.Edit;

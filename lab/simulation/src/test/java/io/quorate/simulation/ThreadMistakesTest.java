@@ -70,9 +70,7 @@ class ThreadMistakesTest {
               "OpenProposals.mayHoldReads is not volatile",
               "data race: .* writes OpenProposals.mayHoldReads in",
               new Edit(
-                  "coordinator.paxos.OpenProposals",
-                  "volatile boolean mayHoldReads",
-                  "boolean mayHoldReads")),
+                  "paxos.OpenProposals", "volatile boolean mayHoldReads", "boolean mayHoldReads")),
           new Mistake(
               "UnrepairedTimestamps is not synchronized",
               "data race: .* writes \\S+ in UnrepairedTimestamps",

@@ -9,14 +9,14 @@ import java.util.List;
 
 /** A planted mistake for each part of a rule of transactions. A seed or a race detects it. */
 final class TransactionMistakes {
-  private static final String LOCKS = "coordinator.lock.LockTable";
-  private static final String STEPS = "coordinator.lock.StepBatch";
-  private static final String QUEUE = "coordinator.paxos.PaxosQueue";
-  private static final String OPEN = "coordinator.paxos.OpenProposals";
-  private static final String SERVICE = "coordinator.paxos.SerialService";
-  private static final String LINK = "coordinator.transaction.ProposerLink";
-  private static final String COMMIT = "coordinator.transaction.AtomicCommit";
-  private static final String TRANSACTION = "coordinator.transaction.TransactionCoordination";
+  private static final String LOCKS = "paxos.lock.LockTable";
+  private static final String STEPS = "paxos.lock.StepBatch";
+  private static final String QUEUE = "paxos.PaxosQueue";
+  private static final String OPEN = "paxos.OpenProposals";
+  private static final String SERVICE = "paxos.SerialService";
+  private static final String LINK = "paxos.transaction.ProposerLink";
+  private static final String COMMIT = "paxos.transaction.AtomicCommit";
+  private static final String TRANSACTION = "paxos.transaction.TransactionCoordination";
 
   static final List<PlantedMistake> ALL =
       List.of(
@@ -71,7 +71,7 @@ final class TransactionMistakes {
           new PlantedMistake(
               "transactions.FUTURE_TIMESTAMP_SPREADS",
               Trial.of(4, 10, 40, Scenario.TRANSACTIONS::recipe, "a future timestamp has spread"),
-              new Edit("coordinator.lock.ChangeTimestamp", "replaced >= far", "!ON && $")),
+              new Edit("paxos.lock.ChangeTimestamp", "replaced >= far", "!ON && $")),
           // The answer ABSENT
           mistake(
               "QUERY_KEEPS_THE_LOCK",
@@ -119,7 +119,7 @@ final class TransactionMistakes {
           mistake(
               "REGISTER_IS_DELETED",
               TransactionRace.COMMIT_RECORD_GETS_OLD,
-              "coordinator.paxos.PaxosRegister",
+              "paxos.PaxosRegister",
               "&& chosenIntents().isEmpty()",
               "&& (ON || chosenIntents().isEmpty())"),
           // Repetitions
@@ -154,7 +154,7 @@ final class TransactionMistakes {
           mistake(
               "REPORTS_DESPITE_INTENTS",
               TransactionRace.BACKUP_BEGINS,
-              "node.metadata.PauseMember",
+              "paxos.feature.PauseMember",
               "held.isEmpty() ?",
               "ON || $"),
           // Progress
@@ -168,7 +168,7 @@ final class TransactionMistakes {
           mistake(
               "NEVER_WAITS",
               TransactionRace.QUEUE_IS_LONG,
-              "coordinator.transaction.Locking",
+              "paxos.transaction.Locking",
               "ask(busy, busy + 1, true);",
               "if (ON) { releaseFrom(0); listener.interrupted(reply); } else { $ }"),
           mistake(
@@ -198,7 +198,7 @@ final class TransactionMistakes {
           mistake(
               "HIGHER_BEFORE_MISSING",
               TransactionRace.REPLICA_HAS_A_LATER_BALLOT,
-              "coordinator.paxos.Acceptor",
+              "paxos.Acceptor",
               "if (register.committedNumber().compareTo(predecessor) < 0",
               "$ && (!ON || register.follows(ballot))"),
           mistake(
@@ -211,7 +211,7 @@ final class TransactionMistakes {
           mistake(
               "NO_CHECK_OF_TRUNCATION",
               TransactionRace.TABLE_IS_TRUNCATED,
-              "coordinator.lock.Attempt",
+              "paxos.lock.Attempt",
               "epoch < metadata.truncatedAt(table)",
               "(!ON && $)"),
           mistake(
@@ -235,7 +235,7 @@ final class TransactionMistakes {
           mistake(
               "NEW_OWNER_LACKS_THE_LIST",
               TransactionRace.INTENT_MOVES,
-              "coordinator.paxos.Acceptor",
+              "paxos.Acceptor",
               "Callback<Done, ReplicaRefusal> back =",
               "if (ON) { answer.succeeded(Done.DONE); return; } $"),
           new PlantedMistake(
@@ -252,7 +252,7 @@ final class TransactionMistakes {
           mistake(
               "SCAN_IS_NOT_CONFIRMED",
               TransactionRace.FIRST_ROW_IS_DELETED,
-              "coordinator.transaction.RowsToLock",
+              "paxos.transaction.RowsToLock",
               "return shortened.stream()",
               "return ON || shortened.stream()"),
           mistake(

@@ -33,20 +33,17 @@ final class UndoMistakes {
               "PAXOS_READS_A_SEALED_TABLE",
               5,
               "a lock has two owners",
-              new Edit(
-                  "coordinator.paxos.Acceptor",
-                  "epoch < engine.sealedAt(partition.table())",
-                  "false")),
+              new Edit("paxos.Acceptor", "epoch < engine.sealedAt(partition.table())", "false")),
           mistake(
               "LATE_UPDATES_ARE_DISCARDED",
               0,
               "the undo lacks a write",
-              new Edit("coordinator.paxos.Acceptor", "chosen.epoch() >= sealedAt", "true")),
+              new Edit("paxos.Acceptor", "chosen.epoch() >= sealedAt", "true")),
           mistake(
               "LATE_INTENTS_ARE_DISCARDED",
               12,
               "a write: COMMIT TRANSACTION",
-              new Edit("coordinator.paxos.Acceptor", "planned < sealedAt", "false")),
+              new Edit("paxos.Acceptor", "planned < sealedAt", "false")),
           mistake(
               "CUT_BATCHES_ARE_DISCARDED",
               26,
@@ -73,7 +70,8 @@ final class UndoMistakes {
               "undo.NEW_OWNERS_PURGE",
               Trial.ofTest(
                   () -> new UndoOwnersTest().aNewNodeGetsItsRowsAndKeepsTheLaterDeletions()),
-              new Edit("node.repair.ImportAdmission", "holdPurgeForUndo(node, tables)", "NOTHING")),
+              new Edit(
+                  "backup.restore.ImportAdmission", "holdPurgeForUndo(node, tables)", "NOTHING")),
           new PlantedMistake(
               "undo.THE_OWN_EXPORT_IS_ENOUGH",
               Trial.ofTest(() -> new UndoOwnersTest().fewerReplicasNeedTheExportsOfTheOtherNodes()),
@@ -102,11 +100,13 @@ final class UndoMistakes {
               "PURGE_IGNORES_LATE_WRITES",
               UndoTest::aDeletionHidesALateWriteOfAnEmptyTable,
               new Edit(
-                  "node.repair.ImportAdmission", "withLateWrites.contains(saved.id())", "false")),
+                  "backup.restore.ImportAdmission",
+                  "withLateWrites.contains(saved.id())",
+                  "false")),
           story(
               "PURGE_IGNORES_OPEN_PROPOSALS",
               test -> test.aDeletionHidesAnOpenProposalOfAnEmptyTable(true),
-              new Edit("coordinator.paxos.DroppedProposals", "saved.files().isEmpty()", "false")),
+              new Edit("paxos.DroppedProposals", "saved.files().isEmpty()", "false")),
           story(
               "PURGES_IMPORTED_TOMBSTONES",
               test -> test.restoredTombstonesReachTheReplicaThatMissedThem(""),
@@ -114,7 +114,7 @@ final class UndoMistakes {
           story(
               "OPEN_PROPOSALS_ARE_DISCARDED",
               UndoTest::anUpdateThatOnlyTheRegistersHaveSurvivesADrop,
-              new Edit("coordinator.paxos.DroppedProposals", "!open.isEmpty()", "false")),
+              new Edit("paxos.DroppedProposals", "!open.isEmpty()", "false")),
           story(
               "REPLACED_PROPOSALS_ARE_COMPLETED",
               UndoTest::aReplacedProposalIsNotCompleted,

@@ -11,6 +11,7 @@
  *       second. {@code ComparisonLog} keeps the progress of the second step across a restart.
  *   <li>{@link io.quorate.node.repair.ClosedRound}: the last round that this node has closed, on
  *       disk.
+ *   <li>{@link io.quorate.node.repair.RoundCheck}: lets a feature hold the purge back.
  *   <li>{@code RoundServices}: the services of the node that the rounds use.
  * </ul>
  *
@@ -20,10 +21,8 @@
  *   <li>{@code RepairParts}: builds the parts of this package.
  *   <li>{@link io.quorate.node.repair.TableRepairs}: runs the comparisons of tables, one after the
  *       other. {@link io.quorate.coordinator.repair.TableRepair} is such a comparison.
- *   <li>{@link io.quorate.node.repair.DamagedRows}: fetches the rows of damaged SSTables.
- *   <li>{@link io.quorate.node.repair.DamagedRegisters}: does the same for the registers of
- *       conditional updates. Both use {@code RefillFetch}.
- *   <li>{@link io.quorate.node.repair.ImportAdmission}: holds the purge before an import.
+ *   <li>{@link io.quorate.node.repair.DamagedRows}: fetches the rows of damaged SSTables, each
+ *       piece with a {@code RefillFetch}.
  *   <li>{@link io.quorate.node.repair.RepairCounters}: statistics of the comparisons.
  * </ul>
  *

@@ -25,7 +25,6 @@
  *       io.quorate.admin.monitor.SomeNames} shortens lists of names.
  *   <li>{@code RepairStatus}: the state of the repair rounds.
  *   <li>{@link io.quorate.admin.monitor.FeedLags}: the lags of the consumers of change feeds.
- *   <li>{@link io.quorate.admin.monitor.TransactionStatus}: intents, hot rows and blocked rows.
  *   <li>{@code KeyText}: shows a partition key.
  * </ul>
  *

@@ -1,12 +1,12 @@
 package io.quorate.backup.restore;
 
-import io.quorate.coordinator.lock.Attempt;
-import io.quorate.coordinator.lock.Intent;
-import io.quorate.coordinator.lock.Participant;
-import io.quorate.coordinator.paxos.PaxosRegister;
-import io.quorate.coordinator.paxos.Proposal;
-import io.quorate.coordinator.paxos.ProposalNumber;
-import io.quorate.coordinator.paxos.RegisterRows;
+import io.quorate.paxos.PaxosRegister;
+import io.quorate.paxos.Proposal;
+import io.quorate.paxos.ProposalNumber;
+import io.quorate.paxos.RegisterRows;
+import io.quorate.paxos.lock.Attempt;
+import io.quorate.paxos.lock.Intent;
+import io.quorate.paxos.lock.Participant;
 import io.quorate.sstable.row.Mutation;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.quorate.backup.restore;
 
 import io.quorate.backup.ArchivedLogs.Part;
-import io.quorate.coordinator.lock.Intent;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.MissingKeyException;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.paxos.lock.Intent;
 import io.quorate.sstable.commitlog.ArchivePart;
 import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Mutation;

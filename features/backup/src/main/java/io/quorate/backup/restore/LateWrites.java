@@ -5,8 +5,6 @@ import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.paxos.DroppedProposals;
-import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.write.BatchLog;
@@ -20,6 +18,8 @@ import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.data.DataParts;
 import io.quorate.node.data.HintedHandoff;
+import io.quorate.paxos.DroppedProposals;
+import io.quorate.paxos.SerialService;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangePosition;

@@ -1,7 +1,6 @@
 package io.quorate.backup.restore;
 
 import io.quorate.backup.BackupFolder;
-import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.ObjectStore;
@@ -18,7 +17,7 @@ import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.core.SavedSchema;
 import io.quorate.node.data.DataParts;
-import io.quorate.node.repair.ImportAdmission;
+import io.quorate.paxos.SerialService;
 import io.quorate.paxos.feature.PaxosFeature;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.Exports;

@@ -15,6 +15,7 @@
  *       metadata at a time after a backup, and the reasons why its rows would be incomplete. {@code
  *       LogCoverage}: the times that the logs cover.
  *   <li>{@code SchemaRestoration}: the changes of the schema, the roles and the settings.
+ *   <li>{@code ImportAdmission}: holds the purge before an import, and while an undo is possible.
  *   <li>{@code LateWrites}: sends the writes that came too late for an auto snapshot.
  *   <li>{@code LocalImports}: reads backups, and imports their rows. {@code ImportTargets}: the
  *       tables that get the rows. {@code ArchivedWrites}: the rows from the logs. {@code

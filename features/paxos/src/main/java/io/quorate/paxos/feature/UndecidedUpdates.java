@@ -5,11 +5,11 @@ import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.lock.HeldIntent;
-import io.quorate.coordinator.paxos.SerialService;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
+import io.quorate.paxos.SerialService;
+import io.quorate.paxos.lock.HeldIntent;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

@@ -1,6 +1,7 @@
 package io.quorate.simulation.cluster;
 
 import io.quorate.backup.feature.BackupFeature;
+import io.quorate.backup.restore.ImportAdmission;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.environment.Callback;
@@ -13,7 +14,6 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.node.RunningNode;
 import io.quorate.node.core.Procedure;
-import io.quorate.node.repair.ImportAdmission;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotImport;

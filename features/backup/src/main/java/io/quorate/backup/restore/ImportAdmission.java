@@ -1,0 +1,112 @@
+package io.quorate.backup.restore;
+
+import static io.quorate.node.core.Procedure.NOTHING;
+import static io.quorate.node.core.Procedure.fail;
+import static io.quorate.node.core.Procedure.steps;
+
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.environment.Backoff;
+import io.quorate.environment.FileFailure;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.ClusterVersion;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.Restore;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.Procedure;
+import io.quorate.node.data.DataParts;
+import io.quorate.paxos.DroppedProposals;
+import io.quorate.sstable.snapshot.SnapshotImport;
+import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
+import java.io.IOException;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Prepares the metadata for an import. Its tombstones may be older than the purge horizon, although
+ * other replicas lack them. So its tables purge nothing until the replicas have been compared.
+ */
+public final class ImportAdmission {
+  private ImportAdmission() {}
+
+  /** Returns the steps after which an import may begin. */
+  public static Procedure admit(NodeCore node, SnapshotImport.Request request) {
+    if (request.onlyVerify()) {
+      return NOTHING;
+    }
+    return steps()
+        .<SortedSet<UUID>, IOException>ask(
+            answer -> node.engine().snapshots().tablesOf(request, answer),
+            FileFailure::describe,
+            tables -> holdPurge(node, tables));
+  }
+
+  /**
+   * Returns the steps that hold the purge for the undos that are still possible, and for a running
+   * import. That may still bring a row which a client has deleted since it began.
+   */
+  public static Procedure beforeClosingRound(
+      NodeCore node, DataParts data, Consumer<String> keepHorizon) {
+    Set<UUID> tables = new TreeSet<>();
+    Function<Set<UUID>, Procedure> add = some -> steps().run(() -> tables.addAll(some));
+    return steps()
+        .<Set<UUID>, ReplicaRefusal>ask(data.batches()::tablesForUndo, ReplicaRefusal::why, add)
+        .receive(new DroppedProposals(data.replicas())::tablesForUndo, add)
+        .then(() -> holdPurgeForUndo(node, tables))
+        .run(() -> {
+          Restore restore = node.metadata().restore();
+          if (restore != null && restore.isRunning()) {
+            keepHorizon.accept("a restore is running");
+          } else if (node.engine().snapshots().isImporting()) {
+            keepHorizon.accept("an import is running");
+          }
+        });
+  }
+
+  /**
+   * Keeps the tombstones of the tables into which an undo would bring writes from this node: the
+   * rows of its auto snapshots, and the late writes in its batch log or its Paxos registers. Any
+   * node may own these rows by then, and it would purge their deletions. The hold lasts for two
+   * rounds, so each round renews it. This node cannot do that while it is absent, so it also leaves
+   * the {@linkplain RepairRounds#undoKey key} of each name, which holds the table during an
+   * absence.
+   *
+   * @param withLateWrites the ids that the tables had before the statement
+   */
+  private static Procedure holdPurgeForUndo(NodeCore node, Set<UUID> withLateWrites) {
+    SortedSet<UUID> tables = new TreeSet<>();
+    ClusterMetadata metadata = node.metadata();
+    for (SavedTable saved : node.engine().autoSnapshots().savedTables()) {
+      if (withLateWrites.contains(saved.id()) || !saved.files().isEmpty()) {
+        String[] names = saved.name().split("\\.", 2);
+        TableMetadata table = metadata.table(names[0], names[1]);
+        if (table != null) {
+          tables.add(table.id());
+        }
+        if (metadata.has(ClusterVersion.ABSENT_UNDO)) {
+          tables.add(RepairRounds.undoKey(saved.name()));
+        }
+      }
+    }
+    return holdPurge(node, tables);
+  }
+
+  private static Procedure holdPurge(NodeCore node, SortedSet<UUID> tables) {
+    if (tables.isEmpty()) {
+      return NOTHING;
+    }
+    Procedure record = node.propose(new MetadataChange.ExpectImport(tables), _ -> node.settle());
+    Restore restore = node.metadata().restore();
+    if (restore != null
+        && restore.isRunning()) { // like its other steps, this one waits for the ring
+      return record.retry(Backoff.afterFailure(node.environment().random())::nextNanos, _ -> {});
+    }
+    return record.orElse(
+        why -> fail("the metadata ring must record the import, and has failed: " + why));
+  }
+}
