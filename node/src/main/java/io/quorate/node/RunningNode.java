@@ -361,7 +361,7 @@ public final class RunningNode {
     long deadlineNanos = node.clock().nanos() + graceNanos;
     return steps()
         .await(
-            ended -> parts.data().batches().finish(shard, deadlineNanos, lastDeadlineNanos, ended))
+            ended -> parts.data().batches().replay().finish(shard, deadlineNanos, lastDeadlineNanos, ended))
         .await(ended -> parts.data().hints().handOver(deadlineNanos, lastDeadlineNanos, ended));
   }
 

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param keptSinceMicros by the clock of the node that keeps the entry
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record BatchEntry(
+public record BatchEntry(
     UUID id,
     long micros,
     long epoch,
@@ -57,7 +57,7 @@ record BatchEntry(
   static final int OVERHEAD_BYTES = 200;
 
   /** Identifies an entry that is not needed any more. */
-  record Removal(UUID id, long micros) {
+  public record Removal(UUID id, long micros) {
     static final int SIZE_BYTES = 24;
 
     static Removal read(ByteBuf in) {

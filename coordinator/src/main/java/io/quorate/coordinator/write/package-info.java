@@ -3,8 +3,9 @@
  *
  * <ul>
  *   <li>{@code WriteCoordination}: sends one mutation to all replicas, and counts their answers.
- *   <li>{@code BatchLog}: completes logged batches after a crash. {@code LoggedBatch}: one batch at
- *       its coordinator. {@code BatchEntry}: its form on disk and in messages. {@code ReplayNeed}:
+ *   <li>{@code BatchLog}: stores logged batches on two nodes. {@code LoggedBatch}: one batch at
+ *       its coordinator. {@code BatchEntry}: its form on disk and in messages.
+ *   <li>{@code BatchReplay}: completes logged batches after a crash or a timeout. {@code ReplayNeed}:
  *       decides when the log is read.
  *   <li>{@code HintDelivery}: sends a stored hint to the present owners of its row. {@code
  *       SharedHints}: the hints that have crossed to a data centre together with those of another

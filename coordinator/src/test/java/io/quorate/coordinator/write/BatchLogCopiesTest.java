@@ -82,7 +82,7 @@ class BatchLogCopiesTest {
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
     assertThat(nodes.peer(3).has(third)).isTrue();
     assertThat(copies()).isZero();
-    assertThat(log.resentMutations()).isEqualTo(2);
+    assertThat(log.replay().resentMutations()).isEqualTo(2);
   }
 
   /** Each run writes batches through a node that dies, while others lose power. */
@@ -150,7 +150,7 @@ class BatchLogCopiesTest {
     assertThat(copies() + first.loggedBatches()).isZero();
     List<BatchLog> logs = nodes.peers.stream().map(BatchLogTest::startReplay).toList();
     nodes.run(4 * SimulatedReplicas.BATCH_AGE_NANOS);
-    assertThat(logs).allMatch(log -> log.resentMutations() == 0);
+    assertThat(logs).allMatch(log -> log.replay().resentMutations() == 0);
   }
 
   @Test
@@ -311,8 +311,8 @@ class BatchLogCopiesTest {
     RecordingCallback<Done, RequestFailure> replayed = new RecordingCallback<>();
     byte[] mutation = HintedMutation.decode(first.hint(second)).mutation().bytes();
     long later = nodes.metadata().epoch() + 1;
-    first.onShard(
-        () -> first.batchLog.resend(mutation, later, ConsistencyLevel.ANY, true, replayed));
+    first.onShard(() ->
+        first.batchLog.replay().resend(mutation, later, ConsistencyLevel.ANY, true, replayed));
     nodes.run(MOMENT_NANOS);
     assertThat(replayed.failure().hasNoEffect()).isTrue();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,7 +50,7 @@ public class BatchLogTest {
 
   /** Replays the batch log as a node does, and counts the mutations that are sent again. */
   public static BatchLog startReplay(Peer peer) {
-    peer.onShard(() -> peer.batchLog.startReplay(peer.firstShard()));
+    peer.onShard(() -> peer.batchLog.replay().start(peer.firstShard()));
     return peer.batchLog;
   }
 
@@ -64,14 +66,14 @@ public class BatchLogTest {
 
     BatchLog log = startReplay(restarted);
     nodes.run(SimulatedReplicas.BATCH_AGE_NANOS / 2);
-    assertThat(log.resentMutations()).as("it might still be under way").isEqualTo(0);
+    assertThat(log.replay().resentMutations()).as("it might still be under way").isEqualTo(0);
     nodes.run(2 * SimulatedReplicas.BATCH_AGE_NANOS);
     assertThat(nodes.peer(2).has(second)).isTrue();
     assertThat(nodes.peer(3).has(third)).isTrue();
     assertThat(restarted.loggedBatches()).as("and it is done with").isZero();
-    long once = log.resentMutations();
+    long once = log.replay().resentMutations();
     nodes.run(5 * SimulatedReplicas.BATCH_AGE_NANOS);
-    assertThat(log.resentMutations()).isEqualTo(once);
+    assertThat(log.replay().resentMutations()).isEqualTo(once);
   }
 
   @Test
@@ -121,7 +123,7 @@ public class BatchLogTest {
     nodes.world.links().heal();
     assertThat(nodes.peer(1).loggedBatches()).isEqualTo(1);
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
-    assertThat(log.resentMutations()).isPositive();
+    assertThat(log.replay().resentMutations()).isPositive();
     assertThat(nodes.peer(1).loggedBatches()).isZero();
   }
 
@@ -133,7 +135,7 @@ public class BatchLogTest {
     Peer restarted = nodes.peer(1).crashAndStart();
     BatchLog log = startReplay(restarted);
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
-    assertThat(log.resentMutations()).isEqualTo(0);
+    assertThat(log.replay().resentMutations()).isEqualTo(0);
   }
 
   /** The node does not return, so nothing could complete batches that are only on its disk. */
@@ -169,8 +171,10 @@ public class BatchLogTest {
     List<String> ended = new ArrayList<>();
     long deadlineNanos = nodes.world.nowNanos() + timeoutNanos;
     leaving.onShard(() ->
-        leaving.batchLog.finish(
-            leaving.firstShard(), deadlineNanos, deadlineNanos, () -> ended.add("done")));
+        leaving
+            .batchLog
+            .replay()
+            .finish(leaving.firstShard(), deadlineNanos, deadlineNanos, () -> ended.add("done")));
     return ended;
   }
 
@@ -253,7 +257,9 @@ public class BatchLogTest {
     nodes.run(TimeUnit.SECONDS.toNanos(ageSeconds));
 
     RecordingCallback<BatchLog.Page, ReplicaRefusal> page = new RecordingCallback<>();
-    peer.onShard(() -> peer.batchLog.read(RangePosition.startOf(Long.MIN_VALUE), page));
+    BiPredicate<Mutation, Long> isSent =
+        (each, epoch) -> peer.batchLog.replay().fate(each, epoch) == WriteCopies.Fate.APPLY;
+    peer.onShard(() -> peer.batchLog.read(RangePosition.startOf(Long.MIN_VALUE), isSent, page));
     nodes.run(MOMENT_NANOS);
     assertThat(page.value().batches().getFirst().mutations())
         .extracting(Mutation::token)
@@ -274,7 +280,7 @@ public class BatchLogTest {
     nodes.run(TimeUnit.MINUTES.toNanos(15));
     assertThat(peer.loggedBatches()).isOne();
     assertThat(peer.hints).isEmpty();
-    assertThat(log.resentMutations()).isLessThan(20);
+    assertThat(log.replay().resentMutations()).isLessThan(20);
 
     nodes.world.links().heal();
     nodes.run(TimeUnit.MINUTES.toNanos(21));

@@ -60,7 +60,7 @@ final class BackupCut implements RaftMetadataRing.Cut {
   private final NodeCore node;
   private final Worker worker;
   private final PauseMember pauses;
-  private final BatchLog batches;
+  private final KeptBatches batches;
   private final RunningBackup backup;
   private final Outcome outcome;
 
@@ -93,7 +93,7 @@ final class BackupCut implements RaftMetadataRing.Cut {
       NodeCore node,
       Worker worker,
       PauseMember pauses,
-      BatchLog batches,
+      KeptBatches batches,
       RunningBackup backup,
       Outcome outcome) {
     this.node = node;

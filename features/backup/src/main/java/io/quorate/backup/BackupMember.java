@@ -1,6 +1,5 @@
 package io.quorate.backup;
 
-import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.CorruptFileException;
@@ -61,7 +60,7 @@ public final class BackupMember implements NodeService {
   private final BackupFolder folder;
   private final ObjectStore store;
   private final PauseMember pauses;
-  private final BatchLog batches;
+  private final KeptBatches batches;
   private final @Nullable Supplier<MasterKeys> keys;
   private final Throttle throttle;
   private final Executor thread;
@@ -85,7 +84,7 @@ public final class BackupMember implements NodeService {
       NodeCore node,
       BackupFolder folder,
       PauseMember pauses,
-      BatchLog batches,
+      KeptBatches batches,
       @Nullable Supplier<MasterKeys> keys,
       Throttle throttle) {
     this.node = node;

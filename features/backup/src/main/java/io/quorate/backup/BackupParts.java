@@ -36,12 +36,14 @@ public record BackupParts(
     BackupFolder folder = new BackupFolder(store, "", heartbeat);
     Throttle throttle = new Throttle(node.clock(), config.bytesPerSecond());
     node.settings().follow(now -> now.backups().bytesPerSecond(), throttle::limitTo);
+    KeptBatches batches = new KeptBatches(data.batches());
+    data.batches().use(batches);
     BackupMember member =
         new BackupMember(
             node,
             folder,
             PaxosFeature.of(core).pauses(),
-            data.batches(),
+            batches,
             encryption == null ? null : encryption::keys,
             throttle);
     LogArchiver archiver = new LogArchiver(node, folder, data.clock()::offsetMicros);

@@ -8,7 +8,7 @@
  *       are down.
  *   <li>{@link io.quorate.backup.BackupMember}: this node's part in the running backup. {@code
  *       BackupCut} makes its snapshot, {@code BackupUpload} uploads it, and {@code BackupSeal}
- *       completes the backup.
+ *       completes the backup. {@code KeptBatches} has the logged batches of the snapshot.
  *   <li>{@link io.quorate.backup.BackupSweeper}: starts a {@code BackupSweep}, which deletes the
  *       objects that no backup needs.
  *   <li>{@link io.quorate.backup.BackupControl}: the commands of an operator. {@code BackupCheck}

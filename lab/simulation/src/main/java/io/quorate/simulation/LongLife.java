@@ -634,7 +634,7 @@ final class LongLife implements Actor {
     return run.<Boolean>result(
             Simulation.PROGRESS_SECONDS,
             "a read of the batch log",
-            then -> cluster.shard(host, 0).execute(() -> log.hasBefore(Long.MAX_VALUE, then)))
-        || log.hasIncomplete();
+            then -> cluster.shard(host, 0).execute(() -> log.replay().hasBefore(Long.MAX_VALUE, then)))
+        || log.replay().hasIncomplete();
   }
 }

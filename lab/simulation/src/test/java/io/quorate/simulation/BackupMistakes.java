@@ -47,7 +47,7 @@ final class BackupMistakes {
           ofCut(
               "CUT_LACKS_HINTED_BATCHES",
               BackupCutTest::aBatchThatItsReplayHasLeftInHintsIsWhole,
-              new Edit("coordinator.write.BatchLog", "!lacksQuorum ||", "ON || $")),
+              new Edit("coordinator.write.BatchReplay", "!lacksQuorum ||", "ON || $")),
           ofCut(
               "CUT_HAS_LATER_BATCHES",
               BackupCutTest::aBatchFromAfterTheCutIsNotRestored,

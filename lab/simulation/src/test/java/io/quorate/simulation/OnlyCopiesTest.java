@@ -401,7 +401,7 @@ class OnlyCopiesTest {
   private boolean hasBatch(SimulatedHost host) {
     List<Boolean> answers = new ArrayList<>();
     BatchLog batches = story.cluster.node(host).parts().data().batches();
-    story.cluster.shard(host, 0).execute(() -> batches.hasBefore(Long.MAX_VALUE, answers::add));
+    story.cluster.shard(host, 0).execute(() -> batches.replay().hasBefore(Long.MAX_VALUE, answers::add));
     story.await(() -> !answers.isEmpty());
     return answers.getFirst();
   }

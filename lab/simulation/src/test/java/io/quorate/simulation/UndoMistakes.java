@@ -48,7 +48,7 @@ final class UndoMistakes {
               "CUT_BATCHES_ARE_DISCARDED",
               26,
               "half of a write: APPLY BATCH",
-              new Edit("coordinator.write.BatchLog", "lacksQuorum |= isForUndo(entry);", "")),
+              new Edit("coordinator.write.BatchReplay", "lacksQuorum |= isForUndo(entry);", "")),
           mistake(
               "PURGES_BESIDE_AN_AUTO_SNAPSHOT",
               0,

@@ -83,7 +83,7 @@ public record DataParts(
     RingCoordinator coordinator =
         new RingCoordinator(environment.shards(), clock, replicas, batches, counters);
     ColumnErasure erasure = new ColumnErasure(node, requests);
-    NodeService replay = () -> batches.startReplay(node.shard());
+    NodeService replay = () -> batches.replay().start(node.shard());
     return new DataParts(
         memory,
         clock,

@@ -160,7 +160,7 @@ final class RoundClosing {
   private Procedure awaitBatches() {
     return steps()
         .<Boolean>receive(
-            answer -> data.batches().hasBefore(round, answer),
+            answer -> data.batches().replay().hasBefore(round, answer),
             hasSome -> {
               hasBatches = hasSome;
               return hasSome && isInGracePeriod() ? fail("logged batches") : NOTHING;
@@ -222,7 +222,7 @@ final class RoundClosing {
     }
     boolean hasUndelivered =
         metadata.has(ClusterVersion.HINT_GRACE)
-            && (hasOldHints(metadata) || hasBatches || data.batches().hasIncomplete());
+            && (hasOldHints(metadata) || hasBatches || data.batches().replay().hasIncomplete());
     closed.accept(
         new CloseRound(
             round,

@@ -5,6 +5,7 @@ import static io.quorate.node.core.Procedure.fail;
 import static io.quorate.node.core.Procedure.steps;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
@@ -17,6 +18,7 @@ import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Procedure;
 import io.quorate.node.data.DataParts;
 import io.quorate.paxos.DroppedProposals;
+import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import java.io.IOException;
@@ -25,7 +27,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares the metadata for an import. Its tombstones may be older than the purge horizon, although
@@ -53,10 +55,10 @@ public final class ImportAdmission {
   public static Procedure beforeClosingRound(
       NodeCore node, DataParts data, Consumer<String> keepHorizon) {
     Set<UUID> tables = new TreeSet<>();
-    Function<Set<UUID>, Procedure> add = some -> steps().run(() -> tables.addAll(some));
-    return steps()
-        .<Set<UUID>, ReplicaRefusal>ask(data.batches()::tablesForUndo, ReplicaRefusal::why, add)
-        .receive(new DroppedProposals(data.replicas())::tablesForUndo, add)
+    boolean hasSnapshots = !node.engine().autoSnapshots().savedTables().isEmpty();
+    RangePosition start = hasSnapshots ? RangePosition.startOf(Long.MIN_VALUE) : null;
+    return addLateWrites(node, data.batches(), start, tables)
+        .<Set<UUID>>receive(new DroppedProposals(data.replicas())::tablesForUndo, some -> steps().run(() -> tables.addAll(some)))
         .then(() -> holdPurgeForUndo(node, tables))
         .run(() -> {
           Restore restore = node.metadata().restore();
@@ -66,6 +68,21 @@ public final class ImportAdmission {
             keepHorizon.accept("an import is running");
           }
         });
+  }
+
+  /** Adds the tables to which an undo would send writes from the batch log. */
+  private static Procedure addLateWrites(NodeCore node, BatchLog log, @Nullable RangePosition from, Set<UUID> tables) {
+    if (from == null) {
+      return NOTHING;
+    }
+    return steps()
+        .<BatchLog.Page, ReplicaRefusal>ask(
+            answer -> log.read(from, node.engine().autoSnapshots()::includes, answer),
+            ReplicaRefusal::why,
+            page -> {
+              page.batches().forEach(batch -> batch.mutations().forEach(each -> tables.add(each.tableId())));
+              return addLateWrites(node, log, page.next(), tables);
+            });
   }
 
   /**

@@ -120,7 +120,7 @@ final class LateWrites {
     }
     return steps()
         .<BatchLog.Page, ReplicaRefusal>ask(
-            answer -> data.batches().readRemoved(source.removed(), from, answer),
+            answer -> data.batches().read(from, source.removed()::includes, answer),
             refusal -> "cannot read the batch log: " + refusal.why(),
             page ->
                 steps()

@@ -108,7 +108,7 @@ public final class LoggedBatches {
     if (cluster.serves(host)) {
       UUID id = cluster.node(host).core().hostId();
       servedAtNanos.put(id, now);
-      if (cluster.node(host).parts().data().batches().hasReplayedAlone()) {
+      if (cluster.node(host).parts().data().batches().replay().hasReplayedAlone()) {
         alone.add(id);
       }
     }

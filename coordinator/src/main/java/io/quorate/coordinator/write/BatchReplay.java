@@ -1,0 +1,622 @@
+package io.quorate.coordinator.write;
+
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.ReplicaRefusal;
+import io.quorate.coordinator.quorum.Replanning;
+import io.quorate.coordinator.quorum.Replicas;
+import io.quorate.coordinator.quorum.RequestQuorum;
+import io.quorate.coordinator.replica.WriteCopies;
+import io.quorate.coordinator.replica.WriteCopies.Fate;
+import io.quorate.coordinator.replica.WriteCopies.Kind;
+import io.quorate.coordinator.request.Coordinator.RangeRows;
+import io.quorate.coordinator.request.MetadataRing;
+import io.quorate.coordinator.request.RequestContext;
+import io.quorate.coordinator.request.RequestFailure;
+import io.quorate.environment.Backoff;
+import io.quorate.environment.Callback;
+import io.quorate.environment.Done;
+import io.quorate.environment.Environment;
+import io.quorate.environment.LogLimit;
+import io.quorate.environment.Shard;
+import io.quorate.environment.steps.IrreversibleStep;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.Digest;
+import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PartitionRows;
+import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.snapshot.AutoSnapshots;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes the batches that are found in the {@link BatchLog} after a crash or a timeout.
+ * Mutations are idempotent, since they carry their timestamps, so it does no harm if both nodes of
+ * a batch replay it. Normally only the coordinator does: the other node waits longer while the
+ * coordinator is alive. {@link WriteCopies} decides for how long a mutation can be replayed.
+ *
+ * <p>A backup has no hints, and may lack a node. So a replay first stores a second copy, and the
+ * entry stays until each mutation has reached a quorum.
+ *
+ * <p>Safe for use from every shard; a pass over the log runs on the shard that started it.
+ */
+public final class BatchReplay {
+  private static final Logger log = LoggerFactory.getLogger(BatchReplay.class);
+
+  private static final long REPLAY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long REPLAY_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long MAX_RETRY_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final int MAX_REPLAYS = 1 << 16;
+
+  /** Gives a coordinator that is alive the time to replay its batches itself. */
+  private static final int COPY_GRACE_FACTOR = 3;
+
+  private final BatchLog batches;
+  private final UUID hostId;
+  private final Environment environment;
+  private final MetadataRing ring;
+  private final Internode internode;
+  private final Replicas replicas;
+  private final OnlyCopies onlyCopies;
+  private final long timeoutNanos;
+  private final long replayAfterMicros;
+  private final ReplayNeed need;
+  private final Backoff backoff;
+  private final LogLimit logLimit;
+  private final LongAdder resent = new LongAdder();
+
+  /** The replayed batches that are still in the log. Others are replayed as for the first time. */
+  private final Map<UUID, Progress> replays = new ConcurrentHashMap<>();
+
+  private volatile boolean hasReplayedAlone;
+
+  /** The results of the earlier replays of a batch. */
+  private static final class Progress {
+    final long firstNanos;
+    volatile long lastNanos;
+
+    /** The nodes that were last asked for a copy. */
+    volatile List<NodeInfo> asked = List.of();
+
+    /**
+     * True while another node has the entry, and stays in the cluster. Asking that node again would
+     * postpone its own replay.
+     */
+    volatile boolean isCopied;
+
+    /** True once each mutation is at least in hints. */
+    volatile boolean isHinted;
+
+    /** True once no mutation waits for a quorum. The entry may stay for an undo. */
+    volatile boolean isComplete;
+
+    /** The digests of the mutations that were given up, so that each counts once. */
+    final Set<Digest> givenUp = ConcurrentHashMap.newKeySet();
+
+    Progress(long nowNanos) {
+      firstNanos = nowNanos;
+      lastNanos = nowNanos;
+    }
+
+    /** The pauses between the attempts to reach a quorum double. */
+    boolean pauses(long nowNanos) {
+      return isHinted
+          && nowNanos - lastNanos < Math.min(lastNanos - firstNanos, MAX_RETRY_PAUSE_NANOS);
+    }
+  }
+
+  BatchReplay(BatchLog batches, Environment environment, Replicas replicas, OnlyCopies onlyCopies, long timeoutNanos) {
+    this.batches = batches;
+    this.hostId = replicas.localHostId();
+    this.environment = environment;
+    this.ring = replicas.ring();
+    this.internode = replicas.internode();
+    this.replicas = replicas;
+    this.onlyCopies = onlyCopies;
+    this.timeoutNanos = timeoutNanos;
+    this.replayAfterMicros = (2 * timeoutNanos + REPLAY_MARGIN_NANOS) / 1_000;
+    long replayAfterNanos = replayAfterMicros * 1_000;
+    // Twice the longest wait, because the age of an entry shrinks when the clock is set back.
+    this.need = new ReplayNeed(environment.clock(), replayAfterNanos / 2, 2 * COPY_GRACE_FACTOR * replayAfterNanos);
+    this.backoff = Backoff.afterFailure(environment.random());
+    this.logLimit = new LogLimit(environment.clock());
+  }
+
+  ReplayNeed need() {
+    return need;
+  }
+
+  /** Forgets the progress of a batch that is complete. */
+  void forget(UUID batch) {
+    replays.remove(batch);
+  }
+
+  private long nowNanos() {
+    return environment.clock().nanos();
+  }
+
+  private AutoSnapshots snapshots() {
+    return replicas.local().engine().autoSnapshots();
+  }
+
+  private boolean isForUndo(BatchEntry entry) {
+    return entry.decoded().stream().anyMatch(each -> snapshots().includes(Mutation.of(each), entry.epoch()));
+  }
+
+  /** Returns the number of mutations that replays have sent since the start. */
+  long resentMutations() {
+    return resent.sum();
+  }
+
+  /** Returns whether a replay since the start has found no node for a second copy. */
+  public boolean hasReplayedAlone() {
+    return hasReplayedAlone;
+  }
+
+  /** Replays old entries now and then periodically, if there may be any. */
+  public void start(Shard shard) {
+    // An entry may have been removed just before its replay began.
+    replays.values().removeIf(each -> nowNanos() - each.lastNanos > 6 * MAX_RETRY_PAUSE_NANOS);
+    IntConsumer planNext =
+        found -> {
+          if (found > 0) {
+            need.watch();
+          }
+          shard.schedule(REPLAY_INTERVAL_NANOS, () -> start(shard));
+        };
+    if (need.beginsPass()) {
+      new Pass(false, Long.MAX_VALUE, pass -> planNext.accept(pass.found)).readPage();
+    } else {
+      planNext.accept(0);
+    }
+  }
+
+  /**
+   * Replays all entries regardless of their age, because this node leaves the cluster. Mutations
+   * that were sent before are applied twice, which has no effect.
+   *
+   * @param patientUntilNanos on the monotonic clock. The entries that are left then are abandoned
+   *     if another node has them
+   * @param deadlineNanos the end of the wait for the other entries
+   * @param done called on the shard when the log is empty, or the wait is over
+   */
+  public void finish(Shard shard, long patientUntilNanos, long deadlineNanos, Runnable done) {
+    Runnable again = () -> finish(shard, patientUntilNanos, deadlineNanos, done);
+    Consumer<Pass> ended =
+        pass -> {
+          if (pass.found > 0
+              && nowNanos() < (pass.hasOnlyCopy ? deadlineNanos : patientUntilNanos)) {
+            shard.schedule(backoff.nextNanos(), again);
+            return;
+          }
+          if (pass.hasOnlyCopy) {
+            log.error("logged batches could not be handed over, so they may stay incomplete");
+          }
+          done.run();
+        };
+    new Pass(true, deadlineNanos, pass -> shard.execute(() -> ended.accept(pass))).readPage();
+  }
+
+  /** Returns whether a replay has left a batch in hints, because it has reached no quorum. */
+  public boolean hasIncomplete() {
+    return replays.values().stream().anyMatch(each -> each.isHinted && !each.isComplete);
+  }
+
+  /**
+   * Gives whether this node has batches that were planned before an epoch. Those that a replay has
+   * left in hints do not count.
+   *
+   * @param answer called on the current shard; true also if the log cannot be read
+   */
+  public void hasBefore(long epoch, Consumer<Boolean> answer) {
+    hasBefore(epoch, RangePosition.startOf(Long.MIN_VALUE), answer);
+  }
+
+  private void hasBefore(long epoch, RangePosition from, Consumer<Boolean> answer) {
+    batches.readEntries(
+        from,
+        Callback.of(
+            rows -> {
+              RangePosition next = rows.next();
+              boolean isFound =
+                  rows.partitions().stream().anyMatch(each -> mayBeBefore(epoch, each));
+              if (isFound || next == null) {
+                answer.accept(isFound);
+              } else {
+                hasBefore(epoch, next, answer);
+              }
+            },
+            refusal -> answer.accept(true)));
+  }
+
+  private boolean mayBeBefore(long epoch, PartitionRows partition) {
+    try {
+      BatchEntry entry = BatchEntry.of(partition);
+      return entry != null && entry.epoch() < epoch && !isHinted(entry) && !entry.isLateWrite();
+    } catch (RuntimeException bug) {
+      batches.report(bug);
+      return true;
+    }
+  }
+
+  private boolean isHinted(BatchEntry entry) {
+    Progress progress = replays.get(entry.id());
+    return progress != null && progress.isHinted;
+  }
+
+  private boolean isDue(BatchEntry entry) {
+    long ageMicros = environment.clock().wallMicros() - entry.keptSinceMicros();
+    boolean coordinatorMayReplay =
+        entry.isCopy() && entry.partner() != null && replicas.storesMetadata(entry.partner());
+    // After the clock was set back, the age is unknown.
+    return ageMicros < 0
+        || ageMicros >= replayAfterMicros * (coordinatorMayReplay ? COPY_GRACE_FACTOR : 1);
+  }
+
+  /**
+   * This node may not have heard of the statement yet. After a failure, a later pass tries again.
+   */
+  private void removeUnlessForUndo(BatchEntry entry) {
+    if (!isForUndo(entry)) {
+      ring.catchUp(
+          nowNanos() + timeoutNanos,
+          () -> {
+            if (!isForUndo(entry)) {
+              IrreversibleStep.LATE_WRITE.reached();
+              batches.removeHere(entry.removal());
+            }
+          },
+          _ -> {});
+    }
+  }
+
+  /**
+   * Sends a mutation of an incomplete batch again, with the lowest epoch that replicas accept. So
+   * they refuse it once another repair round is closed, which may not have awaited this entry.
+   *
+   * @param epoch epoch of the metadata with which the batch was planned
+   */
+  void resend(
+      byte[] bytes,
+      long epoch,
+      ConsistencyLevel level,
+      boolean keepsHints,
+      Callback<Done, RequestFailure> answer) {
+    resent.increment();
+    if (ring.metadata().epoch() < epoch) {
+      // This node has restarted, or keeps the batch for another one. It may not know the table yet.
+      answer.failed(RequestFailure.metadataRefused("this node does not know epoch " + epoch));
+      return;
+    }
+    long deadlineNanos = nowNanos() + timeoutNanos;
+    Mutation mutation = Mutation.of(bytes);
+    Replanning.start(
+        replicas,
+        deadlineNanos,
+        answer,
+        (metadata, planned) -> {
+          TableMetadata table = metadata.table(mutation.tableId());
+          if (table == null || epoch < metadata.truncatedAt(table)) {
+            planned.succeeded(Done.DONE); // the table was dropped or truncated meanwhile
+            return;
+          }
+          // A new plan passes the new fence, so it must also respect the new horizon.
+          if (WriteCopies.fate(metadata, table, mutation, epoch, Kind.ONLY_COPY, replicas.clock())
+              != Fate.APPLY) {
+            planned.failed(
+                RequestFailure.metadataRefused("the purge horizon has passed the batch"));
+            return;
+          }
+          new WriteCoordination(
+                  replicas,
+                  mutation,
+                  RequestQuorum.ofReplay(
+                      metadata,
+                      table.keyspace(),
+                      mutation.token(),
+                      Math.max(epoch, metadata.fence()),
+                      level,
+                      replicas.localDatacenter()),
+                  WriteType.BATCH,
+                  new RequestContext(ConsistencyLevel.ALL, deadlineNanos),
+                  planned)
+              .keepingHints(keepsHints)
+              .start();
+        });
+  }
+
+  /**
+   * Decides about a mutation that was planned at an epoch. If its table was dropped or truncated, its replay sends nothing.
+   */
+  public Fate fate(Mutation mutation, long epoch) {
+    ClusterMetadata metadata = ring.metadata();
+    TableMetadata table = metadata.table(mutation.tableId());
+    return table == null || epoch < metadata.truncatedAt(table)
+        ? Fate.APPLY
+        : WriteCopies.fate(
+            metadata, table, mutation, epoch, Kind.ONLY_COPY, replicas.clock());
+  }
+
+  /**
+   * One pass over the log, page by page. The next page is read when all batches of the last one
+   * have been answered, so a long log needs little memory, and adds little load.
+   *
+   * <p>Owned by the calling shard.
+   */
+  private final class Pass implements Callback<RangeRows, ReplicaRefusal> {
+    private final boolean isLeaving;
+    private final long deadlineNanos;
+    private final Consumer<Pass> ended;
+    private @Nullable RangePosition next = RangePosition.startOf(Long.MIN_VALUE);
+
+    /** The number of batches that were due. */
+    private int found;
+
+    /** True if an entry stays in the log, and no other node is known to have a copy of it. */
+    private boolean hasOnlyCopy;
+
+    private int completed;
+    private int open;
+
+    /**
+     * @param isLeaving true to replay all entries, because this node leaves the cluster
+     */
+    Pass(boolean isLeaving, long deadlineNanos, Consumer<Pass> ended) {
+      this.isLeaving = isLeaving;
+      this.deadlineNanos = deadlineNanos;
+      this.ended = ended;
+    }
+
+    void readPage() {
+      RangePosition from = next;
+      if (from == null || nowNanos() >= deadlineNanos) {
+        if (found > 0) {
+          log.info("replayed {} incomplete batches; {} are complete now", found, completed);
+        }
+        ended.accept(this);
+        return;
+      }
+      batches.readEntries(from, this);
+    }
+
+    @Override
+    public void succeeded(RangeRows rows) {
+      next = rows.next();
+      open = 1;
+      batches.visit(rows, this::replayIfDue);
+      batchEnded();
+    }
+
+    @Override
+    public void failed(ReplicaRefusal refusal) {
+      log.warn("cannot read the batch log; its replay is retried later: {}", refusal.why());
+      found++; // there may be more
+      ended.accept(this);
+    }
+
+    private void replayIfDue(BatchEntry entry) {
+      if (!(isLeaving || isDue(entry)) || batches.isRetained(entry.id())) {
+        return;
+      } else if (entry.isLateWrite()) {
+        removeUnlessForUndo(entry);
+        return;
+      }
+      Progress progress = replays.getOrDefault(entry.id(), new Progress(nowNanos()));
+      if (progress.pauses(nowNanos()) && !isLeaving) {
+        return;
+      }
+      found++;
+      Replayed replayed = new Replayed(this, entry, progress);
+      progress.lastNanos = nowNanos();
+      if (replays.size() < MAX_REPLAYS) {
+        replays.put(entry.id(), progress);
+      }
+      open++;
+      progress.isCopied &=
+          progress.asked.stream().map(NodeInfo::hostId).allMatch(ring.metadata()::isStaying);
+      if (!progress.isCopied) {
+        replayed.copyAndSend();
+      } else {
+        replayed.send();
+      }
+    }
+
+    void batchEnded() {
+      if (--open == 0) {
+        readPage();
+      }
+    }
+  }
+
+  /** One replay of one batch. Receives the answers to its mutations. */
+  private final class Replayed implements Callback<Done, RequestFailure> {
+    private final Pass pass;
+    private final BatchEntry entry;
+    private final Progress progress;
+    private final List<byte[]> mutations;
+    private int open;
+    private boolean hasFailed;
+    private boolean lacksQuorum;
+
+    Replayed(Pass pass, BatchEntry entry, Progress progress) {
+      this.pass = pass;
+      this.entry = entry;
+      this.progress = progress;
+      this.mutations = entry.decoded();
+      this.open = mutations.size();
+    }
+
+    /** Prefers the partner, so that the copies do not spread. */
+    void copyAndSend() {
+      ClusterMetadata metadata = ring.metadata();
+      NodeInfo self = metadata.member(hostId);
+      List<NodeInfo> candidates = self == null ? new ArrayList<>() : batches.candidates(metadata, self);
+      if (candidates.isEmpty() && pass.isLeaving) { // no client waits for another data centre
+        metadata.nodes().stream()
+            .filter(node -> !node.hostId().equals(hostId) && metadata.isStaying(node.hostId()))
+            .filter(replicas::isAlive)
+            .limit(BatchLog.MAX_CANDIDATES)
+            .forEach(candidates::add);
+      }
+      if (candidates.isEmpty()) {
+        sendAlone();
+        return;
+      }
+      NodeInfo partner = partner();
+      if (partner != null
+          && self != null
+          && replicas.isAlive(partner)
+          && !internode.peers().refusesRows(partner.hostId())
+          && BatchLog.mayStoreCopy(metadata, self).test(partner)) {
+        candidates.removeIf(node -> node.hostId().equals(partner.hostId()));
+        candidates.addFirst(partner);
+      }
+      LoggedBatch logging =
+          new LoggedBatch(
+              batches,
+              internode,
+              entry,
+              candidates,
+              nowNanos() + timeoutNanos,
+              Callback.of(_ -> {}, _ -> sendAlone()),
+              _ -> {
+                progress.isCopied = true;
+                send();
+              });
+      progress.asked = logging.asked();
+      logging.start();
+    }
+
+    private @Nullable NodeInfo partner() {
+      return entry.partner() == null ? null : ring.metadata().member(entry.partner());
+    }
+
+    /** A part may have been applied, so the batch cannot wait for a second node. */
+    private void sendAlone() {
+      hasReplayedAlone = true;
+      send();
+    }
+
+    void send() {
+      for (byte[] mutation : mutations) {
+        try {
+          send(mutation);
+        } catch (RuntimeException bug) {
+          batches.report(bug);
+          keep();
+        }
+      }
+    }
+
+    private void send(byte[] mutation) {
+      if (!maySend(mutation)) {
+        return;
+      }
+      if (pass.isLeaving) {
+        hint(mutation);
+      } else {
+        resend(
+            mutation,
+            entry.epoch(),
+            ConsistencyLevel.QUORUM,
+            !progress.isHinted,
+            Callback.of(this::succeeded, _ -> hint(mutation)));
+      }
+    }
+
+    private void hint(byte[] mutation) {
+      lacksQuorum = true;
+      if (progress.isHinted) {
+        answered();
+      } else if (maySend(mutation)) { // the horizon may have moved during the attempt at QUORUM
+        resend(mutation, entry.epoch(), ConsistencyLevel.ANY, true, this);
+      }
+    }
+
+    /** Returns false after it has ended the replay of a mutation that is too old. */
+    private boolean maySend(byte[] bytes) {
+      Mutation mutation = Mutation.of(bytes);
+      switch (fate(mutation, entry.epoch())) {
+        case APPLY -> {
+          if (!progress.isComplete) {
+            onlyCopies.sends(mutation);
+          }
+          giveUp(bytes, snapshots().leavingOut(mutation, entry.epoch()));
+          return true;
+        }
+        case KEEP -> keep();
+        case DROP, GIVE_UP -> {
+          TableMetadata table = ring.metadata().table(mutation.tableId());
+          giveUp(bytes, table == null ? null : table.toString());
+          answered();
+        }
+      }
+      return false;
+    }
+
+    private void giveUp(byte[] mutation, @Nullable String table) {
+      if (table != null && !progress.isComplete && progress.givenUp.add(Digest.of(mutation))) {
+        onlyCopies.giveUp(table, Mutation.of(mutation));
+      }
+    }
+
+    private void sent() {
+      progress.isComplete |= !lacksQuorum;
+      lacksQuorum |= isForUndo(entry);
+      // Without a record of its progress, each pass would store the hints of a batch again.
+      if (!lacksQuorum || (replays.size() >= MAX_REPLAYS && !replays.containsKey(entry.id()))) {
+        pass.completed++;
+        batches.remove(
+            entry.removal(),
+            Stream.concat(progress.asked.stream(), Stream.ofNullable(partner()))
+                .distinct()
+                .toList());
+      } else if (pass.isLeaving) {
+        pass.completed++;
+        batches.removeHere(entry.removal()); // the other node goes on
+      } else {
+        progress.isHinted = true;
+      }
+    }
+
+    @Override
+    public void succeeded(Done done) {
+      answered();
+    }
+
+    @Override
+    public void failed(RequestFailure failure) {
+      keep();
+    }
+
+    void keep() {
+      hasFailed = true; // the entry stays, and the next replay retries it
+      pass.hasOnlyCopy |= !progress.isCopied;
+      answered();
+    }
+
+    private void answered() {
+      if (--open == 0) {
+        if (!hasFailed) {
+          sent();
+        }
+        pass.batchEnded();
+      }
+    }
+  }
+}
