@@ -360,8 +360,8 @@ public final class RunningNode {
   private Procedure handOver(long graceNanos, long lastDeadlineNanos) {
     long deadlineNanos = node.clock().nanos() + graceNanos;
     return steps()
-        .await(
-            ended -> parts.data().batches().replay().finish(shard, deadlineNanos, lastDeadlineNanos, ended))
+        .await(ended ->
+            parts.data().batches().replay().finish(shard, deadlineNanos, lastDeadlineNanos, ended))
         .await(ended -> parts.data().hints().handOver(deadlineNanos, lastDeadlineNanos, ended));
   }
 

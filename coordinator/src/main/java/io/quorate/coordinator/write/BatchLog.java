@@ -301,15 +301,25 @@ public final class BatchLog {
    * @param isWanted tests a mutation, with the epoch at which it was planned
    * @param answer called on the current shard
    */
-  public void read(RangePosition from, BiPredicate<Mutation, Long> isWanted, Callback<Page, ReplicaRefusal> answer) {
-    readEntries(from, answer.from(rows -> {
-      List<Stored> batches = new ArrayList<>();
-      visit(rows, entry -> {
-        Stream<Mutation> all = entry.decoded().stream().map(Mutation::of);
-        batches.add(new Stored(entry.epoch(), all.filter(each -> isWanted.test(each, entry.epoch())).toList()));
-      });
-      return new Page(batches, rows.next());
-    }));
+  public void read(
+      RangePosition from,
+      BiPredicate<Mutation, Long> isWanted,
+      Callback<Page, ReplicaRefusal> answer) {
+    readEntries(
+        from,
+        answer.from(rows -> {
+          List<Stored> batches = new ArrayList<>();
+          visit(
+              rows,
+              entry -> {
+                Stream<Mutation> all = entry.decoded().stream().map(Mutation::of);
+                batches.add(
+                    new Stored(
+                        entry.epoch(),
+                        all.filter(each -> isWanted.test(each, entry.epoch())).toList()));
+              });
+          return new Page(batches, rows.next());
+        }));
   }
 
   void visit(RangeRows page, Consumer<BatchEntry> visitor) {

@@ -120,7 +120,12 @@ public final class BatchReplay {
     }
   }
 
-  BatchReplay(BatchLog batches, Environment environment, Replicas replicas, OnlyCopies onlyCopies, long timeoutNanos) {
+  BatchReplay(
+      BatchLog batches,
+      Environment environment,
+      Replicas replicas,
+      OnlyCopies onlyCopies,
+      long timeoutNanos) {
     this.batches = batches;
     this.hostId = replicas.localHostId();
     this.environment = environment;
@@ -132,7 +137,9 @@ public final class BatchReplay {
     this.replayAfterMicros = (2 * timeoutNanos + REPLAY_MARGIN_NANOS) / 1_000;
     long replayAfterNanos = replayAfterMicros * 1_000;
     // Twice the longest wait, because the age of an entry shrinks when the clock is set back.
-    this.need = new ReplayNeed(environment.clock(), replayAfterNanos / 2, 2 * COPY_GRACE_FACTOR * replayAfterNanos);
+    this.need =
+        new ReplayNeed(
+            environment.clock(), replayAfterNanos / 2, 2 * COPY_GRACE_FACTOR * replayAfterNanos);
     this.backoff = Backoff.afterFailure(environment.random());
     this.logLimit = new LogLimit(environment.clock());
   }
@@ -155,7 +162,8 @@ public final class BatchReplay {
   }
 
   private boolean isForUndo(BatchEntry entry) {
-    return entry.decoded().stream().anyMatch(each -> snapshots().includes(Mutation.of(each), entry.epoch()));
+    return entry.decoded().stream()
+        .anyMatch(each -> snapshots().includes(Mutation.of(each), entry.epoch()));
   }
 
   /** Returns the number of mutations that replays have sent since the start. */
@@ -190,9 +198,9 @@ public final class BatchReplay {
    * Replays all entries regardless of their age, because this node leaves the cluster. Mutations
    * that were sent before are applied twice, which has no effect.
    *
-   * @param patientUntilNanos on the monotonic clock. The entries that are left then are abandoned
-   *     if another node has them
-   * @param deadlineNanos the end of the wait for the other entries
+   * @param patientUntilNanos the end of the wait for the entries that another node has too, on the
+   *     monotonic clock
+   * @param deadlineNanos the end of the wait for the entries that only this node has
    * @param done called on the shard when the log is empty, or the wait is over
    */
   public void finish(Shard shard, long patientUntilNanos, long deadlineNanos, Runnable done) {
@@ -201,6 +209,10 @@ public final class BatchReplay {
         pass -> {
           if (pass.found > 0
               && nowNanos() < (pass.hasOnlyCopy ? deadlineNanos : patientUntilNanos)) {
+            if (nowNanos() >= patientUntilNanos && logLimit.permits()) {
+              log.warn(
+                  "this node cannot leave yet: it has the only copy of some logged batches. Start the nodes that are down, or make room on their disks");
+            }
             shard.schedule(backoff.nextNanos(), again);
             return;
           }
@@ -341,15 +353,15 @@ public final class BatchReplay {
   }
 
   /**
-   * Decides about a mutation that was planned at an epoch. If its table was dropped or truncated, its replay sends nothing.
+   * Decides about a mutation that was planned at an epoch. If its table was dropped or truncated,
+   * its replay sends nothing.
    */
   public Fate fate(Mutation mutation, long epoch) {
     ClusterMetadata metadata = ring.metadata();
     TableMetadata table = metadata.table(mutation.tableId());
     return table == null || epoch < metadata.truncatedAt(table)
         ? Fate.APPLY
-        : WriteCopies.fate(
-            metadata, table, mutation, epoch, Kind.ONLY_COPY, replicas.clock());
+        : WriteCopies.fate(metadata, table, mutation, epoch, Kind.ONLY_COPY, replicas.clock());
   }
 
   /**
@@ -367,7 +379,7 @@ public final class BatchReplay {
     /** The number of batches that were due. */
     private int found;
 
-    /** True if an entry stays in the log, and no other node is known to have a copy of it. */
+    /** True if an entry may stay in the log, and no other node is known to have a copy of it. */
     private boolean hasOnlyCopy;
 
     private int completed;
@@ -385,6 +397,7 @@ public final class BatchReplay {
     void readPage() {
       RangePosition from = next;
       if (from == null || nowNanos() >= deadlineNanos) {
+        hasOnlyCopy |= from != null;
         if (found > 0) {
           log.info("replayed {} incomplete batches; {} are complete now", found, completed);
         }
@@ -406,6 +419,7 @@ public final class BatchReplay {
     public void failed(ReplicaRefusal refusal) {
       log.warn("cannot read the batch log; its replay is retried later: {}", refusal.why());
       found++; // there may be more
+      hasOnlyCopy = true;
       ended.accept(this);
     }
 
@@ -465,12 +479,14 @@ public final class BatchReplay {
     void copyAndSend() {
       ClusterMetadata metadata = ring.metadata();
       NodeInfo self = metadata.member(hostId);
-      List<NodeInfo> candidates = self == null ? new ArrayList<>() : batches.candidates(metadata, self);
-      if (candidates.isEmpty() && pass.isLeaving) { // no client waits for another data centre
+      List<NodeInfo> candidates =
+          self == null ? new ArrayList<>() : batches.candidates(metadata, self);
+      if (pass.isLeaving) { // no client waits for this copy, so any data centre may keep it
         metadata.nodes().stream()
             .filter(node -> !node.hostId().equals(hostId) && metadata.isStaying(node.hostId()))
-            .filter(replicas::isAlive)
+            .filter(node -> replicas.isAlive(node) && !candidates.contains(node))
             .limit(BatchLog.MAX_CANDIDATES)
+            .toList()
             .forEach(candidates::add);
       }
       if (candidates.isEmpty()) {

@@ -3,10 +3,10 @@
  *
  * <ul>
  *   <li>{@code WriteCoordination}: sends one mutation to all replicas, and counts their answers.
- *   <li>{@code BatchLog}: stores logged batches on two nodes. {@code LoggedBatch}: one batch at
- *       its coordinator. {@code BatchEntry}: its form on disk and in messages.
- *   <li>{@code BatchReplay}: completes logged batches after a crash or a timeout. {@code ReplayNeed}:
- *       decides when the log is read.
+ *   <li>{@code BatchLog}: stores logged batches on two nodes. {@code LoggedBatch}: one batch at its
+ *       coordinator. {@code BatchEntry}: its form on disk and in messages.
+ *   <li>{@code BatchReplay}: completes logged batches after a crash or a timeout. {@code
+ *       ReplayNeed}: decides when the log is read.
  *   <li>{@code HintDelivery}: sends a stored hint to the present owners of its row. {@code
  *       SharedHints}: the hints that have crossed to a data centre together with those of another
  *       target.

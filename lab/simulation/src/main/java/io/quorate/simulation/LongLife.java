@@ -634,7 +634,8 @@ final class LongLife implements Actor {
     return run.<Boolean>result(
             Simulation.PROGRESS_SECONDS,
             "a read of the batch log",
-            then -> cluster.shard(host, 0).execute(() -> log.replay().hasBefore(Long.MAX_VALUE, then)))
+            then ->
+                cluster.shard(host, 0).execute(() -> log.replay().hasBefore(Long.MAX_VALUE, then)))
         || log.replay().hasIncomplete();
   }
 }

@@ -326,7 +326,7 @@ class BackupCutTest {
   private boolean hasBatches(SimulatedHost host) {
     List<Boolean> answers = new ArrayList<>();
     BatchLog log = cluster.node(host).parts().data().batches();
-    cluster.shard(host, 0).execute(() -> log.hasBefore(Long.MAX_VALUE, answers::add));
+    cluster.shard(host, 0).execute(() -> log.replay().hasBefore(Long.MAX_VALUE, answers::add));
     backups.await(() -> !answers.isEmpty());
     return answers.getFirst();
   }

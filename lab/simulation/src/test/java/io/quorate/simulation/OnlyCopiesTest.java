@@ -298,6 +298,9 @@ class OnlyCopiesTest {
     String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
     story.last.kill();
     story.runFor(10);
+    String first = story.first.name(); // it has a row, so it must stay
+    messages.lose(
+        (_, to, message) -> to.equals(first) && LostMessages.asks(message, Verb.BATCH_STORE));
     story.ask(holder, QueryParameters.of(ANY), "BEGIN BATCH " + both + "; APPLY BATCH");
     story.runFor(60);
     List<SimulatedHost> logs = story.cluster.serving().stream().filter(this::hasBatch).toList();
@@ -313,7 +316,7 @@ class OnlyCopiesTest {
   @Test
   @Tag("soak")
   void aBatchOutlastsTheLastNodeOfADatacenter() {
-    beginWithTheHolderAloneInItsDatacenter();
+    beginWithFarNodes(1);
     String both =
         insertion(keysOf(story.last).getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
     story.last.kill();
@@ -327,11 +330,32 @@ class OnlyCopiesTest {
     assertThat(rowsAfterDelivery()).isEqualTo(2);
   }
 
+  /** The other node of its data centre is up, but does not answer the request for a copy. */
+  @Test
+  @Tag("soak")
+  void aLeavingNodeAsksOtherDatacentersToKeepItsBatch() {
+    beginWithFarNodes(2);
+    story.runFor(1); // until the holder knows the table
+    String neighbour = story.cluster.hosts().get(2).name();
+    String both =
+        insertion(keysOf(story.last).getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
+    story.last.kill();
+    story.ask(holder, QueryParameters.of(ALL), "BEGIN BATCH " + both + "; APPLY BATCH");
+    assertThat(hasBatch(holder)).isTrue();
+    messages.lose(
+        (_, to, message) -> to.equals(neighbour) && LostMessages.asks(message, Verb.BATCH_STORE));
+    leave(holder);
+    story.start(story.last);
+    story.runFor(120);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(2);
+  }
+
   /** The node serves its clients until it is removed, which is after its first hand-over. */
   @Test
   @Tag("soak")
   void theLastBatchesOfALeavingNodeAreCompletedToo() {
-    beginWithTheHolderAloneInItsDatacenter();
+    beginWithFarNodes(1);
     List<Integer> down = keysOf(story.last, 500);
     List<Integer> up = keysOf(story.first, 500);
     NodeInfo leaving = nodeOf(holder);
@@ -359,13 +383,17 @@ class OnlyCopiesTest {
         .count();
   }
 
-  private void beginWithTheHolderAloneInItsDatacenter() {
+  private void beginWithFarNodes(int count) {
     story =
         new StoryCluster(
-            4,
+            3 + count,
             cluster -> {
               cluster.hosts().forEach(host -> cluster.setDatacenter(host, "near"));
-              cluster.setDatacenter(cluster.hosts().get(1), "far");
+              cluster
+                  .hosts()
+                  .subList(1, 1 + count)
+                  .forEach(host -> cluster.setDatacenter(host, "far"));
+              cluster.filterMessaging(messages::filter);
             });
     story.run(
         "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'near': 1}");
@@ -401,7 +429,10 @@ class OnlyCopiesTest {
   private boolean hasBatch(SimulatedHost host) {
     List<Boolean> answers = new ArrayList<>();
     BatchLog batches = story.cluster.node(host).parts().data().batches();
-    story.cluster.shard(host, 0).execute(() -> batches.replay().hasBefore(Long.MAX_VALUE, answers::add));
+    story
+        .cluster
+        .shard(host, 0)
+        .execute(() -> batches.replay().hasBefore(Long.MAX_VALUE, answers::add));
     story.await(() -> !answers.isEmpty());
     return answers.getFirst();
   }

@@ -411,7 +411,10 @@ class UndoTest {
           .cluster
           .shard(host, 0)
           .execute(() ->
-              log.read(RangePosition.startOf(Long.MIN_VALUE), (_, _) -> true, Callback.of(pages::add, _ -> {})));
+              log.read(
+                  RangePosition.startOf(Long.MIN_VALUE),
+                  (_, _) -> true,
+                  Callback.of(pages::add, _ -> {})));
     }
     story.await(() -> pages.size() == story.cluster.hosts().size());
     return pages.stream().mapToInt(page -> page.batches().size()).sum();

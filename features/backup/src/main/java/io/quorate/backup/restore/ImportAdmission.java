@@ -58,7 +58,9 @@ public final class ImportAdmission {
     boolean hasSnapshots = !node.engine().autoSnapshots().savedTables().isEmpty();
     RangePosition start = hasSnapshots ? RangePosition.startOf(Long.MIN_VALUE) : null;
     return addLateWrites(node, data.batches(), start, tables)
-        .<Set<UUID>>receive(new DroppedProposals(data.replicas())::tablesForUndo, some -> steps().run(() -> tables.addAll(some)))
+        .<Set<UUID>>receive(
+            new DroppedProposals(data.replicas())::tablesForUndo,
+            some -> steps().run(() -> tables.addAll(some)))
         .then(() -> holdPurgeForUndo(node, tables))
         .run(() -> {
           Restore restore = node.metadata().restore();
@@ -71,7 +73,8 @@ public final class ImportAdmission {
   }
 
   /** Adds the tables to which an undo would send writes from the batch log. */
-  private static Procedure addLateWrites(NodeCore node, BatchLog log, @Nullable RangePosition from, Set<UUID> tables) {
+  private static Procedure addLateWrites(
+      NodeCore node, BatchLog log, @Nullable RangePosition from, Set<UUID> tables) {
     if (from == null) {
       return NOTHING;
     }
@@ -80,7 +83,8 @@ public final class ImportAdmission {
             answer -> log.read(from, node.engine().autoSnapshots()::includes, answer),
             ReplicaRefusal::why,
             page -> {
-              page.batches().forEach(batch -> batch.mutations().forEach(each -> tables.add(each.tableId())));
+              page.batches()
+                  .forEach(batch -> batch.mutations().forEach(each -> tables.add(each.tableId())));
               return addLateWrites(node, log, page.next(), tables);
             });
   }
