@@ -8,6 +8,7 @@ import io.quorate.sstable.snapshot.RemovedWrites.Horizon;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, an undo after a restart or an upgrade brings back the wrong late writes. */
