@@ -34,7 +34,7 @@ class CodeSizeTest {
 
   /** Whoever needs more takes something out. Denser code and fewer comments do not count. */
   @ParameterizedTest
-  @CsvSource({"sstable, 46621", "tools, 24500"})
+  @CsvSource({"coordinator, 22500", "node, 24000", "sstable, 46621", "tools, 24500"})
   void aModuleStaysWithinItsBudget(String module, int mostLines) throws IOException {
     long lines = 0;
     for (Path source : mainSources()) {
