@@ -60,6 +60,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
     <big-math.version>2.3.2</big-math.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.9</re2j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <lz4.version>1.16.0</lz4.version>
@@ -172,6 +173,7 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>ch.obermuhlner</groupId><artifactId>big-math</artifactId><version>${big-math.version}</version></dependency>
+      <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>at.favre.lib</groupId><artifactId>bcrypt</artifactId><version>${bcrypt.version}</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>

@@ -16,6 +16,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-protocol</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sstable</artifactId></dependency>
+    <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
   </dependencies>
 

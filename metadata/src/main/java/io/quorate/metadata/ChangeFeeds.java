@@ -1,7 +1,7 @@
 package io.quorate.metadata;
 
-import io.quorate.environment.PersistentMap;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Persistent;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import java.util.Collections;
@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /**
  * The tables that have a change feed. They follow from the other metadata: see {@link #whyNone}.
@@ -68,8 +69,8 @@ public record ChangeFeeds(
   }
 
   public ChangeFeeds {
-    byTable = PersistentMap.copyOf(byTable);
-    removed = PersistentMap.copyOf(removed);
+    byTable = Persistent.map(byTable);
+    removed = Persistent.map(removed);
   }
 
   /** Returns the number of nodes that have left a data centre while some table had a feed. */
@@ -133,12 +134,12 @@ public record ChangeFeeds(
 
   /** Returns the feeds after a change of the metadata. */
   static ChangeFeeds follow(ClusterMetadata before, ClusterMetadata next) {
-    PersistentMap<UUID, Feed> feeds = PersistentMap.copyOf(before.feeds().byTable);
+    TreePMap<UUID, Feed> feeds = Persistent.map(before.feeds().byTable);
     long fence = before.feeds().fence;
     for (UUID id : before.feeds().byTable.keySet()) {
       TableMetadata table = next.table(id);
       if (table == null || whyNone(next, table) != null) {
-        feeds = feeds.without(id);
+        feeds = feeds.minus(id);
       }
     }
     for (KeyspaceMetadata keyspace : next.keyspaces()) {
@@ -147,9 +148,9 @@ public record ChangeFeeds(
         Feed feed = feeds.get(table.id());
         if (feed != null && earlier != null) {
           Feed after = feed.after(earlier.replication(), keyspace.replication(), next.epoch());
-          feeds = after.equals(feed) ? feeds : feeds.with(table.id(), after);
+          feeds = after.equals(feed) ? feeds : feeds.plus(table.id(), after);
         } else if (whyNone(next, table) == null) {
-          feeds = feeds.with(table.id(), new Feed(next.epoch(), new TreeMap<>()));
+          feeds = feeds.plus(table.id(), new Feed(next.epoch(), new TreeMap<>()));
           fence = earlier == null || earlier.table(table.name()) == null ? fence : next.epoch();
         }
       }

@@ -1,8 +1,7 @@
 package io.quorate.metadata;
 
-import io.quorate.environment.PersistentSet;
+import io.quorate.metadata.schema.Persistent;
 import java.util.Collection;
-import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -47,9 +46,9 @@ public record RepairRound(
   }
 
   public RepairRound {
-    awaited = PersistentSet.copyOf(awaited);
-    absent = PersistentSet.copyOf(absent);
-    lacking = PersistentSet.copyOf(lacking);
+    awaited = Persistent.set(awaited);
+    absent = Persistent.set(absent);
+    lacking = Persistent.set(lacking);
   }
 
   /** Returns whether the round waits for a node to complete the present step. */
@@ -74,8 +73,8 @@ public record RepairRound(
   }
 
   RepairRound closedBy(UUID hostId, long wallSeconds, long micros, Collection<UUID> mayLack) {
-    SortedSet<UUID> stillAwaited = PersistentSet.copyOf(awaited).without(List.of(hostId));
-    SortedSet<UUID> more = PersistentSet.copyOf(lacking).with(mayLack);
+    SortedSet<UUID> stillAwaited = Persistent.set(awaited).minus(hostId);
+    SortedSet<UUID> more = Persistent.set(lacking).plusAll(mayLack);
     return new RepairRound(
         number,
         step,
@@ -110,7 +109,7 @@ public record RepairRound(
   }
 
   RepairRound endedBy(UUID hostId) {
-    SortedSet<UUID> stillAwaited = PersistentSet.copyOf(awaited).without(List.of(hostId));
+    SortedSet<UUID> stillAwaited = Persistent.set(awaited).minus(hostId);
     return with(step, stepEpoch, stillAwaited, absent);
   }
 

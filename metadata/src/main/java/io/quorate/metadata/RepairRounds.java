@@ -1,7 +1,7 @@
 package io.quorate.metadata;
 
-import io.quorate.environment.PersistentMap;
 import io.quorate.metadata.HeldRanges.Hold;
+import io.quorate.metadata.schema.Persistent;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -150,9 +150,9 @@ public record RepairRounds(
   }
 
   public RepairRounds {
-    compareSince = PersistentMap.copyOf(compareSince);
-    absences = PersistentMap.copyOf(absences);
-    imports = PersistentMap.copyOf(imports);
+    compareSince = Persistent.map(compareSince);
+    absences = Persistent.map(absences);
+    imports = Persistent.map(imports);
     held = Collections.unmodifiableSortedMap(new TreeMap<>(held));
     newcomers = Collections.unmodifiableSortedSet(new TreeSet<>(newcomers));
   }

@@ -1,6 +1,5 @@
 package io.quorate.metadata;
 
-import io.quorate.environment.PersistentMap;
 import io.quorate.metadata.HeldRanges.Hold;
 import io.quorate.metadata.HeldRanges.Stage;
 import io.quorate.metadata.MetadataChange.BeginRound;
@@ -12,6 +11,7 @@ import io.quorate.metadata.MetadataChange.RoundChange;
 import io.quorate.metadata.RepairRound.Step;
 import io.quorate.metadata.RepairRounds.Absence;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Persistent;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /**
  * Applies one change to the {@link RepairRounds}, whose comment explains the rules. The fields are
@@ -48,8 +49,8 @@ final class RoundRules {
 
   private final SortedMap<String, HeldRanges> held;
   private final SortedSet<UUID> newcomers;
-  private PersistentMap<UUID, Long> compareSince;
-  private PersistentMap<UUID, Absence> absences;
+  private TreePMap<UUID, Long> compareSince;
+  private TreePMap<UUID, Absence> absences;
   private RepairRound newest;
   private long fence;
   private long equalSeconds;
@@ -58,7 +59,7 @@ final class RoundRules {
   private long comparedSinceMicros;
   private int unreported;
   private long compared;
-  private PersistentMap<UUID, Long> imports;
+  private TreePMap<UUID, Long> imports;
   private BackdatedTables backdated;
   private HintGrace hintGrace;
 
@@ -66,8 +67,8 @@ final class RoundRules {
     this.metadata = metadata;
     this.epoch = epoch;
     before = metadata.repairRounds();
-    compareSince = PersistentMap.copyOf(before.compareSince());
-    absences = PersistentMap.copyOf(before.absences());
+    compareSince = Persistent.map(before.compareSince());
+    absences = Persistent.map(before.absences());
     held = new TreeMap<>(before.held());
     newcomers = new TreeSet<>(before.newcomers());
     newest = before.newest();
@@ -78,7 +79,7 @@ final class RoundRules {
     comparedSinceMicros = before.comparedSinceMicros();
     unreported = before.unreported();
     compared = before.compared();
-    imports = PersistentMap.copyOf(before.imports());
+    imports = Persistent.map(before.imports());
     backdated = before.backdated();
     hintGrace = before.hintGrace();
   }
@@ -127,7 +128,7 @@ final class RoundRules {
    */
   static RepairRounds beforeImport(ClusterMetadata metadata, Set<UUID> tables) {
     RoundRules rules = new RoundRules(metadata, metadata.epoch() + 1);
-    tables.forEach(table -> rules.imports = rules.imports.with(table, rules.latestSeconds()));
+    tables.forEach(table -> rules.imports = rules.imports.plus(table, rules.latestSeconds()));
     return rules.result();
   }
 
@@ -217,7 +218,7 @@ final class RoundRules {
             host, new Absence(horizon, Long.MAX_VALUE, false, before.closedRound(host)));
     // A crash may have lost what the node got in the last comparison.
     long since = Math.min(comparedSinceMicros, compareSince.getOrDefault(host, Long.MAX_VALUE));
-    absences = absences.with(host, known.lackingSince(since).back(false));
+    absences = absences.plus(host, known.lackingSince(since).back(false));
   }
 
   private void close(CloseRound by) {
@@ -261,7 +262,7 @@ final class RoundRules {
     // A write that was planned during the last round may have arrived before that round was closed.
     long least = Math.min(newest.leastMicros(), leastBeforeMicros);
     endAbsencesAndHolds();
-    absences = absences.updated((host, absence) -> absence.lackingSince(least));
+    absences = Persistent.updated(absences, (host, absence) -> absence.lackingSince(least));
     updateHolds(hold ->
         hold.stage() == Stage.COMPARED
             ? hold
@@ -273,7 +274,7 @@ final class RoundRules {
       from = compared == 0 ? Long.MIN_VALUE : from;
       if (from != Long.MAX_VALUE) {
         compareSince =
-            compareSince.with(host, Math.min(from, compareSince.getOrDefault(host, from)));
+            compareSince.plus(host, Math.min(from, compareSince.getOrDefault(host, from)));
       }
     }
     // An absent node cannot report its hints and batches.
@@ -297,7 +298,7 @@ final class RoundRules {
    */
   private void endAbsencesAndHolds() {
     boolean someAreBack = absences.values().stream().anyMatch(Absence::isBack);
-    absences = absences.updated((host, absence) -> absence.isBack() ? null : absence);
+    absences = Persistent.updated(absences, (host, absence) -> absence.isBack() ? null : absence);
     if (held.isEmpty() && (!someAreBack || absences.isEmpty())) {
       return;
     }
@@ -322,12 +323,14 @@ final class RoundRules {
   /** Forgets the imports that all ranges have passed. A time from wrong clocks falls with them. */
   private void endImports(long least) {
     imports =
-        imports.updated((table, seconds) ->
-            seconds < least
-                    || (metadata.table(table) == null
-                        && table.getMostSignificantBits() != RepairRounds.UNDO_PREFIX)
-                ? null
-                : Long.valueOf(Math.min(seconds, latestSeconds())));
+        Persistent.updated(
+            imports,
+            (table, seconds) ->
+                seconds < least
+                        || (metadata.table(table) == null
+                            && table.getMostSignificantBits() != RepairRounds.UNDO_PREFIX)
+                    ? null
+                    : Long.valueOf(Math.min(seconds, latestSeconds())));
   }
 
   private @Nullable Hold afterComparison(String keyspace, long token, @Nullable Hold hold) {
@@ -358,13 +361,15 @@ final class RoundRules {
             .reduce(Long.MAX_VALUE, Math::min);
     // The absent nodes may still lack the data that the other nodes have exchanged.
     absences =
-        absences.updated((host, absence) ->
-            newest.absent().contains(host) ? absence.lackingSince(since) : absence.back(true));
+        Persistent.updated(
+            absences,
+            (host, absence) ->
+                newest.absent().contains(host) ? absence.lackingSince(since) : absence.back(true));
     updateHolds(hold ->
         hold.stage() == Stage.DUE
             ? new Hold(Stage.COMPARED, hold.horizonSeconds(), Long.MAX_VALUE)
             : hold);
-    compareSince = PersistentMap.empty();
+    compareSince = TreePMap.empty();
     comparedSinceMicros = since;
     equalSeconds = newest.startSeconds();
     compared++;
@@ -389,7 +394,7 @@ final class RoundRules {
     equalSeconds = Math.min(equalSeconds, wallSeconds);
     horizonSeconds = Math.min(horizonSeconds, horizon);
     hintGrace = hintGrace.withHorizonUpTo(horizon);
-    absences = absences.updated((_, absence) -> absence.withHorizonUpTo(horizon));
+    absences = Persistent.updated(absences, (_, absence) -> absence.withHorizonUpTo(horizon));
     updateHolds(hold ->
         new Hold(hold.stage(), Math.min(hold.horizonSeconds(), horizon), hold.sinceMicros()));
     // Comparisons have left out the tombstones below the wrong horizon.
@@ -488,8 +493,10 @@ final class RoundRules {
     if (!owners.containsAll(oldOwners)) {
       unreported = UNREPORTED_ROUNDS;
       newest = newest.among(owners);
-      compareSince = compareSince.updated((host, since) -> owners.contains(host) ? since : null);
-      absences = absences.updated((host, absence) -> owners.contains(host) ? absence : null);
+      compareSince =
+          Persistent.updated(compareSince, (host, since) -> owners.contains(host) ? since : null);
+      absences =
+          Persistent.updated(absences, (host, absence) -> owners.contains(host) ? absence : null);
       newcomers.retainAll(owners);
     }
   }

@@ -1,9 +1,8 @@
 package io.quorate.metadata;
 
-import io.quorate.environment.PersistentMap;
-import io.quorate.environment.PersistentSet;
 import io.quorate.metadata.Transition.Step;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Persistent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -45,10 +44,10 @@ public record Topology(
           new TreeMap<>(), List.of(), new TreeMap<>(), MissedRanges.NONE, 0, new TreeSet<>());
 
   public Topology {
-    nodes = PersistentMap.copyOf(nodes);
+    nodes = Persistent.map(nodes);
     transitions = List.copyOf(transitions);
-    newcomers = PersistentMap.copyOf(newcomers);
-    removed = PersistentSet.copyOf(removed);
+    newcomers = Persistent.map(newcomers);
+    removed = Persistent.set(removed);
   }
 
   /** The result of a change. */
@@ -174,7 +173,7 @@ public record Topology(
     if (rejection != null) {
       return rejection;
     }
-    SortedMap<UUID, NodeInfo> changed = PersistentMap.copyOf(nodes).with(node.hostId(), node);
+    SortedMap<UUID, NodeInfo> changed = Persistent.map(nodes).plus(node.hostId(), node);
     long owned = known == null && !node.isWitness() ? epoch : ownershipEpoch;
     return new Outcome.Changed(
         new Topology(changed, transitions, newcomers, missed, owned, removed));

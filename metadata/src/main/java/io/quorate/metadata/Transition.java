@@ -1,7 +1,7 @@
 package io.quorate.metadata;
 
-import io.quorate.environment.PersistentSet;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Persistent;
 import io.quorate.metadata.schema.Replication;
 import java.util.Collections;
 import java.util.List;
@@ -102,8 +102,8 @@ public record Transition(
   public Transition {
     nodes = List.copyOf(nodes);
     dead = Collections.unmodifiableSortedSet(new TreeSet<>(dead));
-    awaited = PersistentSet.copyOf(awaited);
-    receivers = PersistentSet.copyOf(receivers);
+    awaited = Persistent.set(awaited);
+    receivers = Persistent.set(receivers);
     absent = Collections.unmodifiableSortedSet(new TreeSet<>(absent));
   }
 
@@ -228,7 +228,7 @@ public record Transition(
   }
 
   private static SortedSet<UUID> without(SortedSet<UUID> some, Set<UUID> others) {
-    return PersistentSet.copyOf(some).without(others);
+    return Persistent.set(some).minusAll(others);
   }
 
   private Transition with(

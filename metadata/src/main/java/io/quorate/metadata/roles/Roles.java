@@ -1,6 +1,6 @@
 package io.quorate.metadata.roles;
 
-import io.quorate.environment.PersistentMap;
+import io.quorate.metadata.schema.Persistent;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,17 +13,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /** All roles of the cluster. Immutable: a change returns a new object. */
 public final class Roles {
   /** The roles of a new cluster. */
-  public static final Roles NONE = new Roles(0, PersistentMap.empty());
+  public static final Roles NONE = new Roles(0, TreePMap.empty());
 
   /** The most inherited roles and checked tables in all remembered accesses: about 15 MB. */
   private static final int MAX_REMEMBERED = 250_000;
 
   private final long epoch;
-  private final PersistentMap<String, Role> byName;
+  private final TreePMap<String, Role> byName;
   private final long sizeBytes;
 
   /** Computed at the first login, so that a replay of many changes does not compute it for each. */
@@ -44,7 +45,7 @@ public final class Roles {
   private Roles(long epoch, SortedMap<String, Role> byName, long sizeBytes) {
     this.sizeBytes = sizeBytes;
     this.epoch = epoch;
-    this.byName = PersistentMap.copyOf(byName);
+    this.byName = Persistent.map(byName);
   }
 
   private Proofs proofs() {
@@ -155,17 +156,17 @@ public final class Roles {
   public Roles with(Role role, long newEpoch) {
     Role old = byName.get(role.name());
     long growthBytes = role.sizeBytes() - (old == null ? 0 : old.sizeBytes());
-    return new Roles(newEpoch, byName.with(role.name(), role), sizeBytes + growthBytes);
+    return new Roles(newEpoch, byName.plus(role.name(), role), sizeBytes + growthBytes);
   }
 
   /** Removes a role, its members' membership in it, and all permissions on it. */
   public Roles without(String name, long newEpoch) {
     Predicate<Resource> isDropped = Resource.role(name)::equals;
-    PersistentMap<String, Role> kept =
+    TreePMap<String, Role> kept =
         changed(role ->
             (role.memberOf().contains(name) ? role.withMembership(name, false) : role)
                 .without(isDropped));
-    return new Roles(newEpoch, kept.without(name));
+    return new Roles(newEpoch, kept.minus(name));
   }
 
   /**
@@ -173,17 +174,17 @@ public final class Roles {
    * table with the same name. Returns this object if there are none.
    */
   public Roles withoutPermissionsOn(Predicate<Resource> isDropped, long newEpoch) {
-    PersistentMap<String, Role> kept = changed(role -> role.without(isDropped));
+    TreePMap<String, Role> kept = changed(role -> role.without(isDropped));
     return kept.equals(byName) ? this : new Roles(newEpoch, kept);
   }
 
   /** Applies a change to all roles. The change returns its argument if it has no effect. */
   @SuppressWarnings("ReferenceEquality")
-  private PersistentMap<String, Role> changed(UnaryOperator<Role> change) {
-    PersistentMap<String, Role> changed = byName;
+  private TreePMap<String, Role> changed(UnaryOperator<Role> change) {
+    TreePMap<String, Role> changed = byName;
     for (Role role : byName.values()) {
       Role next = change.apply(role);
-      changed = next == role ? changed : changed.with(role.name(), next);
+      changed = next == role ? changed : changed.plus(role.name(), next);
     }
     return changed;
   }

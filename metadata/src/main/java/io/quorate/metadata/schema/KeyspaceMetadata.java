@@ -1,6 +1,5 @@
 package io.quorate.metadata.schema;
 
-import io.quorate.environment.PersistentMap;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.Comparator;
@@ -32,10 +31,10 @@ public record KeyspaceMetadata(
     Annotations annotations) {
 
   public KeyspaceMetadata {
-    tables = PersistentMap.copyOf(tables);
-    types = PersistentMap.copyOf(types);
-    truncations = PersistentMap.copyOf(truncations);
-    typeEpochs = PersistentMap.copyOf(typeEpochs);
+    tables = Persistent.map(tables);
+    types = Persistent.map(types);
+    truncations = Persistent.map(truncations);
+    typeEpochs = Persistent.map(typeEpochs);
   }
 
   public KeyspaceMetadata(String name, Replication replication, boolean durableWrites) {
@@ -108,7 +107,7 @@ public record KeyspaceMetadata(
   }
 
   public KeyspaceMetadata with(TableMetadata table) {
-    return with(PersistentMap.copyOf(tables).with(table.name(), table), types);
+    return with(Persistent.map(tables).plus(table.name(), table), types);
   }
 
   public KeyspaceMetadata withoutTable(String tableName) {
@@ -116,8 +115,8 @@ public record KeyspaceMetadata(
     if (gone == null) {
       return this;
     }
-    return with(PersistentMap.copyOf(tables).without(tableName), types)
-        .withTruncations(PersistentMap.copyOf(truncations).without(gone.id()));
+    return with(Persistent.map(tables).minus(tableName), types)
+        .withTruncations(Persistent.map(truncations).minus(gone.id()));
   }
 
   public KeyspaceMetadata withNewType(UserType type, long epoch) {
@@ -127,9 +126,9 @@ public record KeyspaceMetadata(
         durableWrites,
         commitLogSync,
         tables,
-        PersistentMap.copyOf(types).with(type.name(), type),
+        Persistent.map(types).plus(type.name(), type),
         truncations,
-        PersistentMap.copyOf(typeEpochs).with(type.name(), epoch),
+        Persistent.map(typeEpochs).plus(type.name(), epoch),
         annotations);
   }
 
@@ -140,9 +139,9 @@ public record KeyspaceMetadata(
         durableWrites,
         commitLogSync,
         tables,
-        PersistentMap.copyOf(types).without(typeName),
+        Persistent.map(types).minus(typeName),
         truncations,
-        PersistentMap.copyOf(typeEpochs).without(typeName),
+        Persistent.map(typeEpochs).minus(typeName),
         annotations);
   }
 
@@ -186,7 +185,7 @@ public record KeyspaceMetadata(
   }
 
   public KeyspaceMetadata truncated(UUID table, long epoch) {
-    return withTruncations(PersistentMap.copyOf(truncations).with(table, epoch));
+    return withTruncations(Persistent.map(truncations).plus(table, epoch));
   }
 
   /** Returns this keyspace with other tables and types. */
