@@ -61,7 +61,7 @@ final class CatchUp {
   }
 
   private void ask(PeerId member) {
-    waitTicks = (2 * config.heartbeatTicks()) << Math.min(unanswered++, MAX_DOUBLINGS);
+    waitTicks = (2 * RaftConfig.HEARTBEAT_TICKS) << Math.min(unanswered++, MAX_DOUBLINGS);
     int offset = transfer == null ? 0 : transfer.snapshot.received();
     send(member, new CatchUpRequest(term.getAsLong(), log.commit(), offset));
   }
@@ -81,7 +81,7 @@ final class CatchUp {
       return;
     }
     if (log.has(known)) {
-      List<Entry> entries = log.slice(known + 1, config.maxAppendBytes());
+      List<Entry> entries = log.slice(known + 1, config.messages().maxAppendBytes());
       entries.removeIf(entry -> entry.index() > log.commit());
       send(
           from,
@@ -94,7 +94,7 @@ final class CatchUp {
       send(
           from,
           new CommittedChunk(
-              snapshot.chunk(term.getAsLong(), offset, config.snapshotChunkBytes())));
+              snapshot.chunk(term.getAsLong(), offset, config.messages().snapshotChunkBytes())));
     }
   }
 
@@ -114,7 +114,7 @@ final class CatchUp {
   void onChunk(PeerId from, SnapshotChunk m) {
     if (m.snapshotIndex() <= log.commit()
         || m.totalBytes() < 0
-        || m.totalBytes() > config.maxSnapshotBytes()
+        || m.totalBytes() > RaftConfig.MAX_SNAPSHOT_BYTES
         || (transfer != null && !transfer.source.equals(from))) {
       return;
     }

@@ -74,10 +74,10 @@ final class Leadership {
     this.log = log;
     this.self = config.self();
     this.term = core.term();
-    this.reads = new ReadIndex(config.maxPendingProposals());
+    this.reads = new ReadIndex(config.bounds().maxPendingProposals());
     for (PeerId voter : log.configuration().members()) {
       if (!voter.equals(self)) {
-        Progress progress = new Progress(log.last() + 1, config.maxInflightAppends());
+        Progress progress = new Progress(log.last() + 1, config.messages().maxInflightAppends());
         progress.isActive = true; // until the first quorum check
         peers.put(voter, progress);
       }
@@ -114,7 +114,8 @@ final class Leadership {
       return ProposeResult.TRANSFERRING;
     }
     // A command that is larger than the quota is accepted when nothing else is uncommitted.
-    if (uncommittedBytes > 0 && uncommittedBytes + command.length > config.maxUncommittedBytes()) {
+    if (uncommittedBytes > 0
+        && uncommittedBytes + command.length > config.bounds().maxUncommittedBytes()) {
       return ProposeResult.OVERLOADED;
     }
     append(new Entry(term, log.last() + 1, command));
@@ -170,7 +171,7 @@ final class Leadership {
     Progress progress = peers.get(peer);
     return progress != null
         && progress.hasAnswered
-        && ticks - progress.heardAtTick <= config.heartbeatTicks() + heartbeatTicks(peer);
+        && ticks - progress.heardAtTick <= RaftConfig.HEARTBEAT_TICKS + heartbeatTicks(peer);
   }
 
   private boolean isPaced(PeerId peer) {
@@ -180,8 +181,8 @@ final class Leadership {
   /** Returns the ticks between the heartbeats of a peer. It gets one between two quorum checks. */
   private int heartbeatTicks(PeerId peer) {
     return isPaced(peer)
-        ? config.electionTicks() - config.heartbeatTicks()
-        : config.heartbeatTicks();
+        ? RaftConfig.ELECTION_TICKS - RaftConfig.HEARTBEAT_TICKS
+        : RaftConfig.HEARTBEAT_TICKS;
   }
 
   /** Starts a leadership transfer. Returns false unless the target is another remaining voter. */
@@ -213,7 +214,7 @@ final class Leadership {
 
   void tick() {
     ticks++;
-    if (++quorumElapsedTicks >= config.electionTicks()) {
+    if (++quorumElapsedTicks >= RaftConfig.ELECTION_TICKS) {
       quorumElapsedTicks = 0;
       transferTarget = null;
       isOver = !checkQuorum();
@@ -221,7 +222,7 @@ final class Leadership {
         return;
       }
     }
-    if (++heartbeatElapsedTicks >= config.heartbeatTicks()) {
+    if (++heartbeatElapsedTicks >= RaftConfig.HEARTBEAT_TICKS) {
       broadcastHeartbeats();
     }
   }
@@ -282,7 +283,7 @@ final class Leadership {
       sendSnapshotChunk(to, progress);
       return true;
     }
-    List<Entry> entries = log.slice(progress.next(), config.maxAppendBytes());
+    List<Entry> entries = log.slice(progress.next(), config.messages().maxAppendBytes());
     if (entries.isEmpty() && !evenIfEmpty) {
       return false;
     }
@@ -304,7 +305,9 @@ final class Leadership {
     if (snapshot == null) {
       return;
     }
-    core.send(to, snapshot.chunk(term, progress.snapshotOffset(), config.snapshotChunkBytes()));
+    core.send(
+        to,
+        snapshot.chunk(term, progress.snapshotOffset(), config.messages().snapshotChunkBytes()));
   }
 
   private void broadcastHeartbeats() {
@@ -423,7 +426,7 @@ final class Leadership {
       return;
     }
     Progress progress =
-        new Progress(Math.min(lastIndex, log.last()) + 1, config.maxInflightAppends());
+        new Progress(Math.min(lastIndex, log.last()) + 1, config.messages().maxInflightAppends());
     progress.isActive = true;
     progress.hasAnswered = true;
     progress.heardAtTick = ticks;
@@ -434,7 +437,7 @@ final class Leadership {
   /** Starts to send the log to a member that has not subscribed yet. */
   void invite(PeerId learner) {
     if (!learner.equals(self) && !peers.containsKey(learner)) {
-      Progress progress = new Progress(log.last() + 1, config.maxInflightAppends());
+      Progress progress = new Progress(log.last() + 1, config.messages().maxInflightAppends());
       peers.put(learner, progress);
       sendAppend(learner, progress, true);
     }

@@ -62,7 +62,7 @@ final class LogThread {
         Path logs = RingFile.logDirectory(directory, ring);
         List<PeerId> voters = ring.number() == 0 ? config.initialVoters() : ring.voters();
         LogRecovery recovery = LogRecovery.read(files, logs, voters);
-        DurableLog opened = new DurableLog(files, logs, config.segmentBytes(), recovery);
+        DurableLog opened = new DurableLog(files, logs, config.bounds().segmentBytes(), recovery);
         shard.execute(() -> opened(opened, () -> then.accept(ring, recovery)));
       } catch (IOException | RuntimeException e) {
         shard.execute(() -> failed.accept(e));
@@ -93,7 +93,7 @@ final class LogThread {
         files.createDirectories(logs);
         files.syncDirectory(directory);
         LogRecovery nothing = LogRecovery.read(files, logs, ring.voters());
-        DurableLog begun = new DurableLog(files, logs, config.segmentBytes(), nothing);
+        DurableLog begun = new DurableLog(files, logs, config.bounds().segmentBytes(), nothing);
         if (!first.isEmpty()) {
           begun.append(first, state, List.of());
         }

@@ -63,7 +63,7 @@ final class Proposals {
       callback.accept(new Rejected(Refusal.NO_LEADER));
     } else if (proposal.command().length > config.maxCommandBytes()) {
       callback.accept(new Rejected(Refusal.TOO_LARGE));
-    } else if (waiting.size() >= config.maxPendingProposals()) {
+    } else if (waiting.size() >= config.bounds().maxPendingProposals()) {
       callback.accept(new Rejected(Refusal.OVERLOADED));
     } else {
       offer(running, waiting.add(proposal, deadlineNanos, callback), tick);
@@ -103,7 +103,7 @@ final class Proposals {
     for (Pending pending : waiting.all()) {
       boolean isWithLeader = pending.offeredInTerm == running.term();
       boolean isLost =
-          !running.isLeader() && tick - pending.offeredAtTick >= config.electionTicks();
+          !running.isLeader() && tick - pending.offeredAtTick >= RaftConfig.ELECTION_TICKS;
       if (!isWithLeader || isLost) {
         offer(running, pending, tick);
       }

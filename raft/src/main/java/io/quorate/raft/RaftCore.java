@@ -158,7 +158,7 @@ public class RaftCore {
     this.random = random;
     this.term = hardState.term();
     this.vote = hardState.vote();
-    this.outbox = new Outbox(hardState, config.heartbeatTicks());
+    this.outbox = new Outbox(hardState, RaftConfig.HEARTBEAT_TICKS);
     this.log = new RaftLog(snapshot, tail, hardState.commit());
     this.catchUp = new CatchUp(config, log, outbox, () -> term);
     if (hasLedAlone()) {
@@ -169,7 +169,7 @@ public class RaftCore {
         log.lastTerm() <= term, "no entry is later than the term", log.lastTerm(), term);
     drawElectionTimeout();
     // A learner asks for the log on its first tick.
-    this.electionElapsedTicks = role == RaftRole.LEARNER ? config.electionTicks() - 1 : 0;
+    this.electionElapsedTicks = role == RaftRole.LEARNER ? RaftConfig.ELECTION_TICKS - 1 : 0;
   }
 
   /**
@@ -212,8 +212,8 @@ public class RaftCore {
     return isLeader() || role == RaftRole.LEARNER
         ? null
         : new LogTail.Countdown(
-            Math.max(0, electionTimeoutTicks - electionElapsedTicks) * config.tickNanos(),
-            electionTimeoutTicks * config.tickNanos());
+            Math.max(0, electionTimeoutTicks - electionElapsedTicks) * RaftConfig.TICK_NANOS,
+            electionTimeoutTicks * RaftConfig.TICK_NANOS);
   }
 
   /** The number of elections that this member has started since it was created. */
@@ -372,13 +372,13 @@ public class RaftCore {
 
   /** Returns whether enough entries, or enough bytes, were applied since the last snapshot. */
   public boolean isSnapshotDue() {
-    return log.applied() - log.snapshot().index() >= config.snapshotEveryEntries()
+    return log.applied() - log.snapshot().index() >= config.snapshots().everyEntries()
         || log.hasOutgrownSnapshot();
   }
 
   /** Records a snapshot that is on disk and drops the entries that it replaces. */
   public void compact(Snapshot taken) {
-    log.compact(taken, taken.index() - config.trailingEntries());
+    log.compact(taken, taken.index() - config.snapshots().trailingEntries());
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -430,7 +430,7 @@ public class RaftCore {
     return leadership != null && leadership.transfer(to);
   }
 
-  /** Advances the time by one {@link RaftConfig#tickNanos}. */
+  /** Advances the time by one {@link RaftConfig#TICK_NANOS}. */
   public void tick() {
     outbox.tick(log.commit());
     catchUp.tick();
@@ -439,7 +439,7 @@ public class RaftCore {
       // This vote is sent only once it is on disk, and each voter may need two equally slow writes
       // to answer. So each tick of this write adds two ticks to the timeout.
       electionElapsedTicks =
-          Math.max(electionElapsedTicks - 2, -MAX_VOTE_TIMEOUTS * config.electionTicks());
+          Math.max(electionElapsedTicks - 2, -MAX_VOTE_TIMEOUTS * RaftConfig.ELECTION_TICKS);
       return;
     }
     electionElapsedTicks++;
@@ -450,7 +450,7 @@ public class RaftCore {
         stepDownIfOver(leading);
       }
       case LEARNER -> {
-        if (electionElapsedTicks >= (isPaced ? 3 : 1) * config.electionTicks()) {
+        if (electionElapsedTicks >= (isPaced ? 3 : 1) * RaftConfig.ELECTION_TICKS) {
           electionElapsedTicks = 0;
           isPaced = false;
           leader = null;
@@ -514,7 +514,7 @@ public class RaftCore {
   /** Returns whether no leader is known, or its heartbeat is overdue. */
   boolean missesLeader() {
     return leader == null
-        || (!isLeader() && !isPaced && electionElapsedTicks > config.heartbeatTicks());
+        || (!isLeader() && !isPaced && electionElapsedTicks > RaftConfig.HEARTBEAT_TICKS);
   }
 
   private Leadership leading() {
@@ -677,7 +677,7 @@ public class RaftCore {
   }
 
   private boolean hearsLeader() {
-    return isLeader() || (leader != null && electionElapsedTicks < config.electionTicks());
+    return isLeader() || (leader != null && electionElapsedTicks < RaftConfig.ELECTION_TICKS);
   }
 
   /**
@@ -720,7 +720,7 @@ public class RaftCore {
       log.commitTo(log.persisted());
     }
     if (role == RaftRole.LEARNER && leader == null) {
-      electionElapsedTicks = config.electionTicks() - 1;
+      electionElapsedTicks = RaftConfig.ELECTION_TICKS - 1;
     }
   }
 
@@ -751,21 +751,21 @@ public class RaftCore {
     int doublings = Math.clamp(electionsWithoutLeader - 1, 0, MAX_DOUBLINGS);
     int measuredTicks = electionsWithoutLeader == 0 ? 0 : 4 * voteTicks;
     int spreadTicks =
-        Math.clamp(measuredTicks, config.electionTicks() << doublings, maxSpreadTicks());
-    electionTimeoutTicks = config.electionTicks() + random.nextInt(spreadTicks);
+        Math.clamp(measuredTicks, RaftConfig.ELECTION_TICKS << doublings, maxSpreadTicks());
+    electionTimeoutTicks = RaftConfig.ELECTION_TICKS + random.nextInt(spreadTicks);
   }
 
   /** Returns to the usual election timeout, which lost elections have made longer. */
   void resetElectionBackoff() {
     electionsWithoutLeader = 0;
-    if (electionTimeoutTicks >= 2 * config.electionTicks()) {
+    if (electionTimeoutTicks >= 2 * RaftConfig.ELECTION_TICKS) {
       drawElectionTimeout();
       electionElapsedTicks = Math.min(electionElapsedTicks, 0);
     }
   }
 
   private int maxSpreadTicks() {
-    return config.electionTicks() << MAX_DOUBLINGS;
+    return RaftConfig.ELECTION_TICKS << MAX_DOUBLINGS;
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -899,7 +899,7 @@ public class RaftCore {
     leader = self;
     // The first answers to a leader may take as long as its votes.
     leadership =
-        new Leadership(this, config, log, voteTicks < config.electionTicks() ? 0 : voteTicks);
+        new Leadership(this, config, log, voteTicks < RaftConfig.ELECTION_TICKS ? 0 : voteTicks);
   }
 
   /**
@@ -963,7 +963,7 @@ public class RaftCore {
       send(from, new AppendAccepted(term, log.commit()));
       return;
     }
-    if (m.totalBytes() < 0 || m.totalBytes() > config.maxSnapshotBytes()) {
+    if (m.totalBytes() < 0 || m.totalBytes() > RaftConfig.MAX_SNAPSHOT_BYTES) {
       return; // too large; the leader's lag metric shows that this member stays behind
     }
     if (incoming == null || !incoming.isOf(m)) {

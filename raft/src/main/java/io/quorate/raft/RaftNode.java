@@ -151,7 +151,7 @@ public final class RaftNode {
     this.warningLimit = new LogLimit(environment.clock());
     this.listener = listener;
     this.disk = new LogThread(environment, shard, directory, this::fail);
-    this.state = new ReplicatedState(machine, config.maxAppliedProposals());
+    this.state = new ReplicatedState(machine, config.bounds().maxAppliedProposals());
     this.proposals = new Proposals(config, state, this::send);
     this.reads = new PendingReads(environment.random().nextLong());
     this.reports = new StateReports(config.self(), state, this::send, listener);
@@ -281,7 +281,7 @@ public final class RaftNode {
           config.initialVoters(),
           recovery.initialVoters());
     }
-    timer = shard.schedule(config.tickNanos(), this::onTick);
+    timer = shard.schedule(RaftConfig.TICK_NANOS, this::onTick);
     try {
       while (apply(core)) {
         // apply all known committed entries, so that the state is the one before the restart
@@ -384,7 +384,7 @@ public final class RaftNode {
         callback.accept(new ReadOutcome.Refused(Refusal.NOT_RUNNING));
       } else if (!expectsLeader()) {
         callback.accept(new ReadOutcome.Refused(Refusal.NO_LEADER));
-      } else if (reads.size() >= config.maxPendingProposals()) {
+      } else if (reads.size() >= config.bounds().maxPendingProposals()) {
         callback.accept(new ReadOutcome.Refused(Refusal.OVERLOADED));
       } else {
         reads.add(deadlineNanos, callback);
@@ -490,7 +490,7 @@ public final class RaftNode {
   public void evidence(Consumer<RingEvidence> callback) {
     onShard(() -> {
       RaftCore known = core;
-      long leaderlessNanos = leaderlessTicks * config.tickNanos();
+      long leaderlessNanos = leaderlessTicks * RaftConfig.TICK_NANOS;
       callback.accept(
           new RingEvidence(
               config.self(),
@@ -573,7 +573,7 @@ public final class RaftNode {
     change.abandon();
     move = null;
     life = Life.RUNNING;
-    timer = shard.schedule(config.tickNanos(), this::onTick);
+    timer = shard.schedule(RaftConfig.TICK_NANOS, this::onTick);
     log.warn(
         "raft member {} has moved to {}, voters {}",
         config.self(),
@@ -604,12 +604,12 @@ public final class RaftNode {
 
   /** The time of the shorter one of the last two writes to the log. Safe from any thread. */
   public long writeNanos() {
-    return writeTicks * config.tickNanos();
+    return writeTicks * RaftConfig.TICK_NANOS;
   }
 
   /** The time for which the present write to the log has lasted. Call this on the shard. */
   public long pendingWriteNanos() {
-    return isPersisting ? (tick - persistingSinceTick) * config.tickNanos() : 0;
+    return isPersisting ? (tick - persistingSinceTick) * RaftConfig.TICK_NANOS : 0;
   }
 
   /** The status at the last tick or leader change. Safe from any thread. */
@@ -683,7 +683,7 @@ public final class RaftNode {
   private boolean expectsLeader() {
     RaftCore running = running();
     boolean isJustLost =
-        leaderChanges > 0 && leaderlessTicks < GRACE_ELECTION_TIMEOUTS * config.electionTicks();
+        leaderChanges > 0 && leaderlessTicks < GRACE_ELECTION_TIMEOUTS * RaftConfig.ELECTION_TICKS;
     return running != null && (running.leader() != null || isJustLost || seesMajority(running));
   }
 
@@ -875,7 +875,7 @@ public final class RaftNode {
     if (running == null) {
       return;
     }
-    timer = shard.schedule(config.tickNanos(), this::onTick);
+    timer = shard.schedule(RaftConfig.TICK_NANOS, this::onTick);
     tick++;
     try {
       running.tick();
@@ -887,10 +887,10 @@ public final class RaftNode {
         watchMajority(running);
       }
       leaderlessTicks = running.leader() == null ? leaderlessTicks + 1 : 0;
-      if (leaderlessTicks % config.electionTicks() == config.electionTicks() - 1) {
+      if (leaderlessTicks % RaftConfig.ELECTION_TICKS == RaftConfig.ELECTION_TICKS - 1) {
         running.ask(contacts.get());
       }
-      if (running.missesLeader() || tick % config.electionTicks() == 0) {
+      if (running.missesLeader() || tick % RaftConfig.ELECTION_TICKS == 0) {
         running.catchUpWith(membersAhead.get());
       }
       if (!expectsLeader()) {
@@ -898,10 +898,10 @@ public final class RaftNode {
         reads.refuseUnconfirmed(Refusal.NO_LEADER);
       } else if (running.leader() != null) {
         proposals.offerAgain(running, tick);
-        reads.askAgain(running, tick - config.electionTicks(), tick);
+        reads.askAgain(running, tick - RaftConfig.ELECTION_TICKS, tick);
       }
       leaveWhenStalled(running);
-      if (tick % config.electionTicks() == 0) {
+      if (tick % RaftConfig.ELECTION_TICKS == 0) {
         leaveWhenSick(running);
       }
     } catch (RuntimeException e) {
@@ -937,11 +937,12 @@ public final class RaftNode {
     long waitingTicks = successorWatch.stalledTicks(running.lastIndex(), match, tick);
     long writeTicks = Math.max(waitingTicks, successorWatch.lastWaitTicks());
     long diskTicks = isPersisting ? tick - persistingSinceTick : 0;
-    boolean isNewLeader = tick - leaderSinceTick < 10L * config.electionTicks();
-    if (match > running.persistedIndex() && diskTicks >= config.electionTicks() + 3 * writeTicks) {
+    boolean isNewLeader = tick - leaderSinceTick < 10L * RaftConfig.ELECTION_TICKS;
+    if (match > running.persistedIndex()
+        && diskTicks >= RaftConfig.ELECTION_TICKS + 3 * writeTicks) {
       leave(running, "has a slow disk", best);
     } else if (!isNewLeader
-        && applyTicks >= config.electionTicks() + MAX_SYNCS_OF_A_COMMAND * writeTicks) {
+        && applyTicks >= RaftConfig.ELECTION_TICKS + MAX_SYNCS_OF_A_COMMAND * writeTicks) {
       leave(running, "has a slow state machine", best);
     }
   }
@@ -955,7 +956,7 @@ public final class RaftNode {
     Collection<PeerId> sick = running.isLeader() ? sickMembers.get() : List.of();
     sickChecks = sick.contains(config.self()) ? sickChecks + 1 : 0;
     int grace = GRACE_SICK_CHECKS << Math.min(handOvers, MAX_HAND_OVER_DOUBLINGS);
-    boolean hasLedForLong = tick - leaderSinceTick > (long) grace * config.electionTicks();
+    boolean hasLedForLong = tick - leaderSinceTick > (long) grace * RaftConfig.ELECTION_TICKS;
     if (running.isLeader() && sickChecks == 0 && hasLedForLong) {
       handOvers = 0;
     }
