@@ -87,8 +87,8 @@ class WrongClockTest {
             new Edit("coordinator.replica.WriteCopies", "!isJudgedByAge ||", "!ON && $"),
             new Edit(
                 "coordinator.replica.WriteCopies",
-                "clock.confirmedSeconds() <=",
-                "clock.wallSeconds() <=")),
+                "clock.confirmedSeconds() <= graceEndSeconds",
+                "clock.wallSeconds() <= graceEndSeconds")),
         mistake(
             "DROPS_HINTS_BY_ITS_OWN_CLOCK",
             test::aClockThatIsDaysAheadDropsNoHint,
