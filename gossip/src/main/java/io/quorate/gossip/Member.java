@@ -88,24 +88,24 @@ public record Member(
 
   /** Returns a copy with another load. */
   public Member withLoadBytes(long bytes) {
-    return with(bytes, metadataEpoch, schemaVersion, builtViews, health, status);
+    return with(bytes, metadataEpoch, schemaVersion, builtViews, health, storage, status);
   }
 
   /** Returns a copy with another epoch. */
   public Member withMetadataEpoch(long epoch) {
-    return with(loadBytes, epoch, schemaVersion, builtViews, health, status);
+    return with(loadBytes, epoch, schemaVersion, builtViews, health, storage, status);
   }
 
   /** Returns a copy with another schema version. */
   public Member withSchemaVersion(UUID version) {
-    return with(loadBytes, metadataEpoch, version, builtViews, health, status);
+    return with(loadBytes, metadataEpoch, version, builtViews, health, storage, status);
   }
 
   /** Returns a copy with other built views. */
   public Member withBuiltViews(Collection<UUID> views) {
     Set<Integer> hashes =
         views.stream().limit(MAX_BUILT_VIEWS).map(UUID::hashCode).collect(Collectors.toSet());
-    return with(loadBytes, metadataEpoch, schemaVersion, hashes, health, status);
+    return with(loadBytes, metadataEpoch, schemaVersion, hashes, health, storage, status);
   }
 
   public boolean hasBuilt(UUID view) {
@@ -114,30 +114,17 @@ public record Member(
 
   /** Returns a copy with another health. */
   public Member withHealth(String newHealth) {
-    return with(loadBytes, metadataEpoch, schemaVersion, builtViews, newHealth, status);
+    return with(loadBytes, metadataEpoch, schemaVersion, builtViews, newHealth, storage, status);
   }
 
   /** Returns a copy with another state of the disk. */
   public Member withStorage(Storage newStorage) {
-    return new Member(
-        hostId,
-        endpoint,
-        cqlAddress,
-        datacenter,
-        rack,
-        releaseVersion,
-        loadBytes,
-        metadataEpoch,
-        schemaVersion,
-        builtViews,
-        health,
-        newStorage,
-        status);
+    return with(loadBytes, metadataEpoch, schemaVersion, builtViews, health, newStorage, status);
   }
 
   /** Returns a copy with another status. */
   public Member withStatus(Status newStatus) {
-    return with(loadBytes, metadataEpoch, schemaVersion, builtViews, health, newStatus);
+    return with(loadBytes, metadataEpoch, schemaVersion, builtViews, health, storage, newStatus);
   }
 
   /** Returns a copy with other values of the attributes that change while a node runs. */
@@ -147,6 +134,7 @@ public record Member(
       @Nullable UUID version,
       Set<Integer> views,
       String newHealth,
+      Storage newStorage,
       Status newStatus) {
     return new Member(
         hostId,
@@ -160,7 +148,7 @@ public record Member(
         version,
         views,
         newHealth,
-        storage,
+        newStorage,
         newStatus);
   }
 

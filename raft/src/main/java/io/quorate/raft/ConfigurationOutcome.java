@@ -21,27 +21,19 @@ public sealed interface ConfigurationOutcome {
 
   /** The reason for a refusal. */
   enum Reason {
-    NOT_RUNNING("this member is not running"),
-    NOT_LEADER("this member does not lead; ask the leader"),
-    TRANSFERRING("leadership is being handed over; ask the next leader"),
+    NOT_RUNNING,
+    NOT_LEADER,
+    /** The leadership is being handed over. */
+    TRANSFERRING,
     /** The leader has committed nothing in its term, so it does not know the commit index yet. */
-    TOO_EARLY("the leader has just been elected; ask again"),
-    UNDER_WAY("another change of the voters is under way"),
+    TOO_EARLY,
+    /** Another change of the voters is under way. */
+    UNDER_WAY,
     /** A new voter is not a learner of this leader, or lacks too much of the log. */
-    BEHIND("a voter to come does not follow the log yet; start it and ask again"),
+    BEHIND,
     /** The ring could not decide anything after the change has started. */
-    SILENT("a majority of the voters to come has not answered this leader; ask again"),
-    INVALID("a ring has 1 to " + Configuration.MAX_VOTERS + " voters");
-
-    private final String explanation;
-
-    Reason(String explanation) {
-      this.explanation = explanation;
-    }
-
-    /** A clause for an error message. */
-    public String explanation() {
-      return explanation;
-    }
+    SILENT,
+    /** The ring would have no voter, or more than {@link Configuration#MAX_VOTERS}. */
+    INVALID
   }
 }

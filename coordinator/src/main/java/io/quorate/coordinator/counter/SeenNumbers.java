@@ -45,10 +45,6 @@ final class SeenNumbers {
     return isFirst;
   }
 
-  synchronized long generation() {
-    return generation;
-  }
-
   private static int word(long number) {
     return (int) (number % WINDOW) / Long.SIZE;
   }

@@ -83,19 +83,18 @@ public final class ExecutionContext implements ScalarFunction.Context {
       Access access,
       QueryParameters parameters,
       ResponseReceiver receiver) {
-    this(
-        node,
-        session(parameters.causalContext(), receiver),
-        client,
-        access,
-        parameters,
-        parameters.values(),
-        QueryParameters.NO_TIMESTAMP,
-        expirySeconds(parameters.nowSeconds(), node.clock().wallSeconds()),
-        ElementIds.of(node.timeUuids()),
-        new ChangeSize(),
-        new Work(node.clock(), client, receiver, node.computations()),
-        receiver);
+    this.node = node;
+    this.session = session(parameters.causalContext(), receiver);
+    this.client = client;
+    this.access = access;
+    this.parameters = parameters;
+    this.values = parameters.values();
+    this.timestampMicros = QueryParameters.NO_TIMESTAMP;
+    this.nowSeconds = expirySeconds(parameters.nowSeconds(), node.clock().wallSeconds());
+    this.elementIds = ElementIds.of(node.timeUuids());
+    this.changeSize = new ChangeSize();
+    this.work = new Work(node.clock(), client, receiver, node.computations());
+    this.receiver = receiver;
   }
 
   /**
@@ -122,48 +121,34 @@ public final class ExecutionContext implements ScalarFunction.Context {
     return new CausalSession(seen, receiver::sees);
   }
 
+  /** Creates another context of the same request. */
   private ExecutionContext(
-      NodeServices node,
-      @Nullable CausalSession session,
-      ClientState client,
+      ExecutionContext request,
       Access access,
-      QueryParameters parameters,
       BoundValues values,
       long timestampMicros,
       long nowSeconds,
       ElementIds elementIds,
       ChangeSize changeSize,
-      Work work,
-      ResponseReceiver receiver) {
-    this.node = node;
-    this.session = session;
-    this.client = client;
+      Work work) {
+    this.node = request.node;
+    this.session = request.session;
+    this.client = request.client;
     this.access = access;
-    this.parameters = parameters;
+    this.parameters = request.parameters;
     this.values = values;
     this.timestampMicros = timestampMicros;
     this.nowSeconds = nowSeconds;
     this.elementIds = elementIds;
     this.changeSize = changeSize;
     this.work = work;
-    this.receiver = receiver;
+    this.receiver = request.receiver;
   }
 
   /** Returns a context with the same time for another statement of a batch. */
   public ExecutionContext withValues(BoundValues others) {
     return new ExecutionContext(
-        node,
-        session,
-        client,
-        access,
-        parameters,
-        others,
-        stamp(),
-        nowSeconds,
-        elementIds,
-        changeSize,
-        work,
-        receiver);
+        this, access, others, stamp(), nowSeconds, elementIds, changeSize, work);
   }
 
   /** Returns a context in which values expire by the confirmed time, which may be 0. */
@@ -174,19 +159,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
   /** Returns a context for the evaluation of a conditional update at a given time. */
   public ExecutionContext at(
       long micros, long seconds, ElementIds ids, ChangeSize size, Work itsWork) {
-    return new ExecutionContext(
-        node,
-        session,
-        client,
-        access,
-        parameters,
-        values,
-        micros,
-        seconds,
-        ids,
-        size,
-        itsWork,
-        receiver);
+    return new ExecutionContext(this, access, values, micros, seconds, ids, size, itsWork);
   }
 
   /**
@@ -198,18 +171,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
   public ExecutionContext reading(Access viewer, List<List<byte @Nullable []>> rows) {
     ExecutionContext context =
         new ExecutionContext(
-            node,
-            session,
-            client,
-            viewer,
-            parameters,
-            values,
-            timestampMicros,
-            nowSeconds,
-            elementIds,
-            changeSize,
-            work,
-            receiver);
+            this, viewer, values, timestampMicros, nowSeconds, elementIds, changeSize, work);
     context.letRows = rows;
     return context;
   }

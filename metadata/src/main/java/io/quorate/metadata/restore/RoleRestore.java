@@ -118,11 +118,6 @@ public final class RoleRestore {
     return role.with(free);
   }
 
-  /** Returns the names of the roles that change. */
-  public List<String> names() {
-    return changed.stream().map(Role::name).toList();
-  }
-
   /** Returns the changes. All but the first end in a conflict, and need a new plan. */
   public List<SchemaRestore.Step> steps() {
     return changed.stream()

@@ -48,13 +48,6 @@ public final class CandidateSearch {
   /**
    * @param lastToken the last token of the search, inclusive
    * @param limit the greatest number of candidates
-   */
-  public CandidateSearch(
-      SecondaryIndex index, TermRange terms, RangePosition from, long lastToken, int limit) {
-    this(index, terms, from, lastToken, limit, 1);
-  }
-
-  /**
    * @param share the part of the memory of a search that this one may take
    */
   public CandidateSearch(

@@ -347,11 +347,6 @@ public final class CodeSearch {
     return late * BEST_PER_LATE <= best.size();
   }
 
-  /** Returns the work so far, as a number of codes. */
-  public long work() {
-    return work;
-  }
-
   public Result result() {
     List<Found> sorted = new ArrayList<>(kept);
     sorted.sort(Comparator.reverseOrder());
