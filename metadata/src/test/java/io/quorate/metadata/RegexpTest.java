@@ -91,7 +91,6 @@ class RegexpTest {
     for (String form : List.of("\\p@", "\\P@", "-?\\p@", "[é\\p@-]", "[^_\\p@]", "[x-z-\\P@]")) {
       String pattern = form.replace("@", "{" + name + "}");
       Regexp regexp = new Regexp(pattern);
-      assertThat(regexp.hasJavaEscapes()).isTrue();
       for (char character = 0; character < 0x180; character++) {
         String value = String.valueOf(character);
         assertThat(regexp.matches(value.getBytes(UTF_8)))
@@ -103,8 +102,9 @@ class RegexpTest {
 
   @Test
   void onlyRealEscapesAreTranslated() {
-    assertThat(List.of("\\Q\\p{Alnum}\\E", "\\\\p{Alnum}", "[\\\\u0041]\\p{L}"))
-        .noneMatch(pattern -> new Regexp(pattern).hasJavaEscapes());
+    assertThat(new Regexp("\\Q\\p{Alnum}\\E").matches("\\p{Alnum}".getBytes(UTF_8))).isTrue();
+    assertThat(new Regexp("\\\\p{Alnum}").matches("\\p{Alnum}".getBytes(UTF_8))).isTrue();
+    assertThat(new Regexp("[\\\\u0041]\\p{L}").matches("ué".getBytes(UTF_8))).isTrue();
     assertThat(new Regexp("[+-\\p{Digit}]+[\\u00e0-\\u00ff]").matches("-5é".getBytes(UTF_8)))
         .isTrue();
     for (String escape : List.of("\\p{InGreek}", "\\uD83D")) {

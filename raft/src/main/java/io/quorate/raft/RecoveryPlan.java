@@ -105,13 +105,6 @@ public record RecoveryPlan(
     return new RecoveryPlan(why, null, 0, 0, Map.of(), ring, List.of(), List.of());
   }
 
-  /** Returns this plan, with some voters not listed as lost: they answer at new addresses. */
-  public RecoveryPlan withSurvivors(Set<PeerId> moved) {
-    List<PeerId> gone = lost.stream().filter(voter -> !moved.contains(voter)).toList();
-    return new RecoveryPlan(
-        refusal, founder, certainIndex, uncertain, dropped, ring, answering, gone);
-  }
-
   private static @Nullable String refusal(
       List<RingEvidence> members,
       Ring ring,

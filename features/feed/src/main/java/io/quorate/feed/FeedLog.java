@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * partition key := lane i32
  * row key       := 41 u8 | table id | stamp i64
  * cell 0        := the value of a {@link FeedEntry}, with the stamp in microseconds as timestamp
- * cell 1        := epoch i64 of the node's metadata. Release 0.2.0 neither writes nor reads it
+ * cell 1        := epoch i64 of the node's metadata
  * </pre>
  *
  * <p>Safe for concurrent use.

@@ -21,7 +21,7 @@ import java.util.UUID;
  * @param series as in {@link FeedCursor.Position}
  * @param limit the number of entries after which the answer may end
  * @param maxBytes the size after which the answer ends. It has at least one entry
- * @param lastEntry as in {@link FeedCursor.Position}. Release 0.3.0 neither writes nor reads it
+ * @param lastEntry as in {@link FeedCursor.Position}; 0 is left out
  */
 record TailRequest(
     UUID node,

@@ -83,11 +83,6 @@ public final class Regexp {
     return compiled().matches(value);
   }
 
-  /** Returns whether the pattern has an escape of Java that RE2 lacks, such as a POSIX class. */
-  public boolean hasJavaEscapes() {
-    return !inRe2Syntax().equals(text);
-  }
-
   /**
    * Refuses a class with {@code &&}, which is an intersection in Java, but two characters in RE2.
    * Only new patterns are checked, because release 0.3.0 has accepted it.

@@ -293,10 +293,7 @@ public final class MetadataRecovery {
     all.addAll(status.voters());
     all.addAll(status.outgoingVoters());
     seeds.forEach(seed -> all.add(nameAt(seed)));
-    Map<PeerId, PeerId> moved = movedMembers();
-    all.addAll(moved.values());
-    new Poll(all, poll -> then.accept(findings(poll, moved)))
-        .start(new RecoveryMessage.Ask(), ASK_NANOS);
+    new Poll(all, poll -> then.accept(findings(poll))).start(new RecoveryMessage.Ask(), ASK_NANOS);
   }
 
   private PeerId nameAt(Endpoint seed) {
@@ -311,20 +308,7 @@ public final class MetadataRecovery {
         .orElse(RaftNames.ofAddress(seed));
   }
 
-  /** Returns the new names that members could not register during an upgrade, by their old ones. */
-  private Map<PeerId, PeerId> movedMembers() {
-    Map<PeerId, PeerId> moved = new TreeMap<>();
-    for (Member member : gossiped.get()) {
-      NodeInfo registered = ring.metadata().member(member.hostId());
-      if (registered != null
-          && !RaftMetadataRing.peer(registered).equals(names.of(member.address()))) {
-        moved.put(RaftMetadataRing.peer(registered), names.of(member.address()));
-      }
-    }
-    return moved;
-  }
-
-  private static Findings findings(Poll poll, Map<PeerId, PeerId> moved) {
+  private static Findings findings(Poll poll) {
     Map<PeerId, RingEvidence> answers = evidence(poll);
     Set<PeerId> living = new TreeSet<>();
     for (RecoveryMessage.Body body : poll.answers.values()) {
@@ -332,12 +316,8 @@ public final class MetadataRecovery {
         living.addAll(answer.alive());
       }
     }
-    Set<PeerId> vacated = new TreeSet<>(moved.keySet());
-    vacated.removeIf(old -> !answers.containsKey(moved.get(old)));
-    living.removeAll(vacated);
-    poll.open.removeAll(vacated);
     RecoveryPlan plan = RecoveryPlan.of(List.copyOf(answers.values()), living);
-    return new Findings(plan.withSurvivors(vacated), answers, Set.copyOf(poll.open));
+    return new Findings(plan, answers, Set.copyOf(poll.open));
   }
 
   /** Starts a new ring if the majority of this one is lost. */

@@ -234,7 +234,7 @@ public final class PauseMember implements NodeService {
 
   /**
    * Returns how often the limit of a pause is doubled. A backup gets more time if it holds up no
-   * transaction, and in its late attempts: a node of 0.2.0 flushes during the pause.
+   * transaction, and in its late attempts.
    */
   private static int doublings(ClusterMetadata metadata, TransactionPause pause) {
     RunningBackup backup = metadata.backups().running();
