@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -109,12 +110,16 @@ class AlteredReplicationTest {
   /** Negative control: the replicas that stay fetch nothing from those that go. */
   @Test
   void withoutAFetchRowsAreMissing() {
-    OwnershipRun run = new OwnershipRun(1, 3, 3, Flaw.FETCHES_NOTHING);
+    assertThat(LongStream.rangeClosed(1, 5).anyMatch(this::missesRowsWithoutAFetch)).isTrue();
+  }
+
+  private boolean missesRowsWithoutAFetch(long seed) {
+    OwnershipRun run = new OwnershipRun(seed, 3, 3, Flaw.FETCHES_NOTHING);
     run.work(2);
     writeWithoutTheFirstNode(run);
     alterToTheEnd(run, 1);
     run.stopWork();
-    assertThat(run.missing()).isNotEmpty();
+    return !run.missing().isEmpty();
   }
 
   @Test

@@ -68,12 +68,6 @@ class CausalSimulationTest {
   @Test
   @Tag("soak")
   void withoutAContextClientsSeeLess() {
-    for (long seed = 1; seed <= 3; seed++) {
-      ScenarioRuns.detect(
-          "client expected",
-          seed,
-          1,
-          each -> Simulation.run(Scenario.CAUSAL.recipe(each).with(NegativeControl.NO_CONTEXTS)));
-    }
+    ScenarioRuns.detect("client expected", 3, Scenario.CAUSAL, NegativeControl.NO_CONTEXTS);
   }
 }
