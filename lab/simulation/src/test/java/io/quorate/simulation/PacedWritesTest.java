@@ -258,7 +258,8 @@ class PacedWritesTest {
     measure(writer.inFlight(4), 250);
 
     assertThat(writer.failures.stream().distinct()).isEmpty();
-    assertThat(mostBacklog).isLessThan(30);
+    // The slower replica sets no pace, so its backlog grows until it counts as far behind.
+    assertThat(mostBacklog).isLessThanOrEqualTo(Backlog.SLOWEST + Backlog.PACED);
     // The slower replica still takes the least rate, while a long merge of its registers ends.
     assertThat(mostOfRegisters).isLessThanOrEqualTo(Backlog.SHARED_REFUSED + Backlog.PACED);
   }
