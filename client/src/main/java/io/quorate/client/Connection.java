@@ -141,7 +141,7 @@ final class Connection {
     /**
      * Returns why the node that has answered at an address must not be used, or null.
      *
-     * @param hostId null for Cassandra and for Quorate 0.3.0
+     * @param hostId null for Cassandra
      */
     @Nullable String refusal(InetSocketAddress address, String cluster, @Nullable String hostId);
   }
@@ -583,7 +583,7 @@ final class Connection {
         });
   }
 
-  /** Cassandra and Quorate 0.2.0 tell the name only by a query, which a busy node may refuse. */
+  /** Cassandra tells the name only by a query, which a busy node may refuse. */
   private void queryCluster() {
     TopologyReader.clusterName(this)
         .whenComplete((name, error) -> {

@@ -42,7 +42,7 @@ final class WriteOrder {
   /** Guarded by this. */
   private boolean isSweepScheduled;
 
-  /** True if the last timestamp is from this machine. A coordinator's might be lower than that. */
+  /** True once a timestamp is from this machine. A coordinator's might be lower than that. */
   private volatile boolean hasUsedOwnClock;
 
   private record Waiting(CompletableFuture<Long> timestamp, long deadlineNanos) {}
@@ -97,7 +97,7 @@ final class WriteOrder {
             .mapToLong(Waiting::deadlineNanos)
             .reduce((one, other) -> one - other > 0 ? one : other)
             .orElseThrow();
-    AnyNodeRequest.start(cluster, new Request.Options(), this::clockMicros, deadlineNanos)
+    AnyNodeRequest.start(cluster, new Request.Options(), WriteOrder::clockMicros, deadlineNanos)
         .whenComplete((micros, error) -> {
           for (Waiting write : writes) {
             if (error == null) {
@@ -119,10 +119,9 @@ final class WriteOrder {
     return !waiting.isEmpty();
   }
 
-  private long clockMicros(Response response) {
-    OptionalLong told = toldMicros(response);
-    hasUsedOwnClock = told.isEmpty(); // a node of version 0.2.0, during an upgrade
-    return told.orElseGet(timestamps::nextMicros);
+  private static long clockMicros(Response response) {
+    return toldMicros(response)
+        .orElseThrow(() -> new ConnectionException("the node does not tell the cluster clock"));
   }
 
   /** Returns the time of the cluster clock in an answer to OPTIONS, if the node tells it. */

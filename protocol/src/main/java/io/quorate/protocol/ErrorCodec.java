@@ -118,12 +118,10 @@ final class ErrorCodec {
 
   static Response.Failure decode(MessageReader in, ProtocolVersion version) {
     ErrorCode code = ErrorCode.ofCode(in.readInt());
-    String message = in.string();
-    return new Response.Failure(code, message, details(code, message, in, version));
+    return new Response.Failure(code, in.string(), details(code, in, version));
   }
 
-  private static ErrorDetails details(
-      ErrorCode code, String message, MessageReader in, ProtocolVersion version) {
+  private static ErrorDetails details(ErrorCode code, MessageReader in, ProtocolVersion version) {
     return switch (code) {
       case UNAVAILABLE ->
           new ErrorDetails.Unavailable(in.consistency(), in.readInt(), in.readInt());
@@ -151,11 +149,14 @@ final class ErrorCodec {
           UNAUTHORIZED,
           INVALID,
           CONFIG_ERROR ->
-          in.remaining() == 0 ? ErrorDetails.Reason.ofOldMessage(code, message) : reason(in);
+          reason(in);
     };
   }
 
-  /** A later version may name other reasons, and another server may append anything. */
+  /**
+   * Most errors name no reason. A later version may name others, and another server may append
+   * anything.
+   */
   private static ErrorDetails reason(MessageReader in) {
     int length = in.remaining() < Short.BYTES ? 0 : in.unsignedShort();
     StringBuilder name = new StringBuilder();

@@ -39,29 +39,6 @@ public sealed interface ErrorDetails {
       }
       return None.INSTANCE;
     }
-
-    /** For decoders only: finds the reason in an error of version 0.3.0, which has only a text. */
-    public static ErrorDetails ofOldMessage(ErrorCode code, String message) {
-      for (Reason reason : values()) {
-        boolean isOverload = reason == NO_MEMORY || reason == HOT_PARTITION;
-        if (code == (isOverload ? ErrorCode.OVERLOADED : ErrorCode.INVALID)
-            && message.startsWith(reason.oldStart())) {
-          return reason;
-        }
-      }
-      return None.INSTANCE;
-    }
-
-    private String oldStart() {
-      return switch (this) {
-        case NO_MEMORY -> "This node has no memory for the rows of this answer";
-        case HOT_PARTITION -> "This partition of ";
-        case ROW_TOO_LARGE -> "The statement needs more of ";
-        case INVALID_CURSOR -> Response.Failure.INVALID_CURSOR;
-        case NOT_REPEATABLE -> QueryParameters.NOT_REPEATABLE;
-        case EXECUTED_BEFORE -> QueryParameters.EXECUTED_BEFORE;
-      };
-    }
   }
 
   /** Too few replicas were alive, so the request was not started. */

@@ -18,16 +18,6 @@ class ErrorReasonTest {
   }
 
   @Test
-  void theSentencesOfAnOldServerAreRecognized() {
-    String sentence = "A request with this quorate-request-id was executed before, and was applied";
-    assertThat(arrived(new Response.Failure(ErrorCode.INVALID, sentence)))
-        .isEqualTo(Reason.EXECUTED_BEFORE);
-    assertThat(
-            arrived(new Response.Failure(ErrorCode.INVALID, "Invalid STRING constant " + sentence)))
-        .isEqualTo(new ErrorDetails.None());
-  }
-
-  @Test
   void unknownBytesAtTheEndAreIgnored() {
     for (int[] end : new int[][] {{7}, {0, 1, 'X'}, {9, 9, 255}}) {
       assertThat(arrived(new Response.Failure(ErrorCode.INVALID, ""), end))

@@ -294,12 +294,8 @@ final class ConnectorSettings {
     return !config.getString(ENVELOPE).equals(NONE);
   }
 
-  /**
-   * @param isOriginal true for a topic of 0.2.0, whose sink may be an archive of expired rows
-   */
-  boolean publishesExpiry(boolean isOriginal) {
-    return keysTable() != null
-        && Objects.requireNonNullElse(config.getBoolean(EXPIRY), !isOriginal);
+  boolean publishesExpiry() {
+    return keysTable() != null && Objects.requireNonNullElse(config.getBoolean(EXPIRY), true);
   }
 
   long expiryCheckSeconds() {

@@ -102,7 +102,7 @@ final class PublishedKeys {
     Predicate<TopicChange> isNoted = isWanted.and(PublishedKeys::fits);
     Iterator<ResultPage> results =
         executeAll(changes.stream().filter(isNoted).map(this::statement).toList()).iterator();
-    // A cleared slice may have rows in the same page: newer ones, or any from a node of 0.2.0.
+    // A cleared slice may have newer rows in the same page.
     Set<List<ByteBuffer>> remaining = new HashSet<>();
     changes.stream()
         .filter(change -> isNoted.test(change) && !change.isDeletion())

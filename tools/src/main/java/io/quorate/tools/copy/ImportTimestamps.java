@@ -36,7 +36,7 @@ final class ImportTimestamps {
     return session.clockMicros().orElseGet(() -> wallMicros(session));
   }
 
-  /** Cassandra and Quorate 0.2.0 tell only the wall clock of a node. */
+  /** Cassandra tells only the wall clock of a node. */
   private static long wallMicros(Session session) {
     Statement now =
         Statement.of("SELECT now() AS now FROM system.local").withConsistency(ConsistencyLevel.ONE);

@@ -188,10 +188,7 @@ final class TableCommands {
       tables = tables.filter(it -> !names.contains(it.keyspace()) && !names.contains(name(it)));
     }
     if (key != null) {
-      List<TableInfo> all = tables.toList();
-      chosen.require(
-          TableOrder.canSort(all, key), "this node runs a version that does not report " + key);
-      tables = all.stream().sorted(TableOrder.by(key)).limit(top == null ? Long.MAX_VALUE : top);
+      tables = tables.sorted(TableOrder.by(key)).limit(top == null ? Long.MAX_VALUE : top);
     }
     return format
         .appliedTo(chosen.nodetool())

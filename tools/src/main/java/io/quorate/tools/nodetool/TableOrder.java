@@ -56,13 +56,6 @@ final class TableOrder {
     return keys;
   }
 
-  /** Returns false if the values are missing, as in the answer of a node of 0.3.0. */
-  static boolean canSort(List<TableInfo> tables, String key) {
-    return !ACTIVITIES.containsKey(key)
-        || tables.stream().anyMatch(table -> table.activity() != null)
-        || tables.stream().allMatch(table -> table.size() == null);
-  }
-
   /** Returns the order for one of the {@link #keys}. Equal tables are ordered by their names. */
   static Comparator<TableInfo> by(String key) {
     Comparator<TableInfo> first =

@@ -2,16 +2,12 @@ package io.quorate.tools.nodetool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.admin.api.Json;
 import io.quorate.admin.api.TableAnswers.TableActivity;
 import io.quorate.admin.api.TableAnswers.TableInfo;
 import io.quorate.admin.api.TableAnswers.TableSize;
-import java.io.IOException;
-import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -42,14 +38,5 @@ class TableOrderTest {
 
     assertThat(tables.sorted(TableOrder.by(key)).map(TableInfo::table))
         .containsExactly(order.split(" "));
-  }
-
-  @Test
-  void aNodeOfTheLastReleaseReportsOnlySizes() throws IOException {
-    TableInfo[] old = Json.read(Json.write(List.of(table("a", 1, null))), TableInfo[].class);
-
-    assertThat(Reports.tableStats(old)).contains("shop.a").doesNotContain("Latency");
-    assertThat(TableOrder.canSort(List.of(old), "sstable_count")).isTrue();
-    assertThat(TableOrder.canSort(List.of(old), "read_latency")).isFalse();
   }
 }

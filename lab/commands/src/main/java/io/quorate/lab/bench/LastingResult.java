@@ -28,17 +28,14 @@ record LastingResult(
     List<Span> intervals,
     List<Operation> operations) {
 
-  /**
-   * A part of the run. A percentile is 0 if no such request has succeeded. The files of 0.3.0 have
-   * no p50.
-   */
+  /** A part of the run. A percentile is 0 if no such request has succeeded. */
   record Span(
       double beginSeconds,
       double endSeconds,
       long writes,
       long reads,
-      @Nullable Long writeP50Us,
-      @Nullable Long readP50Us,
+      long writeP50Us,
+      long readP50Us,
       long writeP99Us,
       long readP99Us,
       long errors,
@@ -154,16 +151,15 @@ record LastingResult(
     return out + (operations.isEmpty() ? "" : "\n" + table);
   }
 
-  private void percentile(
-      StringBuilder out, String percentile, @Nullable Long writeUs, @Nullable Long readUs) {
+  private void percentile(StringBuilder out, String percentile, long writeUs, long readUs) {
     Measurements.line(
         out,
         (operations.isEmpty() ? "" : "calm ") + percentile + ", ms",
         "writes %s · reads %s".formatted(quotient(writeUs, 1_000), quotient(readUs, 1_000)));
   }
 
-  private static String quotient(@Nullable Long dividend, long divisor) {
-    return dividend == null || dividend == 0 || divisor == 0
+  private static String quotient(long dividend, long divisor) {
+    return dividend == 0 || divisor == 0
         ? "-"
         : String.format(Locale.ROOT, "%.1f", (double) dividend / divisor);
   }

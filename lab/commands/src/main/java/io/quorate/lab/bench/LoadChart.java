@@ -31,9 +31,9 @@ final class LoadChart {
 
   private static final List<Panel> PANELS =
       List.of(
-          new Panel("p50 of writes, ms", span -> Objects.requireNonNullElse(span.writeP50Us(), 0L)),
+          new Panel("p50 of writes, ms", Span::writeP50Us),
           new Panel("p99 of writes, ms", Span::writeP99Us),
-          new Panel("p50 of reads, ms", span -> Objects.requireNonNullElse(span.readP50Us(), 0L)),
+          new Panel("p50 of reads, ms", Span::readP50Us),
           new Panel("p99 of reads, ms", Span::readP99Us));
 
   private final List<LastingResult> runs;

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class LastingTest {
   private static List<Span> seconds(IntUnaryOperator writes) {
     return IntStream.range(0, 100)
-        .mapToObj(i ->
-            new Span(i, i + 1, writes.applyAsInt(i), 0, null, null, writes.applyAsInt(i), 0, 0, 0))
+        .mapToObj(
+            i -> new Span(i, i + 1, writes.applyAsInt(i), 0, 0, 0, writes.applyAsInt(i), 0, 0, 0))
         .toList();
   }
 
@@ -70,7 +70,7 @@ class LastingTest {
 
   @Test
   void aChartHasGapsWhereNoRequestSucceeded() {
-    Span whole = new Span(0, 100, 700, 0, null, null, 7, 0, 0, 0);
+    Span whole = new Span(0, 100, 700, 0, 0, 0, 7, 0, 0, 0);
     LastingResult result =
         new LastingResult(
             "a<b", "", null, whole, whole, 0, Map.of(), null, seconds(i -> i % 3), List.of());
