@@ -98,62 +98,32 @@ public record QueryParameters(
 
   /** Returns a copy for the page at {@code state}. */
   public QueryParameters withPage(int newPageSize, byte @Nullable [] state) {
-    return new QueryParameters(
-        consistency,
-        values,
-        skipMetadata,
-        newPageSize,
-        state,
-        serialConsistency,
-        timestampMicros,
-        keyspace,
-        nowSeconds,
-        payload);
+    return with(values, newPageSize, state, timestampMicros);
   }
 
   /** Returns a copy with reordered values. */
   public QueryParameters withValues(BoundValues newValues) {
-    return new QueryParameters(
-        consistency,
-        newValues,
-        skipMetadata,
-        pageSize,
-        pagingState,
-        serialConsistency,
-        timestampMicros,
-        keyspace,
-        nowSeconds,
-        payload);
+    return with(newValues, pageSize, pagingState, timestampMicros);
   }
 
   /** Returns a copy with the timestamp for writes, or with {@link #NO_TIMESTAMP}. */
   public QueryParameters withTimestamp(long micros) {
+    return with(values, pageSize, pagingState, micros);
+  }
+
+  private QueryParameters with(
+      BoundValues newValues, int newPageSize, byte @Nullable [] state, long micros) {
     return new QueryParameters(
         consistency,
-        values,
+        newValues,
         skipMetadata,
-        pageSize,
-        pagingState,
+        newPageSize,
+        state,
         serialConsistency,
         micros,
         keyspace,
         nowSeconds,
         payload);
-  }
-
-  /** Returns a copy with the custom payload of the request. */
-  QueryParameters withPayload(@Nullable CustomPayload known) {
-    return new QueryParameters(
-        consistency,
-        values,
-        skipMetadata,
-        pageSize,
-        pagingState,
-        serialConsistency,
-        timestampMicros,
-        keyspace,
-        nowSeconds,
-        known);
   }
 
   /** The id of a conditional update; null if the client gives none. */
@@ -166,9 +136,18 @@ public record QueryParameters(
     return payload == null ? null : payload.causalContext();
   }
 
-  static QueryParameters read(MessageReader in, ProtocolVersion version) {
+  /** Reads the options of a request. Those of a batch have no values and no paging. */
+  static QueryParameters read(
+      MessageReader in, ProtocolVersion version, boolean isBatch, @Nullable CustomPayload payload) {
     ConsistencyLevel consistency = in.consistency();
-    int flags = version == ProtocolVersion.V5 ? in.readInt() : in.unsignedByte();
+    boolean isV5 = version == ProtocolVersion.V5;
+    int flags = isV5 ? in.readInt() : in.unsignedByte();
+    if (isBatch) {
+      if ((flags & NAMES) != 0) {
+        throw new ProtocolException("Named values in a batch are not supported");
+      }
+      flags &= ~(VALUES | SKIP_METADATA | PAGE_SIZE | PAGING_STATE);
+    }
     BoundValues values =
         (flags & VALUES) != 0
             ? BoundValues.read(in, (flags & NAMES) != 0, version)
@@ -177,11 +156,10 @@ public record QueryParameters(
     byte[] pagingState = (flags & PAGING_STATE) != 0 ? in.value() : null;
     ConsistencyLevel serial =
         (flags & SERIAL_CONSISTENCY) != 0 ? in.consistency() : ConsistencyLevel.SERIAL;
-    if (!serial.isSerial()) {
+    if (!isBatch && !serial.isSerial()) {
       throw new ProtocolException("Invalid consistency level for a serial consistency: " + serial);
     }
     long timestamp = readTimestamp(in, (flags & TIMESTAMP) != 0);
-    boolean isV5 = version == ProtocolVersion.V5;
     String keyspace = isV5 && (flags & KEYSPACE) != 0 ? in.string() : null;
     int now = isV5 && (flags & NOW) != 0 ? in.readInt() : NO_NOW;
     return new QueryParameters(
@@ -194,7 +172,7 @@ public record QueryParameters(
         timestamp,
         keyspace,
         now,
-        null);
+        payload);
   }
 
   void write(ProtocolVersion version, ByteSink out) {
@@ -211,7 +189,11 @@ public record QueryParameters(
             | (timestampMicros != NO_TIMESTAMP ? TIMESTAMP : 0)
             | (isV5 && keyspace != null ? KEYSPACE : 0)
             | (isV5 && nowSeconds != NO_NOW ? NOW : 0);
-    writeFlags(flags, version, out);
+    if (isV5) {
+      out.writeInt(flags);
+    } else {
+      out.writeByte(flags);
+    }
     if (values.count() > 0) {
       values.write(out);
     }
@@ -222,10 +204,6 @@ public record QueryParameters(
       out.writeValue(pagingState);
     }
     MessageWriter.consistency(serialConsistency, out);
-    writeTail(isV5, out);
-  }
-
-  private void writeTail(boolean isV5, ByteSink out) {
     if (timestampMicros != NO_TIMESTAMP) {
       out.writeLong(timestampMicros);
     }
@@ -235,6 +213,11 @@ public record QueryParameters(
     if (isV5 && nowSeconds != NO_NOW) {
       out.writeInt(nowSeconds);
     }
+  }
+
+  /** Returns a copy for a batch, which has no values and no paging. */
+  QueryParameters ofBatch() {
+    return with(BoundValues.NONE, 0, null, timestampMicros);
   }
 
   private static long readTimestamp(MessageReader in, boolean present) {
@@ -253,44 +236,5 @@ public record QueryParameters(
               + ")");
     }
     return timestamp;
-  }
-
-  private static void writeFlags(int flags, ProtocolVersion version, ByteSink out) {
-    if (version == ProtocolVersion.V5) {
-      out.writeInt(flags);
-    } else {
-      out.writeByte(flags);
-    }
-  }
-
-  /** Reads the options of a batch, which has no values and no paging. */
-  static QueryParameters readOfBatch(MessageReader in, ProtocolVersion version) {
-    ConsistencyLevel consistency = in.consistency();
-    boolean isV5 = version == ProtocolVersion.V5;
-    int flags = isV5 ? in.readInt() : in.unsignedByte();
-    if ((flags & NAMES) != 0) {
-      throw new ProtocolException("Named values in a batch are not supported");
-    }
-    ConsistencyLevel serial =
-        (flags & SERIAL_CONSISTENCY) != 0 ? in.consistency() : ConsistencyLevel.SERIAL;
-    long timestamp = readTimestamp(in, (flags & TIMESTAMP) != 0);
-    String keyspace = isV5 && (flags & KEYSPACE) != 0 ? in.string() : null;
-    int now = isV5 && (flags & NOW) != 0 ? in.readInt() : NO_NOW;
-    return new QueryParameters(
-        consistency, BoundValues.NONE, false, 0, null, serial, timestamp, keyspace, now, null);
-  }
-
-  void writeOfBatch(ProtocolVersion version, ByteSink out) {
-    MessageWriter.consistency(consistency, out);
-    boolean isV5 = version == ProtocolVersion.V5;
-    writeFlags(
-        SERIAL_CONSISTENCY
-            | (timestampMicros != NO_TIMESTAMP ? TIMESTAMP : 0)
-            | (isV5 && keyspace != null ? KEYSPACE : 0)
-            | (isV5 && nowSeconds != NO_NOW ? NOW : 0),
-        version,
-        out);
-    MessageWriter.consistency(serialConsistency, out);
-    writeTail(isV5, out);
   }
 }

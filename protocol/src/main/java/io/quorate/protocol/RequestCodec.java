@@ -30,51 +30,26 @@ public final class RequestCodec {
    */
   public static Request decode(Envelope envelope) {
     MessageReader in = new MessageReader(envelope.body());
-    if (envelope.has(Envelope.FLAG_CUSTOM_PAYLOAD)) {
-      if (envelope.version() == ProtocolVersion.V3) {
-        throw new ProtocolException("A custom payload needs version 4 of the protocol");
-      }
-      CustomPayload payload = CustomPayload.read(in);
-      return with(payload, decode(envelope, in));
-    }
-    return decode(envelope, in);
-  }
-
-  private static Request with(@Nullable CustomPayload payload, Request request) {
-    if (payload == null) {
-      return request;
-    }
-    if (request instanceof Request.Query query) {
-      return new Request.Query(query.query(), query.parameters().withPayload(payload));
-    }
-    if (request instanceof Request.Execute execute) {
-      return new Request.Execute(
-          execute.statementId(),
-          execute.resultMetadataId(),
-          execute.parameters().withPayload(payload));
-    }
-    if (request instanceof Request.Batch batch) {
-      return new Request.Batch(
-          batch.kind(), batch.statements(), batch.parameters().withPayload(payload));
-    }
-    return request;
-  }
-
-  private static Request decode(Envelope envelope, MessageReader in) {
     ProtocolVersion version = envelope.version();
+    boolean hasPayload = envelope.has(Envelope.FLAG_CUSTOM_PAYLOAD);
+    if (hasPayload && version == ProtocolVersion.V3) {
+      throw new ProtocolException("A custom payload needs version 4 of the protocol");
+    }
+    CustomPayload payload = hasPayload ? CustomPayload.read(in) : null;
     return switch (envelope.opcode()) {
       case STARTUP -> new Request.Startup(in.stringMap());
       case OPTIONS -> new Request.Options();
       case REGISTER -> register(in);
       case AUTH_RESPONSE -> new Request.AuthResponse(in.value());
-      case QUERY -> new Request.Query(in.longString(), QueryParameters.read(in, version));
+      case QUERY ->
+          new Request.Query(in.longString(), QueryParameters.read(in, version, false, payload));
       case PREPARE -> prepare(in, version);
       case EXECUTE ->
           new Request.Execute(
               in.md5(),
               version == ProtocolVersion.V5 ? in.md5() : null,
-              QueryParameters.read(in, version));
-      case BATCH -> batch(in, version);
+              QueryParameters.read(in, version, false, payload));
+      case BATCH -> batch(in, version, payload);
       case ERROR, READY, AUTHENTICATE, SUPPORTED, RESULT, EVENT, AUTH_CHALLENGE, AUTH_SUCCESS ->
           throw new ProtocolException("Not a request: " + envelope.opcode());
     };
@@ -95,7 +70,8 @@ public final class RequestCodec {
     return new Request.Prepare(query, hasKeyspace ? in.string() : null);
   }
 
-  private static Request.Batch batch(MessageReader in, ProtocolVersion version) {
+  private static Request.Batch batch(
+      MessageReader in, ProtocolVersion version, @Nullable CustomPayload payload) {
     int kindCode = in.unsignedByte();
     Request.Batch.Kind[] kinds = Request.Batch.Kind.values();
     if (kindCode >= kinds.length) {
@@ -114,7 +90,8 @@ public final class RequestCodec {
                     "Invalid query kind in BATCH messages. Must be 0 or 1 but got " + form);
           });
     }
-    return new Request.Batch(kinds[kindCode], statements, QueryParameters.readOfBatch(in, version));
+    return new Request.Batch(
+        kinds[kindCode], statements, QueryParameters.read(in, version, true, payload));
   }
 
   /** Appends the encoded message of a request, without its custom payload. */
@@ -167,7 +144,7 @@ public final class RequestCodec {
       }
       statement.values().write(out);
     }
-    batch.parameters().writeOfBatch(version, out);
+    batch.parameters().ofBatch().write(version, out);
   }
 
   private static int kindCode(Request.Batch.Kind kind) {

@@ -32,7 +32,9 @@ public sealed interface CqlType {
   Kind kind();
 
   /** Returns whether a value is stored as one cell. */
-  boolean isFrozen();
+  default boolean isFrozen() {
+    return true;
+  }
 
   /** Returns this type with itself and all its parts frozen. */
   CqlType freeze();
@@ -97,11 +99,6 @@ public sealed interface CqlType {
     @Override
     public Kind kind() {
       return Kind.SCALAR;
-    }
-
-    @Override
-    public boolean isFrozen() {
-      return true;
     }
 
     @Override
@@ -226,11 +223,6 @@ public sealed interface CqlType {
     }
 
     @Override
-    public boolean isFrozen() {
-      return true;
-    }
-
-    @Override
     public TupleType freeze() {
       return this;
     }
@@ -347,11 +339,6 @@ public sealed interface CqlType {
     @Override
     public Kind kind() {
       return Kind.VECTOR;
-    }
-
-    @Override
-    public boolean isFrozen() {
-      return true;
     }
 
     @Override
