@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** A request of a client (native protocol v5, section 4.1). Immutable. */
 public sealed interface Request {
 
-  Opcode opcode();
+  default Opcode opcode() {
+    return Opcode.of(this);
+  }
 
   /** The custom payload; null if there is none. */
   default @Nullable CustomPayload payload() {
@@ -35,48 +37,24 @@ public sealed interface Request {
     public Startup {
       options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
     }
-
-    @Override
-    public Opcode opcode() {
-      return Opcode.STARTUP;
-    }
   }
 
   /** Asks for the supported options. */
-  record Options() implements Request {
-    @Override
-    public Opcode opcode() {
-      return Opcode.OPTIONS;
-    }
-  }
+  record Options() implements Request {}
 
   /** Registers for events. */
   record Register(List<Response.Event.Type> types) implements Request {
     public Register {
       types = List.copyOf(types);
     }
-
-    @Override
-    public Opcode opcode() {
-      return Opcode.REGISTER;
-    }
   }
 
   /** Answers an authentication challenge. */
   @SuppressWarnings("ArrayRecordComponent") // messages are never compared
-  record AuthResponse(byte @Nullable [] token) implements Request {
-    @Override
-    public Opcode opcode() {
-      return Opcode.AUTH_RESPONSE;
-    }
-  }
+  record AuthResponse(byte @Nullable [] token) implements Request {}
 
   /** Executes a statement. */
   record Query(String query, QueryParameters parameters) implements Request {
-    @Override
-    public Opcode opcode() {
-      return Opcode.QUERY;
-    }
 
     @Override
     public @Nullable CustomPayload payload() {
@@ -89,12 +67,7 @@ public sealed interface Request {
    *
    * @param keyspace the default keyspace; null for that of the connection (version 5)
    */
-  record Prepare(String query, @Nullable String keyspace) implements Request {
-    @Override
-    public Opcode opcode() {
-      return Opcode.PREPARE;
-    }
-  }
+  record Prepare(String query, @Nullable String keyspace) implements Request {}
 
   /**
    * Executes a prepared statement.
@@ -103,10 +76,6 @@ public sealed interface Request {
    */
   record Execute(Md5 statementId, @Nullable Md5 resultMetadataId, QueryParameters parameters)
       implements Request {
-    @Override
-    public Opcode opcode() {
-      return Opcode.EXECUTE;
-    }
 
     @Override
     public @Nullable CustomPayload payload() {
@@ -119,11 +88,6 @@ public sealed interface Request {
       implements Request {
     public Batch {
       statements = List.copyOf(statements);
-    }
-
-    @Override
-    public Opcode opcode() {
-      return Opcode.BATCH;
     }
 
     @Override

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 /** A response or an event of a server (native protocol v5, section 4.2). Immutable. */
 public sealed interface Response {
 
-  Opcode opcode();
+  default Opcode opcode() {
+    return Opcode.of(this);
+  }
 
   /** Returns the warnings for the user. They are a part of the envelope, not of the message. */
   default List<String> warnings() {
@@ -36,58 +38,29 @@ public sealed interface Response {
     public boolean isOfHotPartition() {
       return details == ErrorDetails.Reason.HOT_PARTITION;
     }
-
-    @Override
-    public Opcode opcode() {
-      return Opcode.ERROR;
-    }
   }
 
   /** The connection is ready. */
-  record Ready() implements Response {
-    @Override
-    public Opcode opcode() {
-      return Opcode.READY;
-    }
-  }
+  record Ready() implements Response {}
 
   /** The client must authenticate. */
-  record Authenticate(String authenticator) implements Response {
-    @Override
-    public Opcode opcode() {
-      return Opcode.AUTHENTICATE;
-    }
-  }
+  record Authenticate(String authenticator) implements Response {}
 
   @SuppressWarnings("ArrayRecordComponent") // messages are never compared
-  record AuthChallenge(byte @Nullable [] token) implements Response {
-    @Override
-    public Opcode opcode() {
-      return Opcode.AUTH_CHALLENGE;
-    }
-  }
+  record AuthChallenge(byte @Nullable [] token) implements Response {}
 
   @SuppressWarnings("ArrayRecordComponent") // messages are never compared
-  record AuthSuccess(byte @Nullable [] token) implements Response {
-    @Override
-    public Opcode opcode() {
-      return Opcode.AUTH_SUCCESS;
-    }
-  }
+  record AuthSuccess(byte @Nullable [] token) implements Response {}
 
   record Supported(Map<String, List<String>> options) implements Response {
     public Supported {
       options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
     }
-
-    @Override
-    public Opcode opcode() {
-      return Opcode.SUPPORTED;
-    }
   }
 
   /** The result of a statement. */
   sealed interface Result extends Response {
+    /** Almost all responses are results, so they skip the search. */
     @Override
     default Opcode opcode() {
       return Opcode.RESULT;
@@ -198,10 +171,6 @@ public sealed interface Response {
 
   /** An event for clients that have registered for it. */
   sealed interface Event extends Response {
-    @Override
-    default Opcode opcode() {
-      return Opcode.EVENT;
-    }
 
     Type type();
 
