@@ -315,7 +315,7 @@ final class Cluster {
   }
 
   private static void register(Connection connection, List<Response.Event.Type> types) {
-    connection.send(new Request.Register(types), new Connection.IgnoringCallback());
+    connection.send(new Request.Register(types), Connection.Callback.ignoring());
   }
 
   /** Marks nodes as up or down according to the reports. */

@@ -65,10 +65,33 @@ final class Connection {
   private static final int MAX_ORPHANS = 1_024;
 
   /** Replaces the callback of a request whose failure has been reported already. */
-  private static final Callback ORPHAN = new IgnoringCallback();
+  private static final Callback ORPHAN = Callback.ignoring();
 
   /** Receives the result of a request. Called once, on the event loop. */
   interface Callback {
+    /** Returns the callback for one of the driver's own requests. */
+    static Callback of(Consumer<Response> onResponse, Consumer<ConnectionException> onFailure) {
+      return new Callback() {
+        @Override
+        public void responded(Response response, List<String> warnings) {
+          onResponse.accept(response);
+        }
+
+        @Override
+        public void failed(ConnectionException error) {
+          onFailure.accept(error);
+        }
+      };
+    }
+
+    /**
+     * Returns the callback for a request whose response does not matter. Any received message
+     * counts as a sign of life, and the listener is told when the connection ends.
+     */
+    static Callback ignoring() {
+      return of(response -> {}, error -> {});
+    }
+
     /**
      * Notes the time that the response took, before the response itself. The driver's own requests
      * are not counted.
@@ -118,19 +141,6 @@ final class Connection {
      * @param waitedNanos the time since it was sent
      */
     default void late(long waitedNanos) {}
-  }
-
-  /** A callback for requests whose response does not matter. */
-  static final class IgnoringCallback implements Callback {
-    @Override
-    public void responded(Response response, List<String> warnings) {
-      // Any received message counts as a sign of life.
-    }
-
-    @Override
-    public void failed(ConnectionException error) {
-      // The listener is told when the connection ends.
-    }
   }
 
   /** Decides which nodes a session accepts. Called on the event loop. */
@@ -226,7 +236,12 @@ final class Connection {
   /** Null in version 5, where each request names its keyspace. */
   private @Nullable KeyspaceSwitch keyspaces;
 
-  private Connection(
+  /**
+   * @param latencies belongs to the event loop
+   * @param notOpened called on the event loop if {@link #connect} fails
+   * @param ready called on the event loop with the connection
+   */
+  Connection(
       EventLoop loop,
       InetSocketAddress address,
       SessionConfig config,
@@ -270,25 +285,8 @@ final class Connection {
     return version;
   }
 
-  /**
-   * Connects, negotiates the version, and logs in.
-   *
-   * @param latencies belongs to the event loop
-   * @param notOpened called on the event loop if this fails
-   * @param ready called on the event loop with the connection
-   */
-  static void open(
-      EventLoop loop,
-      InetSocketAddress address,
-      SessionConfig config,
-      LatencyRecorder latencies,
-      Listener listener,
-      Consumer<RuntimeException> notOpened,
-      Consumer<Connection> ready) {
-    new Connection(loop, address, config, latencies, listener, notOpened, ready).connect();
-  }
-
-  private void connect() {
+  /** Connects, negotiates the version, and logs in. */
+  void connect() {
     Bootstrap bootstrap =
         new Bootstrap()
             .group(loop)
@@ -364,41 +362,38 @@ final class Connection {
         new Request.Startup(options),
         false,
         System.nanoTime() + config.connectTimeout().toNanos(),
-        new Callback() {
-          @Override
-          public void responded(Response response, List<String> warnings) {
-            if (response instanceof Response.Ready) {
-              switchFraming();
-              started();
-            } else if (response instanceof Response.Authenticate) {
-              switchFraming();
-              logIn();
-            } else if (response instanceof Response.Failure failure
-                && failure.code() == ErrorCode.PROTOCOL_ERROR
-                && version == ProtocolVersion.V5
-                && !downgraded) {
-              downgrade();
-            } else {
-              fail("did not open the connection: " + describe(response));
-            }
-          }
+        Callback.of(this::startupAnswered, this::startupFailed));
+  }
 
-          @Override
-          public void failed(ConnectionException error) {
-            if (!closed) { // there was no answer in time
-              close();
-              notOpened.accept(error);
-            } else if (version == ProtocolVersion.V5 && !downgraded) {
-              downgrade();
-            } else if (config.encryption() != null) {
-              notOpened.accept(error); // TLS 1.3 refuses the certificate of a client only now
-            } else {
-              notOpened.accept(
-                  new ConnectionException(
-                      error.getMessage() + "; is " + address.getPort() + " its CQL port?"));
-            }
-          }
-        });
+  private void startupAnswered(Response response) {
+    if (response instanceof Response.Ready) {
+      switchFraming();
+      started();
+    } else if (response instanceof Response.Authenticate) {
+      switchFraming();
+      logIn();
+    } else if (response instanceof Response.Failure failure
+        && failure.code() == ErrorCode.PROTOCOL_ERROR
+        && version == ProtocolVersion.V5
+        && !downgraded) {
+      downgrade();
+    } else {
+      fail("did not open the connection: " + describe(response));
+    }
+  }
+
+  private void startupFailed(ConnectionException error) {
+    if (!closed) { // there was no answer in time
+      refuse(error);
+    } else if (version == ProtocolVersion.V5 && !downgraded) {
+      downgrade();
+    } else if (config.encryption() != null) {
+      notOpened.accept(error); // TLS 1.3 refuses the certificate of a client only now
+    } else {
+      notOpened.accept(
+          new ConnectionException(
+              error.getMessage() + "; is " + address.getPort() + " its CQL port?"));
+    }
   }
 
   private static String describe(Response response) {
@@ -409,7 +404,7 @@ final class Connection {
     PasswordLogin login = config.login();
     if (login == null) {
       String message = text(address) + " requires a login: give the name and password of a role";
-      refuse(new Response.Failure(ErrorCode.BAD_CREDENTIALS, message));
+      refuse(new ServerException(new Response.Failure(ErrorCode.BAD_CREDENTIALS, message)));
       return;
     }
     handshake(
@@ -418,7 +413,7 @@ final class Connection {
           if (response instanceof Response.AuthSuccess) {
             started();
           } else if (response instanceof Response.Failure failure) {
-            refuse(failure);
+            refuse(new ServerException(failure));
           } else {
             fail("requires an authentication method other than a password");
           }
@@ -427,30 +422,16 @@ final class Connection {
 
   /** Sends a request of the opening. Without an answer, the opening fails. */
   private void handshake(Request request, Consumer<Response> next) {
-    send(
-        request,
-        new Callback() {
-          @Override
-          public void responded(Response response, List<String> warnings) {
-            next.accept(response);
-          }
-
-          @Override
-          public void failed(ConnectionException error) {
-            close();
-            notOpened.accept(error);
-          }
-        });
+    send(request, Callback.of(next, this::refuse));
   }
 
-  private void refuse(Response.Failure failure) {
+  private void refuse(RuntimeException error) {
     close();
-    notOpened.accept(new ServerException(failure));
+    notOpened.accept(error);
   }
 
   private void fail(String why) {
-    close();
-    notOpened.accept(new ConnectionException(text(address) + " " + why));
+    refuse(new ConnectionException(text(address) + " " + why));
   }
 
   /** Opens a new connection with version 4 for a server that does not support version 5. */
@@ -530,7 +511,7 @@ final class Connection {
     }
     scheduleSilenceCheck();
     if (finding == SilenceWatch.Finding.ASK) {
-      send(new Request.Options(), new IgnoringCallback());
+      send(new Request.Options(), Callback.ignoring());
     } else if (finding == SilenceWatch.Finding.SILENT) {
       listener.silent(silence);
       tellOfSilence();
@@ -628,7 +609,7 @@ final class Connection {
     } else if (!heartbeatSent) {
       heartbeatSent = true;
       heartbeatSentNanos = now;
-      send(new Request.Options(), new IgnoringCallback());
+      send(new Request.Options(), Callback.ignoring());
     } else if (now - heartbeatSentNanos > TimeUnit.SECONDS.toNanos(SILENCE_SECONDS)) {
       closeReason = ": it did not answer a heartbeat";
       close();

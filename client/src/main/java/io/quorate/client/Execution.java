@@ -615,7 +615,16 @@ final class Execution implements Connection.Callback {
         hasCopy = false;
       } else if (code == ErrorCode.UNPREPARED && prepared != null) {
         Request prepare = prepared.preparation();
-        connection.send(prepare, false, deadlineNanos, new PreparedThere(prepared));
+        Connection.Callback callback =
+            Connection.Callback.of(response -> preparedThere(prepared, response), error -> {});
+        connection.send(prepare, false, deadlineNanos, callback);
+      }
+    }
+
+    private void preparedThere(PreparedStatement prepared, Response response) {
+      if (response instanceof Response.Prepared again) {
+        prepared.preparedAgain(again);
+        hasCopy = false;
       }
     }
 
@@ -631,28 +640,6 @@ final class Execution implements Connection.Callback {
 
     @Override
     public void notEncoded(ConnectionException error) {
-      // The first node may still answer.
-    }
-  }
-
-  /** Receives the response to preparing the statement on the second node. */
-  private final class PreparedThere implements Connection.Callback {
-    private final PreparedStatement prepared;
-
-    PreparedThere(PreparedStatement prepared) {
-      this.prepared = prepared;
-    }
-
-    @Override
-    public void responded(Response response, List<String> warnings) {
-      if (response instanceof Response.Prepared again) {
-        prepared.preparedAgain(again);
-        hasCopy = false;
-      }
-    }
-
-    @Override
-    public void failed(ConnectionException error) {
       // The first node may still answer.
     }
   }

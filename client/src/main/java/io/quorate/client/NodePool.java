@@ -214,70 +214,72 @@ final class NodePool {
     }
     opening.incrementAndGet();
     EventLoop loop = loops.next();
-    Connection.open(
-        loop,
-        address,
-        config,
-        health.latencies(loop),
-        new Connection.Listener() {
-          @Override
-          public Connection.Trust trust() {
-            return observer;
-          }
+    Connection attempt =
+        new Connection(
+            loop,
+            address,
+            config,
+            health.latencies(loop),
+            new Connection.Listener() {
+              @Override
+              public Connection.Trust trust() {
+                return observer;
+              }
 
-          @Override
-          public void closed(Connection connection) {
-            if (remove(connection)) {
+              @Override
+              public void closed(Connection connection) {
+                if (remove(connection)) {
+                  later();
+                  observer.closed(connection);
+                }
+              }
+
+              @Override
+              public void silent(SilenceWatch watch) {
+                NodePool.this.silent(watch);
+              }
+
+              @Override
+              public void event(Response.Event event) {
+                observer.event(address, event);
+              }
+            },
+            error -> {
+              connectFailure = error.getMessage();
+              firstAttempt.complete(false);
+              if (!closed && !isConnected() && observer.wantsWarnings() && isWarningDue()) {
+                DriverLog.nodeProblem(address, "has no connection: " + error.getMessage());
+              }
+              if (error instanceof ServerException refusal
+                  && refusal.code() == ErrorCode.BAD_CREDENTIALS) {
+                pauseMillis = LAST_PAUSE_MILLIS; // the node slows down a client whose logins fail
+              }
+              opening.decrementAndGet();
+              if (done != null) {
+                done.accept(error);
+              }
               later();
-              observer.closed(connection);
-            }
-          }
-
-          @Override
-          public void silent(SilenceWatch watch) {
-            NodePool.this.silent(watch);
-          }
-
-          @Override
-          public void event(Response.Event event) {
-            observer.event(address, event);
-          }
-        },
-        error -> {
-          connectFailure = error.getMessage();
-          firstAttempt.complete(false);
-          if (!closed && !isConnected() && observer.wantsWarnings() && isWarningDue()) {
-            DriverLog.nodeProblem(address, "has no connection: " + error.getMessage());
-          }
-          if (error instanceof ServerException refusal
-              && refusal.code() == ErrorCode.BAD_CREDENTIALS) {
-            pauseMillis = LAST_PAUSE_MILLIS; // the node slows down a client whose logins fail
-          }
-          opening.decrementAndGet();
-          if (done != null) {
-            done.accept(error);
-          }
-          later();
-        },
-        connection -> {
-          opening.decrementAndGet();
-          if (closed) {
-            connection.close();
-            return;
-          }
-          pauseMillis = FIRST_PAUSE_MILLIS;
-          connectFailure = null;
-          add(connection);
-          observer.opened(connection);
-          firstAttempt.complete(true);
-          if (warnedNanos.getAndSet(0) != 0) {
-            DriverLog.nodeChange(address, "is connected again");
-          }
-          if (done != null) {
-            done.accept(null);
-          }
-          reachAllShards();
-        });
+            },
+            connection -> {
+              opening.decrementAndGet();
+              if (closed) {
+                connection.close();
+                return;
+              }
+              pauseMillis = FIRST_PAUSE_MILLIS;
+              connectFailure = null;
+              add(connection);
+              observer.opened(connection);
+              firstAttempt.complete(true);
+              if (warnedNanos.getAndSet(0) != 0) {
+                DriverLog.nodeChange(address, "is connected again");
+              }
+              if (done != null) {
+                done.accept(null);
+              }
+              reachAllShards();
+            });
+    attempt.connect();
   }
 
   /**

@@ -73,29 +73,14 @@ final class TopologyReader {
       ResultPage peers,
       ResultPage keyspaces) {
     List<Node> nodes = new ArrayList<>();
-    for (Row row : local) {
-      String datacenter = String.valueOf(row.getString("data_center"));
-      nodes.add(
-          new Node(
-              String.valueOf(row.value("host_id")),
-              address,
-              datacenter,
-              String.valueOf(row.getString("rack")),
-              tokens(row)));
-    }
+    local.forEach(row -> nodes.add(node(row, address)));
     boolean hasPorts =
         peers.columns().stream().anyMatch(column -> column.name().equals("native_port"));
     for (Row row : peers) {
       if (row.value("native_address") instanceof InetAddress peer
           && row.getString("data_center") != null) {
-        nodes.add(
-            new Node(
-                String.valueOf(row.value("host_id")),
-                new InetSocketAddress(
-                    peer, hasPorts ? row.getInt("native_port") : address.getPort()),
-                String.valueOf(row.getString("data_center")),
-                String.valueOf(row.getString("rack")),
-                tokens(row)));
+        int port = hasPorts ? row.getInt("native_port") : address.getPort();
+        nodes.add(node(row, new InetSocketAddress(peer, port)));
       }
     }
     String counted = localDatacenter.apply(nodes);
@@ -107,6 +92,15 @@ final class TopologyReader {
       }
     }
     return new Read(new TokenMap(nodes, replications), counted);
+  }
+
+  private static Node node(Row row, InetSocketAddress address) {
+    return new Node(
+        String.valueOf(row.value("host_id")),
+        address,
+        String.valueOf(row.getString("data_center")),
+        String.valueOf(row.getString("rack")),
+        tokens(row));
   }
 
   private static @Nullable Replication replication(
@@ -139,25 +133,19 @@ final class TopologyReader {
     CompletableFuture<ResultPage> future = new CompletableFuture<>();
     connection.send(
         new Request.Query(text, QueryParameters.of(ConsistencyLevel.ONE)),
-        new Connection.Callback() {
-          @Override
-          public void responded(Response response, List<String> warnings) {
-            if (response instanceof Response.Result result) {
-              future.complete(
-                  ResultPage.of(
-                      connection.address(), result, warnings, null, null, Statement.of(text)));
-            } else if (response instanceof Response.Failure failure) {
-              future.completeExceptionally(new ServerException(failure));
-            } else {
-              future.completeExceptionally(new ConnectionException("unexpected " + response));
-            }
-          }
-
-          @Override
-          public void failed(ConnectionException error) {
-            future.completeExceptionally(error);
-          }
-        });
+        Connection.Callback.of(
+            response -> {
+              if (response instanceof Response.Result result) {
+                future.complete(
+                    ResultPage.of(
+                        connection.address(), result, List.of(), null, null, Statement.of(text)));
+              } else if (response instanceof Response.Failure failure) {
+                future.completeExceptionally(new ServerException(failure));
+              } else {
+                future.completeExceptionally(new ConnectionException("unexpected " + response));
+              }
+            },
+            future::completeExceptionally));
     return future;
   }
 }
