@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nodetool autosnapshot}. Each command concerns all nodes. */
 @Command(name = "autosnapshot", description = "Undoes a TRUNCATE or DROP.")
-final class AutoSnapshotCommands extends CommandGroup {
+final class AutoSnapshotCommands extends NodeToolCommand {
   private static final String PATH = "/v1/auto-snapshots";
   private static final int ANSWER_MILLIS = 60_000;
   private static final String NAMES = "a snapshot, or the keyspace or table of the statement";

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
       "Backs up the whole cluster.",
       "The backup continues if this command is interrupted."
     })
-final class BackupCommand extends CommandGroup {
+final class BackupCommand extends NodeToolCommand {
   private static final long PAUSE_MILLIS = 200;
   private static final String CONFIRMS = "proceed even if the schedule then deletes backups";
 

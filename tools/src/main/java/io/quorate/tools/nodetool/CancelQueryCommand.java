@@ -4,12 +4,8 @@ import io.quorate.admin.api.ClusterAnswers.Combined;
 import io.quorate.admin.api.NodeAnswers.RunningQuery;
 import io.quorate.tools.cli.CommandFailed;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code nodetool cancelquery}: ends one read, on whichever node it runs. */
 @Command(
@@ -18,17 +14,14 @@ import picocli.CommandLine.ParentCommand;
       "Cancels a running read.",
       "Its client gets an error that drivers do not retry."
     })
-final class CancelQueryCommand implements Callable<Integer> {
-  @ParentCommand private @Nullable NodeTool parent;
-
+final class CancelQueryCommand extends NodeToolCommand {
   @Parameters(paramLabel = "ID", description = "the ID that 'nodetool queries' shows")
   private String id = "";
 
   @Override
   public Integer call() {
-    NodeTool nodetool = Objects.requireNonNull(parent);
     Combined answer =
-        nodetool
+        nodetool()
             .node(NodeRows.ANSWER_MILLIS)
             .post("/v1/cluster/cancel-query", Map.of("id", id), Combined.class);
     NodeRows<RunningQuery> found = NodeRows.of(answer, RunningQuery.class);
@@ -42,7 +35,7 @@ final class CancelQueryCommand implements Callable<Integer> {
     if (!found.rows().getFirst().row().cancellable()) {
       throw new CommandFailed("only reads can be cancelled; a write may have reached replicas");
     }
-    return nodetool.print(
-        answer, _ -> "cancelled " + QueriesCommand.describe(found.rows().getFirst()));
+    return nodetool()
+        .print(answer, _ -> "cancelled " + QueriesCommand.describe(found.rows().getFirst()));
   }
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nodetool cluster}: changes of ownership. */
 @Command(name = "cluster", description = "Plans and controls ownership changes.")
-final class ClusterCommands extends CommandGroup {
+final class ClusterCommands extends NodeToolCommand {
   @Command(description = "Shows the changes in progress.")
   int status() {
     return nodetool().print(nodetool().watch().current(), OwnershipReports::status);

@@ -16,16 +16,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /**
  * {@code nodetool debug-zip}: the state of all nodes in one file, for a bug report.
@@ -45,7 +42,7 @@ import picocli.CommandLine.ParentCommand;
       "Collects diagnostics for a bug report.",
       "Includes the schema and addresses, but no rows, keys, roles, passwords or logs."
     })
-final class DebugZipCommand implements Callable<Integer> {
+final class DebugZipCommand extends NodeToolCommand {
   private static final int ANSWER_MILLIS = 10_000;
 
   private static final List<String> OF_CLUSTER =
@@ -72,8 +69,6 @@ final class DebugZipCommand implements Callable<Integer> {
   private static final Set<String> FIELDS_WITH_KEYS =
       Set.of("problems", "outcome", "result", "top_clients", "top_partitions");
 
-  @ParentCommand private @Nullable NodeTool parent;
-
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
@@ -87,8 +82,7 @@ final class DebugZipCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    NodeTool nodetool = Objects.requireNonNull(parent);
-    AdminClient contacted = nodetool.node(ANSWER_MILLIS);
+    AdminClient contacted = nodetool().node(ANSWER_MILLIS);
     Status status = contacted.get("/v1/status", Status.class);
     int answered = 0;
     try (ZipOutputStream zip =
@@ -112,9 +106,10 @@ final class DebugZipCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailed("cannot write " + file + ": " + e, e);
     }
-    return nodetool.print(
-        new Collected(file.toString(), answered, status.nodes().size(), missing),
-        DebugZipCommand::report);
+    return nodetool()
+        .print(
+            new Collected(file.toString(), answered, status.nodes().size(), missing),
+            DebugZipCommand::report);
   }
 
   /** Returns false if the node does not answer. It is asked only once then. */

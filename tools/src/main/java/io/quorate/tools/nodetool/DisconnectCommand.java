@@ -5,13 +5,10 @@ import io.quorate.admin.api.NodeAnswers.Affected;
 import io.quorate.environment.Endpoint;
 import io.quorate.tools.cli.CommandFailed;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code nodetool disconnect}: closes the connections of a client, and can keep it out. */
 @Command(
@@ -20,9 +17,7 @@ import picocli.CommandLine.ParentCommand;
       "Closes a client's connections on all nodes, and can block it.",
       "A client must match all given options. Drivers reconnect unless blocked. Exits with 1 if a node has not confirmed the command."
     })
-final class DisconnectCommand implements Callable<Integer> {
-  @ParentCommand private @Nullable NodeTool parent;
-
+final class DisconnectCommand extends NodeToolCommand {
   @Option(
       names = "--application",
       paramLabel = "NAME",
@@ -49,12 +44,11 @@ final class DisconnectCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    NodeTool nodetool = Objects.requireNonNull(parent);
     String path = unblocks ? "/v1/cluster/unblock" : "/v1/cluster/disconnect";
     Combined answer =
-        nodetool.node(NodeRows.ANSWER_MILLIS).post(path, parameters(), Combined.class);
+        nodetool().node(NodeRows.ANSWER_MILLIS).post(path, parameters(), Combined.class);
     NodeRows<Affected> affected = NodeRows.of(answer, Affected.class);
-    nodetool.print(answer, _ -> affected.missing() + report(affected));
+    nodetool().print(answer, _ -> affected.missing() + report(affected));
     return affected.isComplete() ? 0 : 1;
   }
 

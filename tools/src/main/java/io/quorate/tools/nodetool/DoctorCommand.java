@@ -6,17 +6,15 @@ import io.quorate.admin.api.CheckupAnswers.Checkup;
 import io.quorate.admin.api.CheckupAnswers.NodeSizes;
 import io.quorate.admin.api.OverviewAnswers.SeenProblem;
 import io.quorate.admin.monitor.SomeNames;
+import io.quorate.tools.cli.Pause;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code nodetool doctor}. */
 @Command(
@@ -26,13 +24,11 @@ import picocli.CommandLine.ParentCommand;
       "Recommends changes, and shows machine sizes and the resulting limits.",
       "Changes nothing. Exits with 1 if it finds a problem."
     })
-final class DoctorCommand implements Callable<Integer> {
+final class DoctorCommand extends NodeToolCommand {
   private static final long SECOND_TRY_MILLIS = 2_000;
   private static final String NOT_CHECKED =
       "not checked: firewalls, the load, power loss protection, restarts by systemd, the clocks and"
           + " consistency levels of clients, copies of keys, and monitoring (guide: production.md)";
-
-  @ParentCommand private @Nullable NodeTool parent;
 
   @Option(
       names = "--ignore",
@@ -42,20 +38,21 @@ final class DoctorCommand implements Callable<Integer> {
   private List<String> ignored = new ArrayList<>();
 
   @Override
-  public Integer call() throws InterruptedException {
-    NodeTool nodetool = Objects.requireNonNull(parent);
-    Checkup all = nodetool.node().get("/v1/checkup", Checkup.class);
+  public Integer call() {
+    Checkup all = nodetool().node().get("/v1/checkup", Checkup.class);
     if (all.checkedNodes() < all.nodes()) {
       // A node has a second to answer, and may need longer for its first checkup.
-      Thread.sleep(SECOND_TRY_MILLIS);
-      all = nodetool.node().get("/v1/checkup", Checkup.class);
+      Pause.millis(SECOND_TRY_MILLIS);
+      all = nodetool().node().get("/v1/checkup", Checkup.class);
     }
     int allCount = all.problems().size();
     List<SeenProblem> problems =
         all.problems().stream().filter(each -> !ignored.contains(each.problem())).toList();
-    nodetool.print(
-        new Checkup(all.nodes(), all.checkedNodes(), all.checkedMachines(), problems, all.sizes()),
-        checkup -> report(checkup, allCount - problems.size()));
+    nodetool()
+        .print(
+            new Checkup(
+                all.nodes(), all.checkedNodes(), all.checkedMachines(), problems, all.sizes()),
+            checkup -> report(checkup, allCount - problems.size()));
     return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 

@@ -21,16 +21,12 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code nodetool sstabledump}. This process reads the file, so a dump puts no load on the node,
@@ -42,7 +38,7 @@ import picocli.CommandLine.Spec;
       "Prints an SSTable as JSON lines.",
       "Reads the file on this machine, and asks the node for the table's columns."
     })
-final class DumpCommand implements Callable<Integer> {
+final class DumpCommand extends NodeToolCommand {
   private static final Pattern TABLE_ID =
       Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
@@ -70,16 +66,13 @@ final class DumpCommand implements Callable<Integer> {
       description = "encryption_key_command of the node")
   private @Nullable String keyCommand;
 
-  @ParentCommand private @Nullable NodeTool parent;
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   @Override
   public Integer call() {
     if (!Files.isRegularFile(file)) {
       throw new CommandFailed("there is no file " + file + " on this machine");
     }
     loadZstandard();
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = commandLine().getOut();
     SSTableJson json = new SSTableJson(isRaw ? null : table());
     try (RealEnvironment real = new RealEnvironment(1, failure -> {})) {
       OfflineScan.read(
@@ -108,7 +101,7 @@ final class DumpCommand implements Callable<Integer> {
     System.setProperty("ZstdTempFolder", System.getProperty("user.home"));
     String failure = CompressionSettings.loadZstandard();
     if (failure != null) {
-      spec.commandLine()
+      commandLine()
           .getErr()
           .println(
               "warning: cannot load Zstandard: "
@@ -131,9 +124,7 @@ final class DumpCommand implements Callable<Integer> {
       parameters.put("id", id.group());
     }
     TableDefinition answer =
-        Objects.requireNonNull(parent)
-            .node()
-            .get("/v1/tables/definition", parameters, TableDefinition.class);
+        nodetool().node().get("/v1/tables/definition", parameters, TableDefinition.class);
     return MetadataCodec.decodeSchema(Base64.getDecoder().decode(answer.schema())).stream()
         .flatMap(keyspace -> keyspace.tables().values().stream())
         .findFirst()

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 
 /** {@code nodetool encryption}: the encryption of a node's files. */
 @Command(name = "encryption", description = "Manages encryption at rest.")
-final class EncryptionCommands extends CommandGroup {
+final class EncryptionCommands extends NodeToolCommand {
 
   @Command(description = "Shows the keys and the files that use them.")
   int status() {

@@ -9,19 +9,13 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code nodetool events}: the last events of the cluster, the newest one last. */
 @Command(name = "events", description = "Lists recent restarts, elections and other events.")
-final class EventsCommand implements Callable<Integer> {
-  @ParentCommand private @Nullable NodeTool parent;
-
+final class EventsCommand extends NodeToolCommand {
   @Option(
       names = "--kind",
       description = "only node, election, membership, schema, backup or problem")
@@ -40,7 +34,7 @@ final class EventsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return Objects.requireNonNull(parent)
+    return nodetool()
         .show(
             "/v1/cluster/events",
             Map.of("kind", kind, "text", text, "count", Integer.toString(count)),

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
  * {@code nodetool metadata}: the metadata ring, and its recovery after the loss of its majority.
  */
 @Command(name = "metadata", description = "Diagnoses and recovers the metadata ring.")
-final class MetadataCommands extends CommandGroup {
+final class MetadataCommands extends NodeToolCommand {
   @Command(description = "Shows each node's view of the ring.")
   int status() {
     return nodetool().show("/v1/metadata", Survey.class, MetadataReports::status);

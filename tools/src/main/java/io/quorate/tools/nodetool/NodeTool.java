@@ -677,7 +677,7 @@ public final class NodeTool implements Callable<Integer> {
 
   /** {@code nodetool raft}: the metadata ring. */
   @Command(name = "raft", description = "Inspects the metadata ring's Raft group.")
-  static final class Raft extends CommandGroup {
+  static final class Raft extends NodeToolCommand {
 
     @Command(description = "Shows the leader, term, log and members.")
     int status() {

@@ -5,21 +5,15 @@ import io.quorate.admin.api.NodeAnswers.RunningQuery;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code nodetool queries}: the requests that are running on all nodes. */
 @Command(
     name = "queries",
     description = "Lists the longest-running requests of all nodes, with their clients.")
-final class QueriesCommand implements Callable<Integer> {
-  @ParentCommand private @Nullable NodeTool parent;
-
+final class QueriesCommand extends NodeToolCommand {
   @Option(names = "-k", description = "how many to show (default: ${DEFAULT-VALUE})")
   private int count = 10;
 
@@ -28,12 +22,11 @@ final class QueriesCommand implements Callable<Integer> {
     if (count < 1) {
       throw new CommandFailed("-k must be at least 1");
     }
-    NodeTool nodetool = Objects.requireNonNull(parent);
     Combined answer =
-        nodetool
+        nodetool()
             .node(NodeRows.ANSWER_MILLIS)
             .get("/v1/cluster/queries", Map.of("count", Integer.toString(count)), Combined.class);
-    return nodetool.print(answer, _ -> report(NodeRows.of(answer, RunningQuery.class)));
+    return nodetool().print(answer, _ -> report(NodeRows.of(answer, RunningQuery.class)));
   }
 
   private static String report(NodeRows<RunningQuery> running) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
       "Synchronizes a node's rows with the other replicas.",
       "Anti-entropy repair also runs automatically every hour; see 'repair status'."
     })
-final class RepairCommand extends CommandGroup {
+final class RepairCommand extends NodeToolCommand {
 
   @Option(
       names = {"-pr", "--partitioner-range"},

@@ -14,12 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code nodetool restore}. */
 @Command(
@@ -36,12 +34,10 @@ import picocli.CommandLine.ParentCommand;
       "  nodetool restore monday shop.orders --as orders_monday",
       "  nodetool restore --to 2026-12-18T16:36:23Z shop.orders --replace"
     })
-final class RestoreCommand implements Callable<Integer> {
+final class RestoreCommand extends NodeToolCommand {
   static final String MERGE = "proceed even though deleted rows may reappear";
   static final String REPLACE = "truncate the restored tables first";
   static final String AS = "restore under another name: KEYSPACE, TABLE or KEYSPACE.TABLE";
-
-  @ParentCommand private @Nullable NodeTool parent;
 
   @Parameters(
       arity = "0..3",
@@ -107,18 +103,18 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    NodeTool nodetool = Objects.requireNonNull(parent);
-    AdminClient node = nodetool.node();
+    AdminClient node = nodetool().node();
     if (showsStatus || cancels) {
       if (!words.isEmpty() || time != null || (showsStatus && cancels)) {
         throw new CommandFailed(
             "--status and --cancel take no backup, no time and no other option");
       }
-      return nodetool.print(
-          cancels
-              ? node.post("/v1/restore/cancel", Map.of(), RestoreStatus.class)
-              : node.get(ClusterRestore.STATUS, RestoreStatus.class),
-          RestoreCommand::describeStatus);
+      return nodetool()
+          .print(
+              cancels
+                  ? node.post("/v1/restore/cancel", Map.of(), RestoreStatus.class)
+                  : node.get(ClusterRestore.STATUS, RestoreStatus.class),
+              RestoreCommand::describeStatus);
     }
     if (replaces && (merges || onlyThisNode)) {
       throw new CommandFailed(
@@ -129,14 +125,14 @@ final class RestoreCommand implements Callable<Integer> {
           "--as excludes --roles: permissions are restored for the old names only");
     }
     Map<String, String> state = state();
-    PrintWriter progress = nodetool.progress();
+    PrintWriter progress = nodetool().progress();
     if (showsTimes) {
       archiveLastWrites(node, progress);
       RestorableTimes times = node.get("/v1/restore/times", state, RestorableTimes.class);
-      return nodetool.print(times, RestoreCommand::describe);
+      return nodetool().print(times, RestoreCommand::describe);
     }
     Restored restored = new ClusterRestore(node, progress).restore(withOptions(state));
-    return nodetool.print(restored, SnapshotReports::restored);
+    return nodetool().print(restored, SnapshotReports::restored);
   }
 
   /** Has the nodes upload their logs, so that the restorable times reach up to now. */

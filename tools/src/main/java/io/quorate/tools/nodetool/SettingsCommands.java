@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nodetool settings}: the keys of {@code quorate.yaml} that can change at run time. */
 @Command(name = "settings", description = "Manages runtime settings.")
-final class SettingsCommands extends CommandGroup {
+final class SettingsCommands extends NodeToolCommand {
   private static final String PATH = "/v1/settings";
 
   /** A longer value gets lines of its own, so that the table has at most 80 columns. */

@@ -12,12 +12,9 @@ import io.quorate.tools.cli.TextTable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code nodetool statements}: the requests to all nodes, by fingerprint. */
 @Command(
@@ -26,7 +23,7 @@ import picocli.CommandLine.ParentCommand;
       "Shows the costliest statements and their clients.",
       "The figures cover all nodes, and the last five to ten minutes."
     })
-final class StatementsCommand implements Callable<Integer> {
+final class StatementsCommand extends NodeToolCommand {
   private static final int ANSWER_MILLIS = 10_000;
 
   private enum Order {
@@ -49,8 +46,6 @@ final class StatementsCommand implements Callable<Integer> {
     }
   }
 
-  @ParentCommand private @Nullable NodeTool parent;
-
   @Option(names = "-k", description = "how many to show (default: ${DEFAULT-VALUE})")
   private int count = 10;
 
@@ -62,15 +57,14 @@ final class StatementsCommand implements Callable<Integer> {
     if (count < 1) {
       throw new CommandFailed("-k must be at least 1");
     }
-    NodeTool nodetool = Objects.requireNonNull(parent);
-    StatementList all = nodetool.node(ANSWER_MILLIS).get("/v1/statements", StatementList.class);
+    StatementList all = nodetool().node(ANSWER_MILLIS).get("/v1/statements", StatementList.class);
     List<StatementLoad> shown =
         all.statements().stream()
             .sorted(Comparator.comparingDouble(order::of).reversed())
             .limit(count)
             .toList();
-    return nodetool.print(
-        new StatementList(shown, all.nodes(), all.missingNodes()), _ -> report(all, shown));
+    return nodetool()
+        .print(new StatementList(shown, all.nodes(), all.missingNodes()), _ -> report(all, shown));
   }
 
   private static String report(StatementList all, List<StatementLoad> shown) {

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nodetool tasks}: long-running tasks of a node. */
 @Command(name = "tasks", description = "Manages a node's long-running tasks.")
-final class TaskCommands extends CommandGroup {
+final class TaskCommands extends NodeToolCommand {
   @Command(description = "Lists running and recent tasks.")
   int list() {
     return nodetool().show("/v1/tasks", Task[].class, tasks -> Reports.tasks(List.of(tasks)));

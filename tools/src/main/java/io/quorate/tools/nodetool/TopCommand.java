@@ -6,8 +6,6 @@ import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.UserTerminal;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jline.terminal.Attributes;
@@ -15,11 +13,9 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.InfoCmp.Capability;
 import org.jline.utils.NonBlockingReader;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code nodetool top}: the whole cluster on one screen, which is drawn again each second. */
 @Command(
@@ -28,22 +24,19 @@ import picocli.CommandLine.ParentCommand;
       "Shows a live overview of the whole cluster.",
       "Press q or Ctrl-C to quit. Without a terminal, it prints once."
     })
-final class TopCommand implements Callable<Integer> {
+final class TopCommand extends NodeToolCommand {
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int ANSWER_MILLIS = 5_000;
-
-  @ParentCommand private @Nullable NodeTool parent;
 
   @Option(names = "--once", description = "print once and exit")
   private boolean once;
 
   @Override
   public Integer call() throws IOException {
-    NodeTool nodetool = Objects.requireNonNull(parent);
-    if (once || nodetool.printsJson() || !UserTerminal.isPresent()) {
-      return nodetool.show("/v1/overview", ClusterOverview.class, TopReport::of);
+    if (once || nodetool().printsJson() || !UserTerminal.isPresent()) {
+      return nodetool().show("/v1/overview", ClusterOverview.class, TopReport::of);
     }
-    AdminClient node = nodetool.node(ANSWER_MILLIS);
+    AdminClient node = nodetool().node(ANSWER_MILLIS);
     TopReport.of(
         node.get(
             "/v1/overview",

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 
 /** {@code nodetool upgrade}. */
 @Command(name = "upgrade", description = "Shows node versions and the next upgrade step.")
-final class UpgradeCommands extends CommandGroup {
+final class UpgradeCommands extends NodeToolCommand {
   private static final int LISTED_NODES = 3;
 
   @Override

@@ -6,7 +6,8 @@
  *       a whole. {@code TableCommands}, {@code SnapshotCommands} and {@code SettingShortcuts} have
  *       the other single-node commands. {@code TableOrder} sorts for {@code tablestats}.
  *   <li>{@code ClusterCommands}, {@code MetadataCommands}, {@code TaskCommands}, {@code
- *       SettingsCommands}: groups of subcommands.
+ *       SettingsCommands}: groups of subcommands. Each command that has a class extends {@code
+ *       NodeToolCommand}.
  *   <li>{@code ClusterStatus}: asks all nodes for the state of the others. {@code StatusReport}
  *       formats it.
  *   <li>{@code TopCommand}: the whole cluster on one screen. {@code TopReport} formats it.

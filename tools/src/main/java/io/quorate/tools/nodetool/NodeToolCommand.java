@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -8,8 +9,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/** A command that has subcommands. Alone it prints its usage. */
-abstract class CommandGroup implements Callable<Integer> {
+/** A command of nodetool that has a class. One that only groups subcommands prints its usage. */
+abstract class NodeToolCommand implements Callable<Integer> {
   @ParentCommand private @Nullable NodeTool parent;
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -22,7 +23,7 @@ abstract class CommandGroup implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     commandLine().usage(commandLine().getErr());
     return CommandLine.ExitCode.USAGE;
   }
