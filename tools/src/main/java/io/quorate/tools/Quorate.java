@@ -200,7 +200,6 @@ public final class Quorate implements Callable<Integer> {
   /** Prints a message on the standard error. */
   static void say(CommandLine command, String message) {
     command.getErr().println(fitted(command, message));
-    command.getErr().flush();
   }
 
   /** Wraps a message for a terminal. A script gets it on one line. */

@@ -78,6 +78,11 @@ public final class AdminClient {
         address.host(), Math.clamp(port + offset, 1, 0xffff), otherReadMillis, credentials);
   }
 
+  /** Like the other method, but returns this client for its own node. */
+  public AdminClient at(NodeStatus node, Status own, int otherReadMillis) {
+    return node.hostId().equals(own.hostId()) ? this : at(node.address(), own, otherReadMillis);
+  }
+
   /** Returns this client, if it reaches a certain node: {@link #at} only guesses the port. */
   public AdminClient requireNode(UUID hostId) {
     if (!get("/v1/info", InfoAnswer.class).hostId().equals(hostId)) {

@@ -388,6 +388,5 @@ public final class InitCommand implements Callable<Integer> {
           "keep " + directory.resolve("certificates/ca.key") + " safe, and away from the servers");
       out.println("next: copy each server's files, and start it (guide: three-servers.md)");
     }
-    out.flush();
   }
 }

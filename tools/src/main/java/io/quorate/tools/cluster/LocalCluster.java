@@ -130,7 +130,6 @@ public final class LocalCluster {
       if (channel.tryLock() == null) {
         out.println(
             "waiting for another command that is starting the cluster in " + relative(directory));
-        out.flush();
         channel.lock();
       }
       return channel;
@@ -311,7 +310,6 @@ public final class LocalCluster {
       if (!missing.equals(waitingFor)) {
         if (System.nanoTime() - nextProgress > 0) {
           out.println("  waiting: " + missing);
-          out.flush();
           nextProgress = System.nanoTime() + PROGRESS_NANOS;
         }
         waitingFor = missing;

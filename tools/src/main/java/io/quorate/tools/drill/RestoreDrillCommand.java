@@ -399,8 +399,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
     long least = Long.MAX_VALUE;
     for (NodeStatus node : status.nodes()) {
       if (!node.role().equals("witness")) {
-        boolean isAsked = node.hostId().equals(status.hostId());
-        AdminClient admin = isAsked ? live : live.at(node.address(), status, ANSWER_MILLIS);
+        AdminClient admin = live.at(node, status, ANSWER_MILLIS);
         try {
           least =
               Math.min(
@@ -454,7 +453,6 @@ public final class RestoreDrillCommand implements Callable<Integer> {
                 + " with older timestamps, which may have been written after the backup");
       }
     }
-    out.flush();
     if (lost > 0) {
       throw new CommandFailed(
           "backup "

@@ -140,11 +140,7 @@ final class AutoSnapshotCommands extends NodeToolCommand {
       }
       nodes++;
       try {
-        AdminClient admin =
-            node.hostId().equals(status.hostId())
-                ? contacted
-                : contacted.at(node.address(), status, ANSWER_MILLIS);
-        for (AutoSnapshot one : request.apply(admin)) {
+        for (AutoSnapshot one : request.apply(contacted.at(node, status, ANSWER_MILLIS))) {
           sums.merge(one.snapshot(), one, AutoSnapshotCommands::sum);
         }
       } catch (CommandFailed failure) {

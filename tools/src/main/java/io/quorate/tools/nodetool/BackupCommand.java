@@ -8,14 +8,11 @@ import io.quorate.admin.api.SnapshotAnswers.Verified;
 import io.quorate.admin.api.TaskAnswers.Task;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cli.TimeSpan;
 import java.io.PrintWriter;
-import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -64,11 +61,7 @@ final class BackupCommand extends NodeToolCommand {
 
   @Override
   public Integer call() {
-    String wanted =
-        name != null
-            ? name
-            : DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT)
-                .format(LocalDateTime.now(ZoneId.systemDefault()));
+    String wanted = name != null ? name : SnapshotCommands.nameOfNow();
     Map<String, String> parameters = new HashMap<>(NodeTool.tables(keyspace, table));
     parameters.put("name", wanted);
     parameters.put("partial", Boolean.toString(partial));
@@ -98,16 +91,12 @@ final class BackupCommand extends NodeToolCommand {
       String line = BackupReports.progress(status.running());
       if (!line.equals(shown) && System.nanoTime() - shownNanos >= REPORT_NANOS) {
         progress.println(line);
-        progress.flush();
         shown = line;
         shownNanos = System.nanoTime();
       }
+      Pause.millis(PAUSE_MILLIS, "interrupted; the backup continues, see 'nodetool backup status'");
       try {
-        Thread.sleep(PAUSE_MILLIS);
         status = nodetool().node().get("/v1/backup/status", BackupStatus.class);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new CommandFailed("interrupted; the backup continues, see 'nodetool backup status'");
       } catch (CommandFailed e) {
         throw new CommandFailed(
             e.getMessage() + "; the backup continues, see 'nodetool backup status' on another node",

@@ -43,7 +43,7 @@ public final class BackupLease implements AutoCloseable {
     try {
       lease.take();
     } catch (CommandFailed refused) {
-      lease.warn(UNPROTECTED + refused.getMessage());
+      progress.println(UNPROTECTED + refused.getMessage());
       lease.renewals.shutdown();
     }
     return lease;
@@ -60,13 +60,8 @@ public final class BackupLease implements AutoCloseable {
     try {
       node.post(path, parameters);
     } catch (CommandFailed failure) {
-      warn(consequenceOfFailure + failure.getMessage());
+      progress.println(consequenceOfFailure + failure.getMessage());
     }
-  }
-
-  private void warn(String line) {
-    progress.println(line);
-    progress.flush();
   }
 
   @Override

@@ -93,10 +93,7 @@ final class DebugZipCommand extends NodeToolCommand {
       }
       add(zip, "events.json", () -> contacted.get("/v1/cluster/events", ALL_EVENTS));
       for (NodeStatus node : status.nodes()) {
-        boolean isContacted = node.hostId().equals(status.hostId());
-        AdminClient client =
-            isContacted ? contacted : contacted.at(node.address(), status, ANSWER_MILLIS);
-        answered += addNode(zip, node, client) ? 1 : 0;
+        answered += addNode(zip, node, contacted.at(node, status, ANSWER_MILLIS)) ? 1 : 0;
       }
       if (!missing.isEmpty()) {
         add(zip, "missing.txt", () -> String.join("\n", missing) + "\n");

@@ -144,13 +144,10 @@ final class RestoreCommand extends NodeToolCommand {
         continue;
       }
       try {
-        AdminClient admin =
-            isAsked ? asked : asked.at(node.address(), status, NodeTool.ANSWER_MILLIS);
-        admin.post("/v1/archive", Map.of(), Map.class);
+        asked.at(node, status, NodeTool.ANSWER_MILLIS).post("/v1/archive", Map.of(), Map.class);
       } catch (CommandFailed failure) {
         progress.println(
             node.address() + " has not archived its last writes: " + failure.getMessage());
-        progress.flush();
       }
     }
   }

@@ -88,18 +88,19 @@ final class SnapshotCommands {
         all.contains(",") && table == null
             ? new LinkedHashMap<>(Map.of("keyspace", all))
             : NodeTool.tables(list == null && names.isEmpty() ? null : all, table);
-    parameters.put(
-        "name",
-        tag != null
-            ? tag
-            : DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT)
-                .format(LocalDateTime.now(ZoneId.systemDefault())));
+    parameters.put("name", tag != null ? tag : nameOfNow());
     if (series != null) {
       parameters.put("series", series);
     }
     parameters.put("keep", Integer.toString(keep));
     parameters.put("ttl_seconds", Long.toString(ttlSeconds));
     return chosen.nodetool().act("/v1/snapshot", parameters, Created.class, SnapshotReports::made);
+  }
+
+  /** Returns the default name of a snapshot or a backup. */
+  static String nameOfNow() {
+    return DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT)
+        .format(LocalDateTime.now(ZoneId.systemDefault()));
   }
 
   @Command(description = "Lists a node's snapshots.")

@@ -37,6 +37,8 @@ final class TransitionWatch {
   /** Null until another node is asked. */
   private @Nullable Status status;
 
+  private String lastLine = "";
+
   TransitionWatch(AdminClient node, PrintWriter progress) {
     this.node = node;
     this.progress = progress;
@@ -115,7 +117,6 @@ final class TransitionWatch {
     }
     long number = transition.number();
     Participant subject = transition.nodes().getFirst();
-    String lastLine = "";
     while (true) {
       Changes now = current();
       Change current = of(now, number);
@@ -134,12 +135,7 @@ final class TransitionWatch {
         }
         return now;
       }
-      String line = OwnershipReports.line(current);
-      if (!line.equals(lastLine)) {
-        lastLine = line;
-        progress.println(line);
-      }
-      Pause.millis(PAUSE_MILLIS, INTERRUPTED);
+      showAndPause(OwnershipReports.line(current));
     }
   }
 
@@ -147,7 +143,6 @@ final class TransitionWatch {
   Begun begin(String path, Map<String, String> parameters) {
     Map<String, String> patient = new LinkedHashMap<>(parameters);
     patient.put("may_wait", "true");
-    String lastLine = "";
     while (true) {
       Begun answer = node.post(path, patient, Begun.class);
       if (answer.warnings() != null) {
@@ -156,13 +151,16 @@ final class TransitionWatch {
       if (answer.awaited() == null) {
         return answer;
       }
-      String line = "waiting for " + OwnershipReports.line(answer.awaited());
-      if (!line.equals(lastLine)) {
-        lastLine = line;
-        progress.println(line);
-      }
-      Pause.millis(PAUSE_MILLIS, INTERRUPTED);
+      showAndPause("waiting for " + OwnershipReports.line(answer.awaited()));
     }
+  }
+
+  private void showAndPause(String line) {
+    if (!line.equals(lastLine)) {
+      lastLine = line;
+      progress.println(line);
+    }
+    Pause.millis(PAUSE_MILLIS, INTERRUPTED);
   }
 
   /** Returns whether the node has left the cluster. It may not have stopped serving yet. */

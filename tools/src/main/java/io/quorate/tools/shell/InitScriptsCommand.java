@@ -129,9 +129,7 @@ public final class InitScriptsCommand implements Callable<Integer> {
   }
 
   private void say(String line) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(line);
-    out.flush();
+    spec.commandLine().getOut().println(line);
   }
 
   /** Returns the two ways on from scripts that have stopped. */
@@ -300,7 +298,6 @@ public final class InitScriptsCommand implements Callable<Integer> {
           err.println("a continuation runs all of that line, and all of a file that it sources");
         }
       }
-      err.flush();
       return ExitCode.SOFTWARE;
     }
 
