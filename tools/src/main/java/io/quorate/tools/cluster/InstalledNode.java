@@ -14,8 +14,6 @@ import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.LocalLogin;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -33,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record InstalledNode(NodeConfig config) {
   private static final Path OF_PACKAGE = Path.of("/etc/quorate/quorate.yaml");
-  private static final int PROBE_MILLIS = 1_000;
 
   /**
    * Decides defaults that do not matter here. The service may have the secret in a variable, and
@@ -73,7 +70,9 @@ public record InstalledNode(NodeConfig config) {
   static Contact contactOr(Map<String, String> variables, Contact loopback) {
     Optional<InstalledNode> installed = find(variables);
     boolean isHidden = !Files.exists(OF_PACKAGE) && !Files.notExists(OF_PACKAGE);
-    if (installed.isEmpty() && isHidden && !listens(loopback)) {
+    if (installed.isEmpty()
+        && isHidden
+        && Ports.areSilent(loopback.host(), List.of(loopback.adminPort()))) {
       throw new CommandFailed(
           "cannot read "
               + OF_PACKAGE
@@ -89,15 +88,6 @@ public record InstalledNode(NodeConfig config) {
     } catch (CommandFailed e) {
       System.err.println("not using the login of this server's node: " + e.getMessage());
       return LocalLogin.NONE;
-    }
-  }
-
-  private static boolean listens(Contact contact) {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(contact.host(), contact.adminPort()), PROBE_MILLIS);
-      return true;
-    } catch (IOException _) {
-      return false;
     }
   }
 
@@ -163,13 +153,19 @@ public record InstalledNode(NodeConfig config) {
     if (!isKnown || !(isAdmin || port == config.addresses().nativeTransportPort())) {
       return LocalLogin.NONE;
     }
+    return new LocalLogin(passwordFile(config), hasTls ? issuer(tls) : null);
+  }
+
+  /**
+   * Returns the file with the first superuser's password; null if no login is needed, or there is
+   * no file.
+   */
+  static @Nullable Path passwordFile(NodeConfig config) {
     AccessConfig access = config.security().access();
-    return new LocalLogin(
-        !access.allowsAnonymous()
-                && access.superuserPassword() instanceof SecretSource.InFile password
-            ? password.file()
-            : null,
-        hasTls ? issuer(tls) : null);
+    return !access.allowsAnonymous()
+            && access.superuserPassword() instanceof SecretSource.InFile password
+        ? password.file()
+        : null;
   }
 
   /**

@@ -219,15 +219,6 @@ public final class LocalCluster {
    * Creates and starts a cluster of one data centre with the default ports.
    *
    * @param firstAddress null to choose free addresses
-   */
-  public void startNew(int nodeCount, @Nullable String firstAddress, Duration limit) {
-    startNew(nodeCount, firstAddress, Map.of(), limit);
-  }
-
-  /**
-   * Creates and starts a cluster of one data centre with the default ports.
-   *
-   * @param firstAddress null to choose free addresses
    * @param settings further configuration keys and values for all nodes
    */
   public void startNew(

@@ -1,15 +1,15 @@
 package io.quorate.tools.cluster;
 
+import io.quorate.client.Session;
+import io.quorate.client.SessionBuilder;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.TlsMode;
 import io.quorate.environment.real.Impairment;
 import io.quorate.environment.real.PrivateFiles;
-import io.quorate.node.config.AccessConfig;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.ConfigFile.ConfigException;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
-import io.quorate.node.config.SecretSource;
 import io.quorate.node.config.TlsConfig;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
@@ -139,6 +139,11 @@ public final class NodeDirectory {
         config.addresses().listen(), config.addresses().nativeTransportPort());
   }
 
+  /** Begins the settings of a session that connects only to this node, without a login. */
+  public SessionBuilder session() {
+    return Session.builder().contactPoint(cqlAddress()).onlyContactPoints();
+  }
+
   /** Parses the text of a configuration for this node. */
   NodeConfig parse(String yaml) {
     try {
@@ -223,14 +228,10 @@ public final class NodeDirectory {
         || !(isAdmin || port == config.addresses().nativeTransportPort())) {
       return LocalLogin.NONE;
     }
-    AccessConfig access = config.security().access();
     TlsConfig tls = config.security().tls();
     Path issuer = tls.caFile() == null ? tls.certificateFile() : tls.caFile();
     return new LocalLogin(
-        !access.allowsAnonymous()
-                && access.superuserPassword() instanceof SecretSource.InFile password
-            ? password.file()
-            : null,
+        InstalledNode.passwordFile(config),
         (isAdmin ? tls.admin() : tls.clients()) == TlsMode.REQUIRED ? issuer : null);
   }
 

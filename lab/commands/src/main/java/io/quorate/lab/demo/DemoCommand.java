@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,7 @@ public final class DemoCommand implements Callable<Integer> {
     boolean ended = false;
     try {
       out.println("Starting three nodes, files in " + directory);
-      cluster.startNew(3, address, START_LIMIT);
+      cluster.startNew(3, address, Map.of(), START_LIMIT);
       try (Tour tour = new Tour(cluster, output)) {
         tour.run();
       }

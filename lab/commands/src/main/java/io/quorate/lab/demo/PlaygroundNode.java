@@ -195,9 +195,8 @@ final class PlaygroundNode {
   private void connect() {
     disconnect();
     session =
-        Session.builder()
-            .contactPoint(config.addresses().listen(), config.addresses().nativeTransportPort())
-            .onlyContactPoints()
+        directory
+            .session()
             .localDatacenter(config.datacenter())
             .requestTimeout(REQUEST_LIMIT)
             .build();

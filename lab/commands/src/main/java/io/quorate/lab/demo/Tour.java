@@ -69,11 +69,6 @@ final class Tour implements AutoCloseable {
     metadataRing();
   }
 
-  /** Opens a session that connects to this node only. */
-  private static Session only(NodeDirectory node) {
-    return Session.builder().contactPoint(node.cqlAddress()).onlyContactPoints().build();
-  }
-
   private static ResultPage run(Session session, ConsistencyLevel level, String cql) {
     return session.execute(Statement.of(cql).withConsistency(level).idempotent());
   }
@@ -188,7 +183,7 @@ final class Tour implements AutoCloseable {
             + " delivered, "
             + hints(HintCounts::pending)
             + " pending");
-    try (Session asked = only(third)) {
+    try (Session asked = third.session().build()) {
       int there = 0;
       for (int id = 0; id < MISSED_WRITES; id++) {
         there += ("missed " + id).equals(text(asked, ConsistencyLevel.ONE, 100 + id)) ? 1 : 0;
@@ -219,7 +214,7 @@ final class Tour implements AutoCloseable {
     write(everywhere, ConsistencyLevel.QUORUM, changed, "new");
     run(everywhere, ConsistencyLevel.QUORUM, "DELETE FROM demo.notes WHERE id = " + deleted);
     cluster.start(List.of(third), START_LIMIT);
-    try (Session asked = only(third)) {
+    try (Session asked = third.session().build()) {
       String before = text(asked, ConsistencyLevel.ONE, id);
       output.claim("old".equals(before), "node 3 at ONE reads '" + before + "': it is stale");
       long repairs = third.admin(START_LIMIT).get("/v1/info", InfoAnswer.class).readRepairs();
@@ -255,7 +250,7 @@ final class Tour implements AutoCloseable {
     cluster.kill(second);
     cluster.kill(third);
     await(() -> upCount(first) == 1);
-    try (Session asked = only(first)) {
+    try (Session asked = first.session().build()) {
       long begin = System.nanoTime();
       Outcome change =
           attempt(() -> asked.execute("CREATE TABLE demo.refused (id int PRIMARY KEY)"));

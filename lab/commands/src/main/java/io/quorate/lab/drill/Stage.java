@@ -131,16 +131,12 @@ final class Stage implements AutoCloseable {
 
   /** Opens a session that connects to this node only. */
   Session only(NodeDirectory node) {
-    return open(Session.builder().contactPoint(node.cqlAddress()).onlyContactPoints());
+    return open(node.session());
   }
 
   /** Opens a session that connects to this node only, and waits longer for its answers. */
   Session only(NodeDirectory node, Duration timeout) {
-    return open(
-        Session.builder()
-            .contactPoint(node.cqlAddress())
-            .onlyContactPoints()
-            .requestTimeout(timeout));
+    return open(node.session().requestTimeout(timeout));
   }
 
   /** Returns a session that connects to all nodes, as an application's does. */
