@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -39,7 +38,6 @@ import java.util.stream.IntStream;
  */
 final class ApacheClient implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration AGREEMENT_POLL = Duration.ofMillis(50);
 
   /** An answer that does not agree with the loaded data. */
   static final class WrongAnswer extends RuntimeException {
@@ -131,13 +129,7 @@ final class ApacheClient implements AutoCloseable {
   /** Changes the schema, and waits until all nodes have the change. */
   void changeSchema(String cql) {
     run(cql);
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (schemaVersions() > 1) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new CommandFailed("the nodes do not agree on the schema after " + cql);
-      }
-      LockSupport.parkNanos(AGREEMENT_POLL.toNanos());
-    }
+    BenchWorkload.awaitAgreement(cql, this::schemaVersions);
   }
 
   /**

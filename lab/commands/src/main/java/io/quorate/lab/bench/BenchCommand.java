@@ -18,8 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -333,7 +331,7 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
             : new IntervalSeries(generator, serverPids, spec.commandLine().getOut());
     MachineTime machineBefore = MachineTime.now();
     ProcessUsage before = ProcessUsage.of(serverPids);
-    long cpuBefore = ownCpuMicros();
+    long cpuBefore = ProcessUsage.cpuMicros(ProcessHandle.current());
     long begin = System.nanoTime();
     drive(
         generator,
@@ -344,18 +342,16 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
         seed + 1,
         source);
     double took = (System.nanoTime() - begin) / 1e9;
-    long cpu = ownCpuMicros() - cpuBefore;
+    long cpu = ProcessUsage.cpuMicros(ProcessHandle.current()) - cpuBefore;
     ProcessUsage used = ProcessUsage.of(serverPids).since(before);
     if (series != null) {
       series.next();
     }
-    Map<String, Long> errors = new TreeMap<>();
-    generator.errors().forEach((name, count) -> errors.put(name, count.sum()));
     return new Measurements(
         title(),
         took,
         generator.latencyMicros(),
-        errors,
+        generator.errors(),
         cpu,
         MachineTime.now().stolenShareSince(machineBefore),
         serverPids.isEmpty() ? null : used,
@@ -366,14 +362,11 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
     LoadGenerator loader = new LoadGenerator();
     long count = BenchWorkload.loadCount(kind, keys, sliceRows);
     try (Progress _ = new Progress(loader, "writing " + Amounts.count(count) + " rows")) {
-      loader.closedLoop(
+      loader.fill(
           LOAD_CONCURRENCY,
           count,
           seed,
           (number, random) -> session.executeAsync(workload.load(number)));
-    }
-    if (loader.failed() > 0) {
-      throw new CommandFailed("writing the data failed: " + loader.errors());
     }
   }
 
@@ -490,13 +483,5 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
                 + " paused for "
                 + RepeatedPause.PAUSE_MILLIS
                 + " ms each second");
-  }
-
-  private static long ownCpuMicros() {
-    return ProcessHandle.current()
-        .info()
-        .totalCpuDuration()
-        .map(duration -> duration.toNanos() / 1_000)
-        .orElse(0L);
   }
 }

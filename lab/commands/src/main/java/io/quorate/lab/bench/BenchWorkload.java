@@ -5,6 +5,7 @@ import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Pause;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -13,7 +14,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -172,17 +173,20 @@ final class BenchWorkload {
   /** Changes the schema, and waits until the nodes agree on it. Cassandra answers before that. */
   static void changeSchema(Session session, String cql) {
     session.execute(cql);
-    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     // The driver sends statements without a key to the nodes in turn.
-    while (Stream.generate(() -> schemaVersion(session))
-            .limit(2L * session.nodes().size())
-            .distinct()
-            .count()
-        > 1) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new CommandFailed("the nodes do not agree on the schema after " + cql);
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+    awaitAgreement(
+        cql,
+        () ->
+            Stream.generate(() -> schemaVersion(session))
+                .limit(2L * session.nodes().size())
+                .distinct()
+                .count());
+  }
+
+  /** Waits until the nodes have only one version of the schema after a change. */
+  static void awaitAgreement(String cql, LongSupplier versions) {
+    if (!Pause.until(TimeUnit.MINUTES.toNanos(1), () -> versions.getAsLong() <= 1)) {
+      throw new CommandFailed("the nodes do not agree on the schema after " + cql);
     }
   }
 

@@ -10,6 +10,7 @@ import io.quorate.tools.cluster.Contact;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -73,8 +74,13 @@ final class ComparedServers implements AutoCloseable {
 
   private final List<SuiteServer> servers = new ArrayList<>();
 
-  /** Checks the options, and connects to the servers. */
-  List<SuiteServer> connect(BenchCommand bench, SuiteServer.Plan plan) {
+  /**
+   * Checks the options, and connects to the servers. {@link SuiteServer.Plan} has the parameters.
+   */
+  List<SuiteServer> connect(long rows, @Nullable Integer inFlight, @Nullable Integer rate) {
+    BenchCommand bench = (BenchCommand) spec.parent().userObject();
+    SuiteServer.Plan plan =
+        new SuiteServer.Plan(keyspace, replication, consistency, rows, inFlight, rate);
     BenchCommand.checkKeyspace(keyspace, spec);
     require(replication > 0, "--replication takes a positive number");
     require(againstPids.isEmpty() || !against.isEmpty(), "--against-pid needs --against");

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code quorate bench footprint}. */
 @Command(
@@ -73,8 +72,6 @@ final class FootprintCommand implements Callable<Integer> {
 
   @Mixin private ResultFile resultFile = new ResultFile();
 
-  @ParentCommand private BenchCommand bench = new BenchCommand();
-
   private final List<Map<String, Object>> results = new ArrayList<>();
 
   @Override
@@ -90,11 +87,8 @@ final class FootprintCommand implements Callable<Integer> {
       tables.addAll(FootprintTable.packages(packages));
     }
     tables.add(FootprintTable.readings(readings));
-    SuiteServer.Plan plan =
-        new SuiteServer.Plan(
-            compared.keyspace, compared.replication, compared.consistency, 0, null, null);
     try (ComparedServers connected = compared) {
-      List<SuiteServer> servers = connected.connect(bench, plan);
+      List<SuiteServer> servers = connected.connect(0, null, null);
       connected.require(
           directories.size() == servers.size() && nodetools.size() == servers.size(),
           "give --data and --nodetool once for each server");
@@ -197,13 +191,7 @@ final class FootprintCommand implements Callable<Integer> {
       LoadGenerator.Source reads =
           (_, random) ->
               server.client.send(select, table.key(random.nextInt(table.rows().size()))).rows(1);
-      try {
-        turns
-            .get(turn % servers.size())
-            .add(server.turn(reads, IN_FLIGHT, 1, (long) (seconds * 1e9)));
-      } catch (SuiteServer.TurnFailed e) {
-        throw new CommandFailed(step + " failed: " + e.getMessage(), e);
-      }
+      turns.get(turn % servers.size()).add(server.turn(step, reads, IN_FLIGHT, seconds));
     }
     return turns.stream()
         .map(all -> new SuiteResult(all.subList(2, all.size()), null).median(Figure.CPU))

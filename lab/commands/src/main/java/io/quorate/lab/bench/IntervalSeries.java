@@ -27,7 +27,7 @@ final class IntervalSeries {
     this.serverPids = serverPids;
     this.out = out;
     lastUsage = ProcessUsage.of(serverPids);
-    print(Interval.heading(!serverPids.isEmpty()));
+    out.println(Interval.heading(!serverPids.isEmpty()));
     beginNanos = System.nanoTime();
     lastNanos = beginNanos;
   }
@@ -51,14 +51,10 @@ final class IntervalSeries {
     lastErrors = errors;
     lastUsage = usage;
     intervals.add(ended);
-    print(ended.text());
+    out.println(ended.text());
   }
 
   synchronized List<Interval> intervals() {
     return List.copyOf(intervals);
-  }
-
-  private void print(String line) {
-    out.println(line);
   }
 }

@@ -340,10 +340,8 @@ final class LastingCommand implements Callable<Integer> {
             (System.nanoTime() - endNanos) / 1e9,
             isWarm,
             isIdle);
-    Map<String, Long> errors = new TreeMap<>();
-    for (LoadGenerator generator : List.of(load.writes(), load.reads())) {
-      generator.errors().forEach((kind, count) -> errors.merge(kind, count.sum(), Long::sum));
-    }
+    Map<String, Long> errors = new TreeMap<>(load.writes().errors());
+    load.reads().errors().forEach((kind, count) -> errors.merge(kind, count, Long::sum));
     return new LastingResult(
         name,
         title(rate),

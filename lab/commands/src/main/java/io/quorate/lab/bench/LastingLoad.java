@@ -2,7 +2,6 @@ package io.quorate.lab.bench;
 
 import io.quorate.client.PreparedStatement;
 import io.quorate.client.Session;
-import io.quorate.tools.cli.CommandFailed;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -78,11 +77,7 @@ final class LastingLoad implements AutoCloseable {
 
   /** Writes each slot once. */
   void fill() {
-    LoadGenerator loader = new LoadGenerator();
-    loader.closedLoop(Math.min(plan.concurrency(), 64), plan.keys(), -1, this::write);
-    if (loader.failed() > 0) {
-      throw new CommandFailed("writing the data failed: " + loader.errors());
-    }
+    new LoadGenerator().fill(Math.min(plan.concurrency(), 64), plan.keys(), -1, this::write);
     isFull = true;
   }
 
@@ -96,24 +91,16 @@ final class LastingLoad implements AutoCloseable {
     reads = new LoadGenerator();
     long seed = written.get();
     LoadGenerator.Source next = (_, random) -> write(slot(written.getAndIncrement()), random);
-    if (rate == null) {
-      send(() -> writes.closedLoop(plan.concurrency(), Long.MAX_VALUE, seed, next));
-    } else {
-      send(() -> writes.fixedRate(rate, plan.concurrency(), Long.MAX_VALUE, seed, next));
-    }
+    senders.add(writes.start(rate, plan.concurrency(), Long.MAX_VALUE, seed, next));
     if (plan.readRate() > 0) {
-      send(() ->
-          reads.fixedRate(
+      senders.add(
+          reads.start(
               plan.readRate(),
               plan.concurrency(),
               Long.MAX_VALUE,
               seed,
               (_, random) -> read(random)));
     }
-  }
-
-  private void send(Runnable sender) {
-    senders.add(CompletableFuture.runAsync(sender, Thread.ofPlatform().daemon()::start));
   }
 
   LoadGenerator writes() {

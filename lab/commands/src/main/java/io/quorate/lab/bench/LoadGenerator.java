@@ -2,6 +2,7 @@ package io.quorate.lab.bench;
 
 import io.quorate.client.ConnectionException;
 import io.quorate.client.ServerException;
+import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.Pause;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -35,7 +36,7 @@ final class LoadGenerator {
   private final Histogram latencyMicros = new Histogram(1, HIGHEST_MICROS, 3);
   private @Nullable Histogram lastTaken;
   private final LongAdder completed = new LongAdder();
-  private final Map<String, LongAdder> errors = new ConcurrentSkipListMap<>();
+  private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
   private final AtomicLong started = new AtomicLong();
   private volatile boolean stopped;
   private volatile @Nullable Throwable lastFailure;
@@ -63,10 +64,10 @@ final class LoadGenerator {
   }
 
   long failed() {
-    return errors.values().stream().mapToLong(LongAdder::sum).sum();
+    return errors.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  Map<String, LongAdder> errors() {
+  Map<String, Long> errors() {
     return errors;
   }
 
@@ -81,6 +82,29 @@ final class LoadGenerator {
 
   boolean isStopped() {
     return stopped;
+  }
+
+  /**
+   * Sends requests from a new thread, until the limit is reached or {@link #stop} is called.
+   *
+   * @param rate requests a second; null to send as fast as answers arrive
+   * @return completes when the last request has ended
+   */
+  CompletableFuture<?> start(
+      @Nullable Integer rate, int concurrency, long limit, long seed, Source source) {
+    return CompletableFuture.runAsync(
+        rate == null
+            ? () -> closedLoop(concurrency, limit, seed, source)
+            : () -> fixedRate(rate, concurrency, limit, seed, source),
+        Thread.ofPlatform().daemon()::start);
+  }
+
+  /** Writes the rows that exist before a measurement. Fails if a write has failed. */
+  void fill(int concurrency, long count, long seed, Source writes) {
+    closedLoop(concurrency, count, seed, writes);
+    if (failed() > 0) {
+      throw new CommandFailed("writing the data failed: " + errors);
+    }
   }
 
   /**
@@ -168,7 +192,7 @@ final class LoadGenerator {
               ? failure.getCause()
               : failure;
       lastFailure = cause;
-      errors.computeIfAbsent(kind(cause), k -> new LongAdder()).increment();
+      errors.merge(kind(cause), 1L, Long::sum);
     }
   }
 

@@ -8,23 +8,20 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * CPU time and memory of processes, from {@code /proc}.
+ * CPU time and memory of processes. The memory is from {@code /proc}.
  *
  * @param cpuMicros CPU time since the processes started, in steps of 10 ms
  * @param residentBytes current resident memory
  */
 record ProcessUsage(long cpuMicros, long residentBytes) {
-  /** {@code USER_HZ} is 100 on all Linux systems that have a JVM. */
-  private static final long MICROS_PER_TICK = 10_000;
 
   static ProcessUsage of(List<Long> pids) {
     long cpuMicros = 0;
     long residentBytes = 0;
     for (long pid : pids) {
       try {
-        Path proc = Path.of("/proc", Long.toString(pid));
-        cpuMicros += cpuMicros(Files.readString(proc.resolve("stat")));
-        residentBytes += residentBytes(Files.readString(proc.resolve("status")));
+        cpuMicros += cpuMicros(ProcessHandle.of(pid).orElseThrow(IOException::new));
+        residentBytes += residentBytes(Files.readString(Path.of("/proc/" + pid + "/status")));
       } catch (IOException e) {
         throw new CommandFailed(
             "cannot read the CPU time and memory of process " + pid + ": is it running?", e);
@@ -54,13 +51,8 @@ record ProcessUsage(long cpuMicros, long residentBytes) {
     return new ProcessUsage(cpuMicros - before.cpuMicros, residentBytes);
   }
 
-  /**
-   * Parses {@code utime} and {@code stime}, fields 14 and 15 of {@code stat} (proc(5)). Field 2,
-   * the command, may contain spaces and parentheses.
-   */
-  static long cpuMicros(String stat) {
-    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-    return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * MICROS_PER_TICK;
+  static long cpuMicros(ProcessHandle process) {
+    return process.info().totalCpuDuration().map(time -> time.toNanos() / 1_000).orElse(0L);
   }
 
   static long residentBytes(String status) {

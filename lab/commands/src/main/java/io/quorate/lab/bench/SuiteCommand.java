@@ -21,7 +21,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** {@code quorate bench suite}. */
@@ -102,8 +101,6 @@ final class SuiteCommand implements Callable<Integer> {
       description = "write suite.txt, suite.md, suite.json and the chart suite.svg")
   private @Nullable Path directory;
 
-  @ParentCommand private BenchCommand bench = new BenchCommand();
-
   @Spec private CommandSpec spec = CommandSpec.create();
 
   private List<SuiteServer> servers = List.of();
@@ -121,11 +118,8 @@ final class SuiteCommand implements Callable<Integer> {
       return 0;
     }
     check(shapes);
-    SuiteServer.Plan plan =
-        new SuiteServer.Plan(
-            compared.keyspace, compared.replication, compared.consistency, rows, concurrency, rate);
     try (ComparedServers connected = compared) {
-      servers = connected.connect(bench, plan);
+      servers = connected.connect(rows, concurrency, rate);
       List<SuiteTable> tables = shapes.stream().map(shape -> shape.table).distinct().toList();
       servers.forEach(server -> server.load(tables, reload, compared::show));
       if (turns > 0) {

@@ -165,8 +165,7 @@ final class SuiteServer implements AutoCloseable {
       LoadGenerator.Source writes,
       Consumer<String> progress) {
     LoadGenerator loader = new LoadGenerator();
-    long seed = seeds.nextLong();
-    CompletableFuture<?> running = inThread(() -> loader.closedLoop(inFlight, count, seed, writes));
+    CompletableFuture<?> running = loader.start(null, inFlight, count, seeds.nextLong(), writes);
     while (!running.isDone()) {
       if (loader.failed() > 0) {
         loader.stop();
@@ -196,7 +195,16 @@ final class SuiteServer implements AutoCloseable {
     return turn(requests(shape), inFlight(shape), operationsPerRequest(shape), nanos);
   }
 
-  SuiteResult.Turn turn(
+  /** Measures one turn of a step that cannot go on after a failure. */
+  SuiteResult.Turn turn(String step, LoadGenerator.Source requests, int inFlight, double seconds) {
+    try {
+      return turn(requests, inFlight, 1, (long) (seconds * 1e9));
+    } catch (TurnFailed e) {
+      throw new CommandFailed(step + " failed: " + e.getMessage(), e);
+    }
+  }
+
+  private SuiteResult.Turn turn(
       LoadGenerator.Source requests, int inFlight, long operationsPerRequest, long nanos)
       throws TurnFailed {
     ProcessUsage before = ProcessUsage.of(pids);
@@ -269,9 +277,8 @@ final class SuiteServer implements AutoCloseable {
   private CompletableFuture<?> startInserts(SuiteTable table, int rate, LoadGenerator writer) {
     forget(table);
     long first = table.loads(plan.rows());
-    long seed = seeds.nextLong();
     LoadGenerator.Source rows = (number, random) -> table.load(client, first + number, random);
-    return inThread(() -> writer.fixedRate(rate, PACED_IN_FLIGHT, Long.MAX_VALUE, seed, rows));
+    return writer.start(rate, PACED_IN_FLIGHT, Long.MAX_VALUE, seeds.nextLong(), rows);
   }
 
   private long operationsPerRequest(SuiteShape shape) {
@@ -305,12 +312,7 @@ final class SuiteServer implements AutoCloseable {
 
   private CompletableFuture<?> start(
       LoadGenerator.Source requests, int inFlight, LoadGenerator generator) {
-    Integer rate = plan.rate();
-    long seed = seeds.nextLong();
-    return inThread(
-        rate == null
-            ? () -> generator.closedLoop(inFlight, Long.MAX_VALUE, seed, requests)
-            : () -> generator.fixedRate(rate, inFlight, Long.MAX_VALUE, seed, requests));
+    return generator.start(plan.rate(), inFlight, Long.MAX_VALUE, seeds.nextLong(), requests);
   }
 
   /**
@@ -324,10 +326,6 @@ final class SuiteServer implements AutoCloseable {
   private static String failures(LoadGenerator generator) {
     Throwable last = generator.lastFailure();
     return generator.errors() + (last == null ? "" : ", the last: " + last.getMessage());
-  }
-
-  private static CompletableFuture<?> inThread(Runnable work) {
-    return CompletableFuture.runAsync(work, Thread.ofPlatform().daemon()::start);
   }
 
   @Override

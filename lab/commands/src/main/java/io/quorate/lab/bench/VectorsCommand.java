@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /**
  * {@code quorate bench vectors}. Row number n has the vector n and the bucket n modulo 10,000. The
@@ -83,8 +82,6 @@ final class VectorsCommand implements Callable<Integer> {
 
   @Mixin private ResultFile resultFile = new ResultFile();
 
-  @ParentCommand private BenchCommand bench = new BenchCommand();
-
   private final List<Map<String, Object>> results = new ArrayList<>();
 
   @Override
@@ -94,11 +91,8 @@ final class VectorsCommand implements Callable<Integer> {
         file == null
             ? VectorSet.clustered(rows + QUERIES, dimensions)
             : VectorSet.read(file, rows + QUERIES, dimensions);
-    SuiteServer.Plan plan =
-        new SuiteServer.Plan(
-            compared.keyspace, compared.replication, compared.consistency, rows, null, null);
     try (ComparedServers connected = compared) {
-      List<SuiteServer> servers = connected.connect(bench, plan);
+      List<SuiteServer> servers = connected.connect(rows, null, null);
       connected.print(
           LINE.formatted("request", "server", "recall@10", "ops/s", "p99 ms", "CPU us/op"));
       servers.forEach(server -> prepare(server, vectors));
@@ -209,11 +203,7 @@ final class VectorsCommand implements Callable<Integer> {
       for (Searches next : turn % 2 == 0 ? searches.reversed() : searches) {
         String step = request + " on " + next.server.name;
         compared.show(step + ": " + (turn == 0 ? "warm-up" : "turn " + turn));
-        try {
-          next.turns.add(next.server.turn(next, SEARCHES_IN_FLIGHT, 1, (long) (seconds * 1e9)));
-        } catch (SuiteServer.TurnFailed e) {
-          throw new CommandFailed(step + " failed: " + e.getMessage(), e);
-        }
+        next.turns.add(next.server.turn(step, next, SEARCHES_IN_FLIGHT, seconds));
       }
     }
     for (Searches done : searches) {

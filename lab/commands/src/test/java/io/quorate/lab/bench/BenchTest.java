@@ -100,8 +100,7 @@ class BenchTest {
 
   @Test
   void processUsageIsReadFromProc() {
-    String stat = "7 (a) b (c)) S 1 2 3 4 5 6 7 8 9 10 250 50 0 0 20 0 1 0 100";
-    assertThat(ProcessUsage.cpuMicros(stat)).isEqualTo(3_000_000);
+    assertThat(ProcessUsage.cpuMicros(ProcessHandle.current())).isPositive();
     assertThat(ProcessUsage.residentBytes("Name:\tx\nVmRSS:\t  2048 kB\n")).isEqualTo(2 << 20);
   }
 
