@@ -7,6 +7,7 @@ import io.quorate.lab.cluster.FaultProxy.Link;
 import io.quorate.lab.demo.PlaygroundNode.Action;
 import io.quorate.lab.demo.PlaygroundNode.Phase;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.time.Duration;
@@ -56,7 +57,7 @@ final class Playground implements AutoCloseable {
           "commitlog_segment_bytes", "4194304");
 
   private static final Duration START_LIMIT = Duration.ofMinutes(3);
-  private static final Duration START_POLL = Duration.ofMillis(500);
+  private static final long START_POLL_MILLIS = 500;
 
   private final LocalCluster cluster;
   private final List<FaultProxy> proxies = new ArrayList<>();
@@ -81,7 +82,7 @@ final class Playground implements AutoCloseable {
   }
 
   /** Starts empty nodes in place of those that run, and creates the tables. */
-  void start(Layout layout) throws InterruptedException {
+  void start(Layout layout) {
     synchronized (this) {
       requireOpen();
       if (isStarting) {
@@ -123,11 +124,11 @@ final class Playground implements AutoCloseable {
   }
 
   /** Does not use {@link LocalCluster#start}, which would restart the nodes that Ctrl-C kills. */
-  private void awaitNodes(PlaygroundRing starting) throws InterruptedException {
+  private void awaitNodes(PlaygroundRing starting) {
     long deadline = System.nanoTime() + START_LIMIT.toNanos();
     while (!starting.nodes().stream()
         .allMatch(node -> node.isRunning() && node.figures().seenUp().size() == NODES)) {
-      Thread.sleep(START_POLL);
+      Pause.millis(START_POLL_MILLIS);
       starting.poll();
       requireOpen();
       if (starting.nodes().stream().anyMatch(node -> node.phase() == Phase.KILLED)

@@ -10,6 +10,7 @@ import io.quorate.lab.demo.Playground.Layout;
 import io.quorate.lab.demo.PlaygroundNode.Phase;
 import io.quorate.tools.cli.AtOnce;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -91,7 +92,7 @@ final class PlaygroundRing {
   private static final Duration ELECTION_LIMIT = Duration.ofSeconds(30);
 
   /** One tick of Raft. */
-  private static final Duration ELECTION_POLL = Duration.ofMillis(50);
+  private static final long ELECTION_POLL_MILLIS = 50;
 
   private final Layout layout;
   private final List<PlaygroundNode> nodes;
@@ -230,7 +231,7 @@ final class PlaygroundRing {
    * Cuts the leader off, and samples the nodes until all others follow a leader of a later term. An
    * election takes less than a second, so the page's own polling would miss it.
    */
-  synchronized List<ElectionSample> watchElection(Runnable cut) throws InterruptedException {
+  synchronized List<ElectionSample> watchElection(Runnable cut) {
     long oldTerm = raftViews().values().stream().mapToLong(RaftView::term).max().orElse(0);
     List<ElectionSample> samples = new ArrayList<>();
     cut.run();
@@ -245,7 +246,7 @@ final class PlaygroundRing {
       if (led >= nodes.size() - 1) {
         return samples;
       }
-      Thread.sleep(ELECTION_POLL);
+      Pause.millis(ELECTION_POLL_MILLIS);
     }
     throw new CommandFailed("no new leader after " + ELECTION_LIMIT.toSeconds() + " s");
   }

@@ -116,9 +116,6 @@ final class PlaygroundServer implements AutoCloseable {
         reply = Reply.error(400, ErrorText.describe(e));
       } catch (RuntimeException e) {
         reply = Reply.error(500, ErrorText.describe(e));
-      } catch (InterruptedException closed) {
-        Thread.currentThread().interrupt();
-        return;
       }
       Headers headers = exchange.getResponseHeaders();
       headers.set("Content-Type", reply.type() + "; charset=utf-8");
@@ -142,7 +139,7 @@ final class PlaygroundServer implements AutoCloseable {
             : origin.equals("http://" + host));
   }
 
-  private Reply route(HttpExchange exchange) throws IOException, InterruptedException {
+  private Reply route(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getRawPath();
     Parameters given = new Parameters(Objects.toString(exchange.getRequestURI().getRawQuery(), ""));
     PlaygroundRing ring = playground.ring();

@@ -8,6 +8,7 @@ import io.quorate.client.Statement;
 import io.quorate.lab.demo.PlaygroundRing.RowKey;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.ErrorText;
+import io.quorate.tools.cli.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,7 @@ final class TracedRequests {
           Kind.REPAIR, Pattern.compile("read repair: sending (\\S+) "));
 
   private static final Duration LATE_ANSWER_LIMIT = Duration.ofSeconds(3);
-  private static final Duration TRACE_POLL = Duration.ofMillis(30);
+  private static final long TRACE_POLL_MILLIS = 30;
 
   private final Playground playground;
 
@@ -76,21 +77,20 @@ final class TracedRequests {
     this.playground = playground;
   }
 
-  Result write(String node, RowKey row, long value, ConsistencyLevel level)
-      throws InterruptedException {
+  Result write(String node, RowKey row, long value, ConsistencyLevel level) {
     return send(node, row.update(value).withConsistency(level));
   }
 
-  Result read(String node, RowKey row, ConsistencyLevel level) throws InterruptedException {
+  Result read(String node, RowKey row, ConsistencyLevel level) {
     return send(node, row.select().withConsistency(level));
   }
 
   /** The result has no steps, because the messages of Raft are in no trace. */
-  Result createTable(String node, String table) throws InterruptedException {
+  Result createTable(String node, String table) {
     return send(node, Statement.of("CREATE TABLE shop." + table + " (key text PRIMARY KEY)"));
   }
 
-  private Result send(String node, Statement statement) throws InterruptedException {
+  private Result send(String node, Statement statement) {
     PlaygroundRing ring = playground.ring();
     ResultPage page;
     try {
@@ -106,8 +106,7 @@ final class TracedRequests {
   }
 
   /** Replicas may answer after the client has its answer. Waits for those that can. */
-  private List<Step> allSteps(PlaygroundRing ring, String coordinator, @Nullable UUID trace)
-      throws InterruptedException {
+  private List<Step> allSteps(PlaygroundRing ring, String coordinator, @Nullable UUID trace) {
     if (trace == null) {
       return List.of();
     }
@@ -123,7 +122,7 @@ final class TracedRequests {
       if (isComplete || System.nanoTime() - deadline > 0) {
         return steps;
       }
-      Thread.sleep(TRACE_POLL);
+      Pause.millis(TRACE_POLL_MILLIS);
     }
   }
 
