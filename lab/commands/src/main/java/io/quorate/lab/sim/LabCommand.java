@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,25 +80,15 @@ public final class LabCommand implements Callable<Integer> {
     return switch (scenario) {
       case NODES -> {
         LabReport report = Lab.run(seed, breakQuorum, this::progress);
-        write(
-            new LabPage(
-                "Three nodes, cut into two and one",
-                seed,
-                report.strips(),
-                report.broken(),
-                report.text()));
-        yield print(report.text(), report, report.broken());
+        String title = "Three nodes, cut into two and one";
+        yield show(
+            report, new LabPage(title, seed, report.strips(), report.broken(), report.text()));
       }
       case DATACENTERS -> {
         DatacenterReport report = DatacenterLab.run(seed, breakQuorum, this::progress);
-        write(
-            new LabPage(
-                "Two data centres without their link",
-                seed,
-                report.strips(),
-                report.broken(),
-                report.text()));
-        yield print(report.text(), report, report.broken());
+        String title = "Two data centres without their link";
+        yield show(
+            report, new LabPage(title, seed, report.strips(), report.broken(), report.text()));
       }
     };
   }
@@ -121,14 +110,15 @@ public final class LabCommand implements Callable<Integer> {
     progress("the page is in " + html);
   }
 
-  private int print(String text, Record report, List<String> broken) {
+  private int show(Record report, LabPage page) {
+    write(page);
     PrintWriter out = spec.commandLine().getOut();
     if (output == Output.JSON) {
       out.println(Json.write(report));
     } else {
-      out.print(text);
+      out.print(page.report());
     }
     out.flush();
-    return broken.isEmpty() ? 0 : 1;
+    return page.broken().isEmpty() ? 0 : 1;
   }
 }
