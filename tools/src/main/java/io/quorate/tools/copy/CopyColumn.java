@@ -1,5 +1,6 @@
 package io.quorate.tools.copy;
 
+import io.quorate.client.Row;
 import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
@@ -9,8 +10,10 @@ import io.quorate.protocol.types.Identifiers;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.TableName;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,28 +36,27 @@ record CopyColumn(String name, Kind kind, boolean isCounter) {
    * key, the clustering columns, and the others by name.
    */
   static List<CopyColumn> of(TableName table, Session session) {
-    return session
-        .schema(table.keyspace())
-        .map(keyspace -> keyspace.tables().get(table.table()))
-        .orElseThrow(() -> new CommandFailed("there is no table " + table))
-        .columns()
-        .stream()
-        .map(each ->
+    List<Row> rows =
+        rows("column_name, kind, position, type FROM system_schema.columns", table, session);
+    if (rows.isEmpty()) {
+      throw new CommandFailed("there is no table " + table);
+    }
+    rows.sort(
+        Comparator.<Row, Kind>comparing(row -> isKey(row) ? kind(row) : Kind.REGULAR)
+            .thenComparingInt(row -> isKey(row) ? row.getInt("position") : 0)
+            .thenComparing(row -> text(row, "column_name")));
+    return rows.stream()
+        .map(row ->
             new CopyColumn(
-                each.name(), Kind.valueOf(each.kind().name()), each.type().equals("counter")))
+                text(row, "column_name"), kind(row), text(row, "type").equals("counter")))
         .toList();
   }
 
   /** Returns the names of the columns that have constraints. Other servers do not show them. */
   static Set<String> withConstraints(TableName table, Session session) {
-    Statement query =
-        Statement.of(
-            "SELECT column_name FROM system_views.column_constraints WHERE keyspace_name = ? AND table_name = ?",
-            table.keyspace(),
-            table.table());
     try {
-      return session.execute(query.withConsistency(ConsistencyLevel.ONE)).stream()
-          .map(row -> String.valueOf(row.value("column_name")))
+      return rows("column_name FROM system_views.column_constraints", table, session).stream()
+          .map(row -> text(row, "column_name"))
           .collect(Collectors.toSet());
     } catch (ServerException refused) {
       if (refused.code() != ErrorCode.INVALID) {
@@ -62,6 +64,28 @@ record CopyColumn(String name, Kind kind, boolean isCounter) {
       }
       return Set.of();
     }
+  }
+
+  private static List<Row> rows(String selection, TableName table, Session session) {
+    String query =
+        "SELECT %s WHERE keyspace_name = '%s' AND table_name = '%s'"
+            .formatted(
+                selection, table.keyspace().replace("'", "''"), table.table().replace("'", "''"));
+    List<Row> rows = new ArrayList<>();
+    session.execute(Statement.of(query).withConsistency(ConsistencyLevel.ONE)).forEach(rows::add);
+    return rows;
+  }
+
+  private static Kind kind(Row row) {
+    return Kind.valueOf(text(row, "kind").toUpperCase(Locale.ROOT));
+  }
+
+  private static boolean isKey(Row row) {
+    return kind(row).compareTo(Kind.CLUSTERING) <= 0;
+  }
+
+  private static String text(Row row, String column) {
+    return String.valueOf(row.value(column));
   }
 
   /**
