@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,114 +30,11 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * whose messages name the file, the key and the allowed values.
  */
 public final class ConfigFile {
-  /** All keys. {@code docs/guide/configure.md} documents their types, defaults and use. */
-  static final Set<String> KEYS =
-      Collections.unmodifiableSet(
-          new LinkedHashSet<>(
-              List.of(
-                  "cluster_name",
-                  "data_directory",
-                  "listen_address",
-                  "broadcast_address",
-                  "broadcast_port",
-                  "broadcast_rpc_address",
-                  "broadcast_rpc_port",
-                  "internode_port",
-                  "native_transport_port",
-                  "admin_port",
-                  "datacenter",
-                  "rack",
-                  "seeds",
-                  "metadata_voters",
-                  "metadata_voter_count",
-                  "metadata_voter_patience_ms",
-                  "metadata_snapshot_entries",
-                  "role",
-                  "num_tokens",
-                  "shards",
-                  "commitlog_sync",
-                  "commitlog_sync_period_ms",
-                  "commitlog_segment_bytes",
-                  "commitlog_total_bytes",
-                  "commitlog_archive_interval",
-                  "memtable_bytes",
-                  "memtable_max_age_ms",
-                  "block_cache_bytes",
-                  "concurrent_compactors",
-                  "compaction_throughput",
-                  "compaction_max_space_share",
-                  "auto_compaction",
-                  "request_memory_bytes",
-                  "native_transport_max_frame_bytes",
-                  "native_transport_max_concurrent_connections",
-                  "native_transport_startup_timeout_ms",
-                  "max_statement_length",
-                  "read_request_timeout_ms",
-                  "range_request_timeout_ms",
-                  "write_request_timeout_ms",
-                  "metadata_request_timeout_ms",
-                  "slow_query_log_timeout",
-                  "trace_probability",
-                  "log_levels",
-                  "batch_size_warn_bytes",
-                  "batch_size_fail_bytes",
-                  "unlogged_batch_warn_partitions",
-                  "unlogged_batch_fail_partitions",
-                  "tombstone_warn_threshold",
-                  "tombstone_failure_threshold",
-                  "page_size_warn_threshold",
-                  "page_size_fail_threshold",
-                  "unindexed_scans",
-                  "wide_aggregations",
-                  "maximum_timestamp_warn_threshold",
-                  "maximum_timestamp_fail_threshold",
-                  "minimum_timestamp_warn_threshold",
-                  "minimum_timestamp_fail_threshold",
-                  "partition_size_warn_threshold",
-                  "partition_tombstones_warn_threshold",
-                  "row_size_warn_threshold",
-                  "collection_size_warn_threshold",
-                  "items_per_collection_warn_threshold",
-                  "canary_interval",
-                  "repair_interval",
-                  "change_feed_retention",
-                  "auto_snapshot_ttl",
-                  "max_hint_window_ms",
-                  "hint_grace_period",
-                  "max_hints_bytes",
-                  "hint_throughput",
-                  "stream_throughput",
-                  "backup_directory",
-                  "backup_s3_url",
-                  "backup_s3_endpoint",
-                  "backup_s3_region",
-                  "backup_s3_credentials_file",
-                  "backup_throughput",
-                  "admin_host_names",
-                  "replace_node",
-                  "replace_accepts_data_loss",
-                  "node_name",
-                  "leave_out_nodes_after",
-                  "remove_dead_nodes_after",
-                  "tls_certificate_file",
-                  "tls_key_file",
-                  "tls_ca_file",
-                  "tls_client_ca_file",
-                  "client_tls",
-                  "admin_tls",
-                  "internode_tls",
-                  "cluster_secret_file",
-                  "encryption_key_file",
-                  "encryption_key_command",
-                  "allow_anonymous",
-                  "superuser_password_file",
-                  "min_password_length",
-                  "query_editor",
-                  "audit_log",
-                  "audit_directory",
-                  "audit_max_bytes",
-                  "audit_keyspaces",
-                  "audit_roles")));
+  /**
+   * All keys: those that the parser asks for. {@code docs/guide/configure.md} documents their
+   * types, defaults and use.
+   */
+  static final Set<String> KEYS = keys();
 
   /** Takes the place of the file name in the messages about a change at run time. */
   private static final String INVALID = "invalid setting";
@@ -149,6 +45,11 @@ public final class ConfigFile {
 
   private ConfigFile(ConfigValues values) {
     this.values = values;
+  }
+
+  private static Set<String> keys() {
+    NodeConfig usual = parse("", Map.of(), Path.of(""), new Machine(1L << 30, 4L << 30, 1));
+    return Collections.unmodifiableSet(new TreeSet<>(usual.source().keys()));
   }
 
   /**

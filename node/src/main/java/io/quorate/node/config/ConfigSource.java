@@ -3,6 +3,7 @@ package io.quorate.node.config;
 import io.quorate.node.config.ConfigFile.ConfigException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,11 @@ public final class ConfigSource {
   /** Returns the machine from which the defaults follow; null for {@link #NONE}. */
   public @Nullable Machine machine() {
     return machine;
+  }
+
+  /** Returns the keys that the parser has asked for. */
+  Set<String> keys() {
+    return defaults.keySet();
   }
 
   boolean isInFile(String key) {
