@@ -20,6 +20,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-metadata</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
 
@@ -35,6 +36,8 @@
             <phase>process-test-classes</phase>
             <goals><goal>test-jar</goal></goals>
             <configuration>
+              <!-- Also in a quick build, which compiles no tests but resolves this jar. -->
+              <skip>false</skip>
               <includes>
                 <include>**/SettableRing*.class</include>
                 <include>**/SimulatedReplicas*.class</include>

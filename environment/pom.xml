@@ -67,7 +67,15 @@
             <phase>process-test-classes</phase>
             <goals><goal>test-jar</goal></goals>
             <configuration>
-              <includes><include>**/SeaweedFs.class</include><include>**/SeaweedFs$*</include></includes>
+              <!-- Also in a quick build, which compiles no tests but resolves this jar. -->
+              <skip>false</skip>
+              <includes>
+                <include>**/RecordingCallback.class</include>
+                <include>**/SeaweedFs.class</include>
+                <include>**/SeaweedFs$*</include>
+                <include>**/Seeds.class</include>
+                <include>**/SimulatedClient*.class</include>
+              </includes>
             </configuration>
           </execution>
         </executions>

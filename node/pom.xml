@@ -32,6 +32,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -46,6 +47,8 @@
             <phase>process-test-classes</phase>
             <goals><goal>test-jar</goal></goals>
             <configuration>
+              <!-- Also in a quick build, which compiles no tests but resolves this jar. -->
+              <skip>false</skip>
               <includes>
                 <include>**/TestTimeout*.class</include>
                 <include>**/SimulatedNode*.class</include>

@@ -21,6 +21,7 @@
     <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -35,6 +36,8 @@
             <phase>process-test-classes</phase>
             <goals><goal>test-jar</goal></goals>
             <configuration>
+              <!-- Also in a quick build, which compiles no tests but resolves this jar. -->
+              <skip>false</skip>
               <includes><include>**/Browser*.class</include></includes>
             </configuration>
           </execution>
@@ -42,15 +45,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- A quick build compiles no tests, so it has no test jars. -->
-      <id>test-helpers</id>
-      <activation><property><name>!quick</name></property></activation>
-      <dependencies>
-        <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -19,6 +19,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-paxos</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-feed</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-backup</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -55,15 +56,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- A quick build compiles no tests, so it has no test jars. -->
-      <id>test-helpers</id>
-      <activation><property><name>!quick</name></property></activation>
-      <dependencies>
-        <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -15,16 +15,6 @@
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-admin</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-coordinator</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
-
-  <profiles>
-    <profile>
-      <!-- A quick build compiles no tests, so it has no test jars. -->
-      <id>test-helpers</id>
-      <activation><property><name>!quick</name></property></activation>
-      <dependencies>
-        <dependency><groupId>io.quorate</groupId><artifactId>quorate-coordinator</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -36,6 +36,7 @@
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
         <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>io.quorate</groupId><artifactId>quorate-environment</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version><scope>test</scope></dependency>
       </dependencies>
     </profile>

@@ -12,11 +12,8 @@
  *   <li>{@link io.quorate.environment.simulated.SimulatedLinks}: latency, loss and duplication of
  *       messages, and broken links.
  *   <li>{@link io.quorate.environment.simulated.SimulatedMessaging} and {@link
- *       io.quorate.environment.simulated.SimulatedNetwork}: messages and byte streams over these
- *       links.
- *   <li>{@link io.quorate.environment.simulated.RecordingCallback}: keeps the answer that a test
- *       waits for.
- *   <li>{@link io.quorate.environment.simulated.Seeds}: the seeds that a randomized test runs.
+ *       io.quorate.environment.simulated.SimulatedNetwork}: messages over these links, and the
+ *       ports of a host.
  *   <li>{@link io.quorate.environment.simulated.Preemption}: lets tests pause a task in the middle.
  * </ul>
  *

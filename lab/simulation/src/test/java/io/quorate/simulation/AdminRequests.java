@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.quorate.environment.Endpoint;
+import io.quorate.environment.simulated.SimulatedClient;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.environment.simulated.SimulatedNetwork;
 import io.quorate.environment.simulated.SimulatedWorld;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -34,9 +34,9 @@ final class AdminRequests {
   static Supplier<String> begin(
       SimulatedWorld world, SimulatedHost host, String request, int seconds) {
     StringBuilder response = new StringBuilder();
-    SimulatedNetwork.Stream http =
+    SimulatedClient.Stream http =
         Objects.requireNonNull(
-            SimulatedNetwork.connect(
+            SimulatedClient.connect(
                 world,
                 new Endpoint(host.name(), 7080),
                 bytes -> {

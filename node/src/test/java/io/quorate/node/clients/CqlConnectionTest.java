@@ -18,7 +18,7 @@ import io.quorate.environment.Shards;
 import io.quorate.environment.Timer;
 import io.quorate.environment.TlsMode;
 import io.quorate.environment.WorkloadId;
-import io.quorate.environment.simulated.SimulatedNetwork;
+import io.quorate.environment.simulated.SimulatedClient;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.RawClient;
 import io.quorate.node.config.Machine;
@@ -267,11 +267,11 @@ class CqlConnectionTest {
     SimulatedWorld world = new SimulatedWorld(1);
     CqlServer server = listen(world, 2);
     List<Integer> closed = new ArrayList<>();
-    List<SimulatedNetwork.Stream> clients = new ArrayList<>();
+    List<SimulatedClient.Stream> clients = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       int client = i;
       clients.add(
-          SimulatedNetwork.connect(world, ENDPOINT, ByteBuf::release, () -> closed.add(client)));
+          SimulatedClient.connect(world, ENDPOINT, ByteBuf::release, () -> closed.add(client)));
       if (client < 2) {
         byte[] startup = RawClient.frame(4, 0, RawClient.STARTUP, RawClient.startupBody());
         clients.getLast().write(Unpooled.wrappedBuffer(startup));
@@ -296,7 +296,7 @@ class CqlConnectionTest {
     List<Integer> closed = new ArrayList<>();
     for (int i = 0; i < 21; i++) {
       int client = i;
-      SimulatedNetwork.connect(world, ENDPOINT, ByteBuf::release, () -> closed.add(client));
+      SimulatedClient.connect(world, ENDPOINT, ByteBuf::release, () -> closed.add(client));
       world.runFor(TimeUnit.MILLISECONDS.toNanos(100));
     }
     world.runFor(TimeUnit.SECONDS.toNanos(57));

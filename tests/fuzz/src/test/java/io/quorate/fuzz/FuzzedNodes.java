@@ -9,8 +9,8 @@ import io.quorate.all.AllFeatures;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.NodeAddress;
+import io.quorate.environment.simulated.SimulatedClient;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.environment.simulated.SimulatedNetwork;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.node.Node;
 import io.quorate.node.NodeParts;
@@ -189,8 +189,8 @@ final class FuzzedNodes {
   Envelope send(byte[] frame) {
     List<Envelope> responses = new ArrayList<>();
     FrameDecoder decoder = new FrameDecoder(FrameDecoder.Receives.RESPONSES);
-    SimulatedNetwork.Stream stream =
-        SimulatedNetwork.connect(
+    SimulatedClient.Stream stream =
+        SimulatedClient.connect(
             world,
             first().self().nativeTransport(),
             bytes -> decoder.decode(bytes, responses::add),
