@@ -47,7 +47,6 @@ import org.jspecify.annotations.Nullable;
 public final class FeedService implements FeedCoordinator {
   final Shards shards;
   final Replicas replicas;
-  final ReadBarrier barrier;
   final FeedLog log;
   final FeedConsumers consumers;
   private final Randomness random;
@@ -67,7 +66,6 @@ public final class FeedService implements FeedCoordinator {
     this.shards = environment.shards();
     this.random = environment.random();
     this.replicas = replicas;
-    this.barrier = replicas.local().hooks().barrier();
     this.log = log;
     this.consumers = new FeedConsumers(log);
     this.marginNanos = marginNanos;
@@ -168,6 +166,10 @@ public final class FeedService implements FeedCoordinator {
       leaveWheel();
       return wasOpen;
     }
+  }
+
+  ReadBarrier barrier() {
+    return replicas.local().hooks().barrier();
   }
 
   /** Reads one page. The level of the context has no effect. */

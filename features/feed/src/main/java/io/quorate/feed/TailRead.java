@@ -120,7 +120,7 @@ final class TailRead {
             });
     TokenRange tokens = request.origin().tokens();
     feed.shards.<Boolean, ReplicaRefusal>askEach(
-        feed.barrier.unclearShards(tokens.first(), tokens.last()),
+        feed.barrier().unclearShards(tokens.first(), tokens.last()),
         (_, passed) -> awaitOnShard(tokens, passed::succeeded),
         Callback.of(
             areApplied -> {
@@ -156,10 +156,11 @@ final class TailRead {
           }
         };
     for (TokenRange range : owned) {
-      feed.barrier.await(
-          new AwaitedRange(request.updates(), table, range.first(), range.last(), _ -> true),
-          Callback.of(_ -> {}, _ -> ended.accept(false)),
-          () -> ended.accept(true));
+      feed.barrier()
+          .await(
+              new AwaitedRange(request.updates(), table, range.first(), range.last(), _ -> true),
+              Callback.of(_ -> {}, _ -> ended.accept(false)),
+              () -> ended.accept(true));
     }
     ended.accept(true);
   }
