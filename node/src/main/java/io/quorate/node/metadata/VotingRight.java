@@ -129,9 +129,6 @@ public final class VotingRight {
    * identified with it by the other members, and must not vote before it has all entries that the
    * former voter may have acknowledged. This is certain once it has the entry that adds this node
    * to the metadata at this address, which was committed without the dead voter.
-   *
-   * <p>Example: A, B and C vote, and D does not. A is dead, and D is restarted with the address of
-   * A. To the others D is A, but it may lack entries that only A and B have stored.
    */
   private void updateVote() {
     ClusterMetadata metadata = ring.ordered();
