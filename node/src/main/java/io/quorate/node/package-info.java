@@ -11,7 +11,7 @@
  * node.repair      anti-entropy: repair rounds, and the refill of damaged rows
  * node.ownership   changes of ownership: joining, leaving, streaming
  * node.data        this node's part in the data ring: replica, coordinator, hints
- * node.metadata    this node's part in the metadata ring: votes, recovery, pauses
+ * node.metadata    this node's part in the metadata ring: votes and recovery
  * node.core        the parts that all features use, and the form of background work
  * node.keys        certificates for TLS, and keys for encryption at rest
  * node.config      quorate.yaml, and changes of its settings at run time
@@ -30,6 +30,9 @@
  *       records that the node has become a member or has left.
  *   <li>{@code StartReserve}: keeps disk space for the next start.
  *   <li>{@code LostFiles}: acts on files that were deleted or replaced.
+ *   <li>{@code OldDirectory}: refuses a data directory whose metadata begin before the last
+ *       release.
+ *   <li>{@code LocalActivity}: collects the rows of {@code system_views} from the parts.
  * </ul>
  *
  * <p>Other nodes:
