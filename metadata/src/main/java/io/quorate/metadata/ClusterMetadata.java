@@ -1212,14 +1212,15 @@ public final class ClusterMetadata {
 
   /**
    * Records that any node may get an auto snapshot of some tables. A node that is down takes its
-   * snapshot when it returns, however late (rule A18).
+   * snapshot when it returns, however late (rule A18). That holds for all tables, because the node
+   * may have missed the change of {@code allow_auto_snapshot}.
    */
   private ClusterMetadata expectingUndo(Stream<TableMetadata> removed) {
     Set<UUID> keys = new TreeSet<>();
-    removed
-        .filter(table -> table.options().allowAutoSnapshot() && has(ClusterVersion.ABSENT_UNDO))
-        .forEach(table -> keys.add(RepairRounds.undoKey(table.toString())));
-    return keys.isEmpty() ? this : with(RoundRules.beforeImport(this, keys), epoch);
+    removed.forEach(table -> keys.add(RepairRounds.undoKey(table.toString())));
+    return keys.isEmpty() || !has(ClusterVersion.ABSENT_UNDO)
+        ? this
+        : with(RoundRules.beforeImport(this, keys), epoch);
   }
 
   private ChangeOutcome withSameSchema(KeyspaceMetadata keyspace) {
