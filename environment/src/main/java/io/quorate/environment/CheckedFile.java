@@ -3,7 +3,6 @@ package io.quorate.environment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /**
  * The format of a small file that is replaced as a whole at each change. After a crash it has
@@ -23,7 +22,7 @@ public record CheckedFile(String content, int magic, int version) {
   public byte[] encode(ByteBuffer body) {
     ByteBuffer file = ByteBuffer.allocate(HEADER_BYTES + body.remaining() + CHECKSUM_BYTES);
     file.putInt(magic).putShort((short) version).put(body);
-    return file.putInt(checksum(file.array())).array();
+    return file.putInt(Crc32c.of(file.array(), 0, file.position())).array();
   }
 
   /** Replaces a file, durably. */
@@ -55,7 +54,8 @@ public record CheckedFile(String content, int magic, int version) {
     if (file.getLong(0) == FileSystem.ENCRYPTED_MAGIC) {
       throw new MissingKeyException(path);
     }
-    if (file.getInt(bytes.length - CHECKSUM_BYTES) != checksum(bytes)) {
+    if (file.getInt(bytes.length - CHECKSUM_BYTES)
+        != Crc32c.of(bytes, 0, bytes.length - CHECKSUM_BYTES)) {
       throw new CorruptFileException(path, "its checksum is wrong");
     }
     if (file.getInt() != magic) {
@@ -66,12 +66,5 @@ public record CheckedFile(String content, int magic, int version) {
       throw new OtherVersionException(path, found, version);
     }
     return file.limit(bytes.length - CHECKSUM_BYTES).slice();
-  }
-
-  /** Returns the checksum of all bytes before the last four. */
-  private static int checksum(byte[] file) {
-    CRC32C crc = new CRC32C();
-    crc.update(file, 0, file.length - CHECKSUM_BYTES);
-    return (int) crc.getValue();
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.gossip;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorate.environment.Crc32c;
 import io.quorate.gossip.GossipMessage.Ack;
 import io.quorate.gossip.GossipMessage.Ack2;
 import io.quorate.gossip.GossipMessage.Delta;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 
 /**
  * The encoding of gossip messages. Integers of a fixed size are big-endian.
@@ -79,9 +79,7 @@ final class GossipCodec {
       case PingResult m -> writeUuid(head(out, 7, m).writeLong(m.nonce()), m.target());
       case Removed m -> writeUuid(head(out, 8, m), m.target());
     }
-    CRC32C crc = new CRC32C();
-    crc.update(out.array(), out.arrayOffset(), out.writerIndex());
-    out.writeInt((int) crc.getValue());
+    out.writeInt(Crc32c.of(out.array(), out.arrayOffset(), out.writerIndex()));
     return ByteBufUtil.getBytes(out);
   }
 
@@ -91,9 +89,7 @@ final class GossipCodec {
       throw new Malformed("a gossip message of " + bytes.length + " bytes is too short");
     }
     ByteBuf in = Unpooled.wrappedBuffer(bytes);
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, bodyBytes);
-    if (in.getInt(bodyBytes) != (int) crc.getValue()) {
+    if (in.getInt(bodyBytes) != Crc32c.of(bytes, 0, bodyBytes)) {
       throw new Malformed("the checksum of a gossip message does not match");
     }
     in.writerIndex(bodyBytes);

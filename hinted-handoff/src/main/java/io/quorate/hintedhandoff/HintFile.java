@@ -1,5 +1,6 @@
 package io.quorate.hintedhandoff;
 
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.Mode;
 import io.quorate.environment.FileSystem.StoredFile;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +81,7 @@ final class HintFile {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
     header.putInt(MAGIC).putShort((short) VERSION).putShort((short) 0);
     header.putLong(target.getMostSignificantBits()).putLong(target.getLeastSignificantBits());
-    header.putInt(crc(header.duplicate().flip()));
+    header.putInt(Crc32c.of(header.duplicate().flip()));
     try {
       created.write(header.flip(), 0);
       // The file gets its final name after the sync. An incomplete header is therefore real damage.
@@ -138,7 +138,7 @@ final class HintFile {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
     opened.readFully(header, 0);
     header.flip();
-    int crc = crc(header.slice(0, HEADER_BYTES - 4));
+    int crc = Crc32c.of(header.slice(0, HEADER_BYTES - 4));
     boolean isOurs = header.getInt() == MAGIC && header.getInt(HEADER_BYTES - 4) == crc;
     int version = header.getShort();
     header.getShort();
@@ -180,7 +180,7 @@ final class HintFile {
       int start = out.position();
       out.putInt(0).putInt(mutation.length).putLong(createdMillis).putLong(Long.MAX_VALUE);
       out.put(mutation);
-      out.putInt(start, crc(out.slice(start + 4, out.position() - start - 4)));
+      out.putInt(start, Crc32c.of(out.slice(start + 4, out.position() - start - 4)));
     }
     opened().write(out.flip(), endOffset);
     isDirty = true;
@@ -220,7 +220,7 @@ final class HintFile {
       int left = bytes.limit() - at - HINT_HEADER_BYTES;
       if (length > 0
           && length <= left
-          && bytes.getInt(at) == crc(bytes.slice(at + 4, HINT_HEADER_BYTES - 4 + length))) {
+          && bytes.getInt(at) == Crc32c.of(bytes.slice(at + 4, HINT_HEADER_BYTES - 4 + length))) {
         return from + at;
       }
     }
@@ -246,7 +246,7 @@ final class HintFile {
         break;
       }
       int end = at + HINT_HEADER_BYTES + length;
-      if (bytes.getInt(at) != crc(bytes.slice(at + 4, end - at - 4))) {
+      if (bytes.getInt(at) != Crc32c.of(bytes.slice(at + 4, end - at - 4))) {
         break;
       }
       byte[] mutation = new byte[length];
@@ -282,11 +282,5 @@ final class HintFile {
   void delete() throws IOException {
     close();
     files.delete(path);
-  }
-
-  static int crc(ByteBuffer bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    return (int) crc.getValue();
   }
 }

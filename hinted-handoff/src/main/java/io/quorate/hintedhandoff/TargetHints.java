@@ -1,5 +1,6 @@
 package io.quorate.hintedhandoff;
 
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.FileSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -79,7 +80,7 @@ final class TargetHints {
       return 0;
     }
     ByteBuffer bytes = ByteBuffer.wrap(files.readAll(path));
-    boolean isGood = bytes.limit() == 20 && bytes.getInt(16) == HintFile.crc(bytes.slice(0, 16));
+    boolean isGood = bytes.limit() == 20 && bytes.getInt(16) == Crc32c.of(bytes.slice(0, 16));
     return isGood && bytes.getLong(0) == number ? bytes.getLong(8) : 0;
   }
 
@@ -218,7 +219,7 @@ final class TargetHints {
     oldest.close();
     ByteBuffer out = ByteBuffer.allocate(20).putLong(oldest.number);
     out.putLong(oldest.deliveredOffset);
-    out.putInt(HintFile.crc(out.slice(0, 16)));
+    out.putInt(Crc32c.of(out.slice(0, 16)));
     files.replace(deliveredPath(), out.array());
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.node;
 
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /**
  * The identity of this node, stored in its data directory. The generation grows with each start,
@@ -228,14 +228,8 @@ public record NodeIdentity(
             + "\ndisk "
             + place.origin.disk()
             + RELEASE;
-    int crc = crc(text.getBytes(StandardCharsets.UTF_8));
+    int crc = Crc32c.of(text.getBytes(StandardCharsets.UTF_8));
     return (text + CRC + HexFormat.of().toHexDigits(crc) + "\n").getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static int crc(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    return (int) crc.getValue();
   }
 
   private static NodeIdentity parse(Path file, byte[] bytes) {
@@ -243,7 +237,7 @@ public record NodeIdentity(
     Matcher first = FIRST_LINE.matcher(text);
     int end = text.lastIndexOf(CRC);
     String lines = end < 0 ? "" : text.substring(0, end);
-    int crc = crc(lines.getBytes(StandardCharsets.UTF_8));
+    int crc = Crc32c.of(lines.getBytes(StandardCharsets.UTF_8));
     if (!first.lookingAt() || !text.equals(lines + CRC + HexFormat.of().toHexDigits(crc) + "\n")) {
       throw new StartupException(file + " is damaged");
     }

@@ -3,19 +3,18 @@ package io.quorate.raft;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.environment.CheckedFile;
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.DiskFullException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.steps.IrreversibleStep;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -308,12 +307,6 @@ final class DurableLog {
   }
 
   static int crc(ByteBuf bytes, int from, int length) {
-    return crc(bytes.nioBuffer(from, length));
-  }
-
-  static int crc(ByteBuffer bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    return (int) crc.getValue();
+    return Crc32c.of(bytes.nioBuffer(from, length));
   }
 }

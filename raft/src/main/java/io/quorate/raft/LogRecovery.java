@@ -10,6 +10,7 @@ import static io.quorate.raft.DurableLog.SEGMENT_MAGIC;
 import static io.quorate.raft.DurableLog.VERSION;
 import static io.quorate.raft.DurableLog.VOTERS;
 
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.OtherVersionException;
 import io.quorate.environment.steps.IrreversibleStep;
@@ -182,7 +183,7 @@ final class LogRecovery {
   private void readSegment(Path path, boolean isFirst, boolean isLast) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(files.readAll(path));
     if (bytes.limit() < HEADER_BYTES
-        || bytes.getInt(HEADER_BYTES - 4) != DurableLog.crc(bytes.slice(0, HEADER_BYTES - 4))) {
+        || bytes.getInt(HEADER_BYTES - 4) != Crc32c.of(bytes.slice(0, HEADER_BYTES - 4))) {
       if (isLast && bytes.limit() <= MAX_NEW_SEGMENT_BYTES && !hasLaterFrame(bytes, 0)) {
         // A crash interrupted the creation of the segment. Nothing in it was acknowledged.
         files.delete(path);
@@ -233,7 +234,7 @@ final class LogRecovery {
     if (!follows || length < 0 || length > bytes.limit() - at - FRAME_HEADER_BYTES) {
       return null;
     }
-    if (bytes.getInt(at) != DurableLog.crc(bytes.slice(at + 4, length + FRAME_HEADER_BYTES - 4))) {
+    if (bytes.getInt(at) != Crc32c.of(bytes.slice(at + 4, length + FRAME_HEADER_BYTES - 4))) {
       return null;
     }
     return bytes.slice(at + FRAME_HEADER_BYTES, length);
@@ -248,8 +249,7 @@ final class LogRecovery {
           && ahead < SEARCH_SEQUENCES
           && length >= 0
           && length <= bytes.limit() - at - FRAME_HEADER_BYTES
-          && bytes.getInt(at)
-              == DurableLog.crc(bytes.slice(at + 4, length + FRAME_HEADER_BYTES - 4))) {
+          && bytes.getInt(at) == Crc32c.of(bytes.slice(at + 4, length + FRAME_HEADER_BYTES - 4))) {
         return true;
       }
     }

@@ -3,6 +3,7 @@ package io.quorate.raft;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorate.environment.Crc32c;
 import io.quorate.raft.Message.AppendAccepted;
 import io.quorate.raft.Message.AppendRejected;
 import io.quorate.raft.Message.AppendRequest;
@@ -28,7 +29,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * The encoding of messages. Numbers are big-endian.
@@ -98,9 +98,7 @@ final class MessageCodec {
       case CommittedEntries m -> writeAppend(out, 20, m.append());
       case CommittedChunk m -> writeChunk(out, 21, m.chunk());
     }
-    CRC32C crc = new CRC32C();
-    crc.update(out.array(), out.arrayOffset(), out.writerIndex());
-    out.writeInt((int) crc.getValue());
+    out.writeInt(Crc32c.of(out.array(), out.arrayOffset(), out.writerIndex()));
     return ByteBufUtil.getBytes(out);
   }
 
@@ -110,9 +108,7 @@ final class MessageCodec {
     }
     ByteBuf in = Unpooled.wrappedBuffer(bytes);
     int bodyBytes = bytes.length - 4;
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, bodyBytes);
-    if (in.getInt(bodyBytes) != (int) crc.getValue()) {
+    if (in.getInt(bodyBytes) != Crc32c.of(bytes, 0, bodyBytes)) {
       throw new MalformedRaftMessage("the checksum of a raft message does not match");
     }
     in.writerIndex(bodyBytes);

@@ -2,12 +2,12 @@ package io.quorate.cql.read;
 
 import io.quorate.cql.request.RequestException;
 import io.quorate.cql.where.ClusteringSlices;
+import io.quorate.environment.Crc32c;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.sstable.row.RowKeys;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +56,7 @@ public record PagingState(
     if (rowKey != null) {
       out.write(rowKey);
     }
-    out.writeInt(checksum(out.array(), out.length()));
+    out.writeInt(Crc32c.of(out.array(), 0, out.length()));
     return out.toByteArray();
   }
 
@@ -78,7 +78,7 @@ public record PagingState(
     int end = bytes.length - CHECKSUM_BYTES;
     if (end < HEAD_BYTES
         || bytes[0] != VERSION
-        || BigEndian.readInt(bytes, end) != checksum(bytes, end)) {
+        || BigEndian.readInt(bytes, end) != Crc32c.of(bytes, 0, end)) {
       throw invalid();
     }
     int keyLength = BigEndian.readUnsignedShort(bytes, 26);
@@ -107,11 +107,5 @@ public record PagingState(
 
   static RequestException invalid() {
     return new RequestException(ErrorCode.PROTOCOL_ERROR, "Invalid value for the paging state");
-  }
-
-  private static int checksum(byte[] bytes, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.environment.encrypted;
 
 import static io.quorate.environment.FileSystem.BLOCK_BYTES;
 
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.Randomness;
@@ -10,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,13 +58,7 @@ record FileHeader(AesKey key, boolean isLog, int marker, long fixedBytes) {
     copy.putLong(FileSystem.ENCRYPTED_MAGIC).putShort((short) VERSION);
     copy.put(HexFormat.of().parseHex(keys.currentId())).put(nonce);
     keys.current().encrypt(nonce, secret.flip(), copy);
-    return copy.putInt(crc(copy.array(), 0)).array();
-  }
-
-  private static int crc(byte[] bytes, int at) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, at, CRC_AT);
-    return (int) crc.getValue();
+    return copy.putInt(Crc32c.of(copy.array(), 0, CRC_AT)).array();
   }
 
   /** The first two blocks of a file, which may be unencrypted or damaged. */
@@ -101,7 +95,7 @@ record FileHeader(AesKey key, boolean isLog, int marker, long fixedBytes) {
     /** Returns the master key that copy 0 or 1 names; null if the copy is damaged. */
     @Nullable String keyId(int copy) {
       int at = copy * BLOCK_BYTES;
-      return ByteBuffer.wrap(bytes).getInt(at + CRC_AT) == crc(bytes, at)
+      return ByteBuffer.wrap(bytes).getInt(at + CRC_AT) == Crc32c.of(bytes, at, CRC_AT)
           ? HexFormat.of().formatHex(bytes, at + KEY_ID_AT, at + NONCE_AT)
           : null;
     }

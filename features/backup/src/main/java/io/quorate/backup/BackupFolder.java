@@ -4,6 +4,7 @@ import io.quorate.admin.api.Json;
 import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
 import io.quorate.admin.api.SnapshotAnswers.BackupNode;
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.ObjectStore;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.KeptBackup;
@@ -21,7 +22,6 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -276,9 +276,7 @@ public final class BackupFolder {
     nodes.stream()
         .filter(BackupNode::backedUp)
         .forEach(node -> text.append(' ').append(node.hostId()));
-    CRC32C crc = new CRC32C();
-    crc.update(text.toString().getBytes(StandardCharsets.UTF_8));
-    return String.format("%08x", crc.getValue());
+    return String.format("%08x", Crc32c.of(text.toString().getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Writes the manifest of a backup, unless another steward has done so. */

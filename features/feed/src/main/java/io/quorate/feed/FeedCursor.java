@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.request.ChangeRead;
+import io.quorate.environment.Crc32c;
 import io.quorate.metadata.ChangeFeeds;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.protocol.types.RowKey;
@@ -19,7 +20,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,7 +133,7 @@ record FeedCursor(
     if (positions.values().stream().anyMatch(position -> position.lastEntry != 0)) {
       positions.values().forEach(position -> out.writeLong(position.lastEntry));
     }
-    return ByteBufUtil.getBytes(out.writeInt(checksum(out.array(), out.writerIndex())));
+    return ByteBufUtil.getBytes(out.writeInt(Crc32c.of(out.array(), 0, out.writerIndex())));
   }
 
   /**
@@ -142,7 +142,9 @@ record FeedCursor(
    */
   static @Nullable FeedCursor decode(byte[] bytes) {
     int end = bytes.length - Integer.BYTES;
-    if (end < 1 || bytes[0] != VERSION || ByteReader.intAt(bytes, end) != checksum(bytes, end)) {
+    if (end < 1
+        || bytes[0] != VERSION
+        || ByteReader.intAt(bytes, end) != Crc32c.of(bytes, 0, end)) {
       return null;
     }
     try {
@@ -178,11 +180,5 @@ record FeedCursor(
       throw new IllegalArgumentException("not a bound of rows");
     }
     return bound;
-  }
-
-  private static int checksum(byte[] bytes, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
   }
 }

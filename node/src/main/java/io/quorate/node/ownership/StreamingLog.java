@@ -1,6 +1,7 @@
 package io.quorate.node.ownership;
 
 import io.quorate.environment.Callback;
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -172,9 +172,7 @@ final class StreamingLog {
 
   private String line(String piece) {
     String body = transition + " " + piece;
-    CRC32C crc = new CRC32C();
-    crc.update(body.getBytes(StandardCharsets.UTF_8));
-    return Long.toHexString(crc.getValue()) + " " + body;
+    return Integer.toHexString(Crc32c.of(body.getBytes(StandardCharsets.UTF_8))) + " " + body;
   }
 
   /** Returns an empty file beside this one. It exists before this node votes in the new ranges. */

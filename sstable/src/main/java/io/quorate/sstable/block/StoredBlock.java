@@ -1,6 +1,7 @@
 package io.quorate.sstable.block;
 
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
@@ -8,7 +9,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,9 +60,7 @@ public final class StoredBlock {
   static void end(ByteWriter out, int start, int contentLength, int code) {
     out.putInt(contentLength);
     out.putByte(code);
-    CRC32C crc = new CRC32C();
-    crc.update(out.bytes(), start, out.length() - start);
-    out.putInt((int) crc.getValue());
+    out.putInt(Crc32c.of(out.bytes(), start, out.length() - start));
   }
 
   /**
@@ -119,9 +117,8 @@ public final class StoredBlock {
     if (length < TRAILER_BYTES) {
       throw new CorruptFileException(file, "block of " + length + " bytes at " + position);
     }
-    CRC32C crc = new CRC32C();
-    crc.update(stored, offset, length - Integer.BYTES);
-    if ((int) crc.getValue() != ByteReader.intAt(stored, offset + length - Integer.BYTES)) {
+    if (Crc32c.of(stored, offset, length - Integer.BYTES)
+        != ByteReader.intAt(stored, offset + length - Integer.BYTES)) {
       throw new CorruptFileException(file, "checksum of the block at " + position + " is wrong");
     }
     int contentLength = contentLength(stored, offset, length);

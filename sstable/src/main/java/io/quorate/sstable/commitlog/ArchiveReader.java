@@ -1,6 +1,7 @@
 package io.quorate.sstable.commitlog;
 
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.sstable.commitlog.CommitLogArchive.Doubt;
 import io.quorate.sstable.commitlog.CommitLogArchive.Position;
@@ -226,7 +227,7 @@ final class ArchiveReader {
       return null;
     }
     int start = at - windowStart + head;
-    return window.getInt(start - 4) == CommitLogFormat.crc(window.array(), start, payloadBytes)
+    return window.getInt(start - 4) == Crc32c.of(window.array(), start, payloadBytes)
         ? ByteBuffer.wrap(window.array(), start, payloadBytes)
         : null;
   }

@@ -3,6 +3,7 @@ package io.quorate.sstable.commitlog;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
@@ -306,7 +307,7 @@ public final class CommitLog {
     LogNote note = new LogNote(kind, clock.wallMicros(), epoch, content);
     byte[] payload = note.encode();
     makeRoom(CommitLogFormat.RECORD_HEAD_BYTES + payload.length);
-    writer.head(-payload.length, CommitLogFormat.crc(payload, 0, payload.length));
+    writer.head(-payload.length, Crc32c.of(payload));
     writer.put(payload, 0, payload.length);
     return note;
   }

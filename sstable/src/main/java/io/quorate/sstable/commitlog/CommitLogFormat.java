@@ -1,5 +1,6 @@
 package io.quorate.sstable.commitlog;
 
+import io.quorate.environment.Crc32c;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -7,7 +8,6 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,7 +104,7 @@ final class CommitLogFormat {
     out.putShort(VERSION);
     out.putShort(0);
     out.putLong(segmentId);
-    out.putInt(crc(out.bytes(), 0, out.length()));
+    out.putInt(Crc32c.of(out.bytes(), 0, out.length()));
     return out.toBytes();
   }
 
@@ -120,17 +120,11 @@ final class CommitLogFormat {
     return length == BEGIN ? BEGIN_PAYLOAD_BYTES : Math.abs(length);
   }
 
-  static int crc(byte[] bytes, int offset, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, offset, length);
-    return (int) crc.getValue();
-  }
-
   static int headCrc(long segmentId, int position, int length) {
     byte[] covered = new byte[16];
     LONG.set(covered, 0, segmentId);
     INT.set(covered, 8, position);
     INT.set(covered, 12, length);
-    return crc(covered, 0, covered.length);
+    return Crc32c.of(covered);
   }
 }

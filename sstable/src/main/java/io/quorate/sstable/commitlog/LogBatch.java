@@ -1,5 +1,6 @@
 package io.quorate.sstable.commitlog;
 
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.ByteReader;
@@ -69,7 +70,7 @@ final class LogBatch {
 
   void endRecord(int start) {
     int payload = start + HEAD_BYTES;
-    bytes.setInt(start + 4, CommitLogFormat.crc(bytes.bytes(), payload, bytes.length() - payload));
+    bytes.setInt(start + 4, Crc32c.of(bytes.bytes(), payload, bytes.length() - payload));
   }
 
   void await(Shard shard, ApplyCallback callback) {

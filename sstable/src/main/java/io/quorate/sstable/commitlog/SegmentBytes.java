@@ -1,5 +1,6 @@
 package io.quorate.sstable.commitlog;
 
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.sstable.commitlog.CommitLogFormat.Segment;
@@ -82,7 +83,7 @@ final class SegmentBytes {
     boolean valid =
         in.readInt() == CommitLogFormat.MAGIC
             && ByteReader.intAt(bytes, CommitLogFormat.HEADER_BYTES - 4)
-                == CommitLogFormat.crc(bytes, 0, CommitLogFormat.HEADER_BYTES - 4);
+                == Crc32c.of(bytes, 0, CommitLogFormat.HEADER_BYTES - 4);
     int version = in.readUnsignedShort();
     if (valid && version != CommitLogFormat.VERSION) {
       throw new IOException(
@@ -127,7 +128,7 @@ final class SegmentBytes {
   boolean payloadIsValid(int position) {
     int payload = CommitLogFormat.payloadBytes(ByteReader.intAt(bytes, position));
     return ByteReader.intAt(bytes, position + 8)
-        == CommitLogFormat.crc(bytes, position + CommitLogFormat.RECORD_HEAD_BYTES, payload);
+        == Crc32c.of(bytes, position + CommitLogFormat.RECORD_HEAD_BYTES, payload);
   }
 
   private int payloadBytes(int position) {

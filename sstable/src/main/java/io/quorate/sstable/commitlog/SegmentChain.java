@@ -1,5 +1,6 @@
 package io.quorate.sstable.commitlog;
 
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.commitlog.CommitLogFormat.Segment;
 import io.quorate.sstable.row.ByteReader;
@@ -63,7 +64,7 @@ final class SegmentChain {
             && ByteReader.intAt(head, at + 4)
                 == CommitLogFormat.headCrc(segment.id(), at, CommitLogFormat.BEGIN)
             && ByteReader.intAt(head, at + 8)
-                == CommitLogFormat.crc(head, payload, CommitLogFormat.BEGIN_PAYLOAD_BYTES);
+                == Crc32c.of(head, payload, CommitLogFormat.BEGIN_PAYLOAD_BYTES);
     long previous = ByteReader.longAt(head, payload);
     if (valid && previous != 0) {
       ends.put(previous, ByteReader.intAt(head, payload + 8));

@@ -1,5 +1,6 @@
 package io.quorate.sstable.commitlog;
 
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.commitlog.CommitLogSegments.OpenSegment;
 import java.io.IOException;
@@ -88,7 +89,7 @@ final class SegmentWriter {
     written = buffer.position();
     endBytes = written;
     byte[] payload = CommitLogFormat.begin(previousId, previousEndBytes);
-    head(CommitLogFormat.BEGIN, CommitLogFormat.crc(payload, 0, payload.length));
+    head(CommitLogFormat.BEGIN, Crc32c.of(payload));
     put(payload, 0, payload.length);
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.sstable.file;
 
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.OtherVersionException;
 import io.quorate.sstable.block.BlockCompression;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,14 +91,8 @@ final class Sections {
     out.putInt(length);
     out.putShort(isStrong ? STRONG_VERSION : VERSION);
     out.putShort(0);
-    out.putInt(footerCrc(out.bytes(), footer));
+    out.putInt(Crc32c.of(out.bytes(), footer, CRC_OFFSET));
     out.putLong(MAGIC);
-  }
-
-  private static int footerCrc(byte[] bytes, int footer) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, footer, CRC_OFFSET);
-    return (int) crc.getValue();
   }
 
   /**
@@ -135,7 +129,7 @@ final class Sections {
     if (ByteReader.longAt(footer, FOOTER_BYTES - Long.BYTES) != MAGIC) {
       throw new CorruptFileException(path, "it has no footer");
     }
-    if (footerCrc(footer, 0) != ByteReader.intAt(footer, CRC_OFFSET)) {
+    if (Crc32c.of(footer, 0, CRC_OFFSET) != ByteReader.intAt(footer, CRC_OFFSET)) {
       throw new CorruptFileException(path, "checksum of the footer is wrong");
     }
     int version = ByteReader.unsignedShortAt(footer, VERSION_OFFSET);

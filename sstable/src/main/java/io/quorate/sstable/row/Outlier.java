@@ -1,5 +1,6 @@
 package io.quorate.sstable.row;
 
+import io.quorate.environment.Crc32c;
 import io.quorate.sstable.row.FragmentReader.Entry;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -12,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * A partition, row or collection that is unusually large, or has many tombstones. Each SSTable
@@ -77,18 +77,12 @@ public record Outlier(Place place, long bytes, long items, long tombstones) {
           StoreKey.token(storeKey, 0),
           cut(storeKey, StoreKey.KEY_OFFSET, rowOffset),
           cut(storeKey, rowOffset, length),
-          crc(storeKey, rowOffset, length - rowOffset),
+          Crc32c.of(storeKey, rowOffset, length - rowOffset),
           columnId);
     }
 
     private static ByteBuffer cut(byte[] bytes, int from, int to) {
       return ByteBuffer.wrap(Arrays.copyOfRange(bytes, from, Math.min(to, from + MAX_KEY_BYTES)));
-    }
-
-    private static int crc(byte[] bytes, int offset, int length) {
-      CRC32C crc = new CRC32C();
-      crc.update(bytes, offset, length);
-      return (int) crc.getValue();
     }
 
     /** Returns whether a mutation with the token of this place writes to this place. */
@@ -101,7 +95,7 @@ public record Outlier(Place place, long bytes, long items, long tombstones) {
           return true;
         }
         if (entry == Entry.ROW
-            && crc(bytes, fragment.keyOffset(), fragment.keyLength()) == rowKeyCrc) {
+            && Crc32c.of(bytes, fragment.keyOffset(), fragment.keyLength()) == rowKeyCrc) {
           return kind == Kind.ROW || hasColumn(fragment.row(new RowReader()));
         }
       }

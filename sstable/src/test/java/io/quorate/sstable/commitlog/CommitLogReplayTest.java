@@ -2,6 +2,7 @@ package io.quorate.sstable.commitlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shards;
 import io.quorate.environment.simulated.Seeds;
@@ -56,7 +57,7 @@ class CommitLogReplayTest {
       ByteWriter out = new ByteWriter(CommitLogFormat.RECORD_HEAD_BYTES + payload.length);
       out.putInt(length);
       out.putInt(CommitLogFormat.headCrc(id, end, length));
-      out.putInt(CommitLogFormat.crc(payload, 0, payload.length));
+      out.putInt(Crc32c.of(payload));
       out.put(payload);
       byte[] record = out.toBytes();
       System.arraycopy(record, 0, bytes, end, record.length);

@@ -5,6 +5,7 @@ import static io.quorate.sstable.EngineFixture.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.Shard;
@@ -353,11 +354,7 @@ class CommitLogTest {
     byte[] header = CommitLogFormat.header(9);
     header[5] = 1;
     System.arraycopy(
-        ByteBuffer.allocate(4).putInt(CommitLogFormat.crc(header, 0, 16)).array(),
-        0,
-        header,
-        16,
-        4);
+        ByteBuffer.allocate(4).putInt(Crc32c.of(header, 0, 16)).array(), 0, header, 16, 4);
     String name = CommitLogFormat.fileName(9);
     fixture.host.disk().replace(EngineFixture.DIRECTORY.resolve("commitlog").resolve(name), header);
     assertThatThrownBy(fixture::reopen)
@@ -548,7 +545,7 @@ class CommitLogTest {
     byte[] payload = Arrays.copyOfRange(bytes, start, end);
     change.accept(payload);
     System.arraycopy(payload, 0, bytes, start, payload.length);
-    ByteBuffer.wrap(bytes).putInt(position + 8, CommitLogFormat.crc(payload, 0, payload.length));
+    ByteBuffer.wrap(bytes).putInt(position + 8, Crc32c.of(payload));
     fixture.host.disk().replace(segment, bytes);
   }
 

@@ -7,6 +7,7 @@ import io.quorate.backup.BackupFolder;
 import io.quorate.backup.feature.BackupFeature;
 import io.quorate.environment.Bucket;
 import io.quorate.environment.Callback;
+import io.quorate.environment.Crc32c;
 import io.quorate.environment.Done;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.simulated.SimulatedBucket;
@@ -36,7 +37,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.zip.CRC32C;
 
 /** The commands for the backups of a cluster, their simulated bucket, and a table to back up. */
 public class SimulatedBackups {
@@ -148,9 +148,7 @@ public class SimulatedBackups {
       for (SavedTable saved : export.tables()) {
         for (DataFile file : saved.files()) {
           String fileKey = folder.exports().fileKey(host, saved, file);
-          CRC32C crc = new CRC32C();
-          crc.update(store().get(fileKey));
-          if ((int) crc.getValue() != file.crc()) {
+          if (Crc32c.of(store().get(fileKey)) != file.crc()) {
             throw new IOException(fileKey + " is damaged");
           }
           keys.add(fileKey);
