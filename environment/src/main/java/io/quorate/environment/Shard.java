@@ -18,6 +18,15 @@ public interface Shard extends Executor {
   /** Returns whether the calling thread is this shard. */
   boolean isCurrent();
 
+  /** Runs {@code task} at once if this shard calls, and otherwise as {@link #execute} does. */
+  default void dispatch(Runnable task) {
+    if (isCurrent()) {
+      task.run();
+    } else {
+      execute(task);
+    }
+  }
+
   /** Runs {@code task} on this shard after {@code delayNanos}. May be called from any thread. */
   Timer schedule(long delayNanos, Runnable task);
 

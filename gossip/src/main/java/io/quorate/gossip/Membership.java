@@ -129,12 +129,12 @@ public final class Membership {
    * so. It runs on the shard, and gets the sender.
    */
   public void onDisowned(Consumer<NodeAddress> task) {
-    onShard(() -> onDisowned = task);
+    shard.dispatch(() -> onDisowned = task);
   }
 
   /** Starts to gossip, first with the seeds. This node's own endpoint may be among them. */
   public void start(List<Endpoint> seeds) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       isRunning = true;
       core.start(seeds, environment.clock().nanos());
       flush();
@@ -148,12 +148,12 @@ public final class Membership {
    */
   public void contacts(Collection<NodeAddress> nodes) {
     List<NodeAddress> known = List.copyOf(nodes);
-    onShard(() -> core.contacts(known));
+    shard.dispatch(() -> core.contacts(known));
   }
 
   /** Gossips once with the node at an address. */
   public void greet(Endpoint address) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       if (isRunning) {
         core.greet(address);
         flush();
@@ -163,7 +163,7 @@ public final class Membership {
 
   /** Handles a message. Malformed messages are logged and dropped. */
   public void receive(NodeAddress from, byte[] message) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       if (!isRunning) {
         return;
       }
@@ -194,7 +194,7 @@ public final class Membership {
 
   /** Changes this node's description of itself. The others learn of it within a few rounds. */
   public void updateSelf(UnaryOperator<Member> change) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       Member old = self();
       Member description = change.apply(old);
       if (!description.hostId().equals(old.hostId())) {
@@ -207,7 +207,7 @@ public final class Membership {
 
   /** Announces the shutdown and stops, so that the others mark this node down immediately. */
   public void stop() {
-    onShard(() -> {
+    shard.dispatch(() -> {
       if (!isRunning) {
         return;
       }
@@ -223,7 +223,7 @@ public final class Membership {
 
   /** Removes another node, which has left the cluster. Its host id is ignored from now on. */
   public void forget(UUID hostId) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       core.forget(hostId);
       publish(hostId);
       flush();
@@ -244,21 +244,13 @@ public final class Membership {
 
   /** Passes on the known state of all nodes, on the shard: first this node, then by host id. */
   public void report(Consumer<List<Report>> then) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       List<Report> reports = new ArrayList<>();
       core.peers().forEach(peer -> reports.add(describe(peer)));
       reports.sort(Comparator.comparing(Report::hostId));
       reports.addFirst(describe(core.self()));
       then.accept(reports);
     });
-  }
-
-  private void onShard(Runnable task) {
-    if (shard.isCurrent()) {
-      task.run();
-    } else {
-      shard.execute(task);
-    }
   }
 
   private void onTick() {

@@ -89,7 +89,7 @@ public final class HintDispatcher {
 
   /** Starts to deliver hints to live targets. The store must be open. */
   public void start() {
-    onShard(() -> {
+    shard.dispatch(() -> {
       isRunning = true;
       checkForHints();
     });
@@ -97,7 +97,7 @@ public final class HintDispatcher {
 
   /** Aborts all deliveries. Hints in flight may still arrive. */
   public void stop() {
-    onShard(() -> {
+    shard.dispatch(() -> {
       isRunning = false;
       if (timer != null) {
         timer.cancel();
@@ -113,7 +113,7 @@ public final class HintDispatcher {
    * @param done called on the shard
    */
   public void setPaused(boolean paused, Runnable done) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       isPaused = paused;
       if (paused) {
         List.copyOf(deliveries.values()).forEach(Delivery::abort);
@@ -132,7 +132,7 @@ public final class HintDispatcher {
    * @param done called on the shard when no hint is left, or at the deadline
    */
   public void handOver(long deadlineNanos, Runnable done) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       includesUnreachable = true;
       transferRemaining(deadlineNanos, done);
     });
@@ -156,7 +156,7 @@ public final class HintDispatcher {
   /** Starts the delivery to a target that is alive. */
   public void targetAlive(UUID target) {
     store.targetAlive(target);
-    onShard(() -> {
+    shard.dispatch(() -> {
       alive.add(target);
       begin(target);
     });
@@ -165,7 +165,7 @@ public final class HintDispatcher {
   /** Aborts the delivery to a target that is down. */
   public void targetDown(UUID target) {
     store.targetDown(target);
-    onShard(() -> {
+    shard.dispatch(() -> {
       failures.remove(target);
       alive.remove(target);
       Delivery delivery = deliveries.get(target);
@@ -174,14 +174,6 @@ public final class HintDispatcher {
         delivery.abort();
       }
     });
-  }
-
-  private void onShard(Runnable task) {
-    if (shard.isCurrent()) {
-      task.run();
-    } else {
-      shard.execute(task);
-    }
   }
 
   /** Live targets can have hints too, from single requests that failed. */
@@ -290,7 +282,7 @@ public final class HintDispatcher {
         sender.send(
             target,
             current.hints().get(place).mutation(),
-            result -> onShard(() -> answered(sequence, place, sentNanos, result)));
+            result -> shard.dispatch(() -> answered(sequence, place, sentNanos, result)));
       }
       isSending = false;
       if (inflight == 0 && (isAborted || next == current.hints().size())) {

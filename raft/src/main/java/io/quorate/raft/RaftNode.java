@@ -215,7 +215,7 @@ public final class RaftNode {
 
   /** Ends an election or a leadership that may have counted one member under two names. */
   public void recount() {
-    onShard(() -> {
+    shard.dispatch(() -> {
       RaftCore running = running();
       if (running != null) {
         running.restartAs(config.self());
@@ -240,7 +240,7 @@ public final class RaftNode {
 
   /** Reads the log and then joins the ring. The listener is told when it has. */
   public void start() {
-    onShard(() -> {
+    shard.dispatch(() -> {
       if (life == Life.NEW) {
         life = Life.STARTING;
         disk.open(config, this::recovered);
@@ -297,7 +297,7 @@ public final class RaftNode {
 
   /** Stops taking part in the ring, because the process is about to end. */
   public void stop() {
-    onShard(() -> {
+    shard.dispatch(() -> {
       if (life != Life.STOPPED) {
         end();
       }
@@ -334,14 +334,6 @@ public final class RaftNode {
     status = describe();
   }
 
-  private void onShard(Runnable task) {
-    if (shard.isCurrent()) {
-      task.run();
-    } else {
-      shard.execute(task);
-    }
-  }
-
   // ---------------------------------------------------------------------------------------------
   // Requests
 
@@ -365,7 +357,7 @@ public final class RaftNode {
    */
   public void propose(
       ProposalId id, byte[] command, long deadlineNanos, Consumer<ProposalOutcome> callback) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       RaftProposal proposal = new RaftProposal(id, command);
       if (proposals.accept(running(), expectsLeader(), proposal, deadlineNanos, tick, callback)) {
         pumpSoon();
@@ -378,7 +370,7 @@ public final class RaftNode {
    * the read may use this member's state. Nothing is written to the log.
    */
   public void readIndex(long deadlineNanos, Consumer<ReadOutcome> callback) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       RaftCore running = running();
       if (running == null) {
         callback.accept(new ReadOutcome.Refused(Refusal.NOT_RUNNING));
@@ -403,7 +395,7 @@ public final class RaftNode {
    */
   public void changeVoters(
       Set<PeerId> voters, long deadlineNanos, Consumer<ConfigurationOutcome> callback) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       RaftCore running = running();
       if (running == null) {
         callback.accept(new ConfigurationOutcome.Refused(Reason.NOT_RUNNING));
@@ -423,7 +415,7 @@ public final class RaftNode {
    * stops first.
    */
   public void whenDurable(Runnable callback) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       if (life == Life.RUNNING || life == Life.MOVING) {
         durableWaiters.add(new DurableWaiter(state.index(), callback));
       }
@@ -441,7 +433,7 @@ public final class RaftNode {
    * {@link #start}.
    */
   public void withholdVote(boolean yes) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       withholdsVote = yes && !isFounder;
       RaftCore running = running();
       if (running != null) {
@@ -455,7 +447,7 @@ public final class RaftNode {
    * Starts to transfer leadership to a voter if this member leads. {@link #status} shows progress.
    */
   public void transferLeadership(PeerId to) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       RaftCore running = running();
       if (running != null && running.transferLeadership(to)) {
         log.info("raft member {} transfers leadership to {}", config.self(), to);
@@ -469,7 +461,7 @@ public final class RaftNode {
    * member stops, so that the others need not wait for an election timeout.
    */
   public void handOver() {
-    onShard(() -> {
+    shard.dispatch(() -> {
       RaftCore running = running();
       PeerId to = running == null || !running.isLeader() ? null : successor(running);
       if (to != null) {
@@ -480,7 +472,7 @@ public final class RaftNode {
 
   /** Returns the end of this member's log, on the shard; null while the member does not run. */
   public void tail(int maxEntries, Consumer<@Nullable LogTail> callback) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       RaftCore running = running();
       callback.accept(running == null ? null : LogTail.of(running, maxEntries));
     });
@@ -488,7 +480,7 @@ public final class RaftNode {
 
   /** Returns this member's knowledge of its ring, from which {@link RecoveryPlan} is made. */
   public void evidence(Consumer<RingEvidence> callback) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       RaftCore known = core;
       long leaderlessNanos = leaderlessTicks * RaftConfig.TICK_NANOS;
       callback.accept(
@@ -523,7 +515,7 @@ public final class RaftNode {
    *     the reason for the refusal
    */
   public void beginRing(Ring next, Consumer<@Nullable String> callback) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       RaftCore running = running();
       RingMove asked = new RingMove(next, next.voters().equals(List.of(config.self())), callback);
       String refusal = running == null ? "it is not running" : asked.refusal(ring, running);
@@ -628,7 +620,7 @@ public final class RaftNode {
    * @param alias the name that the sender uses until the log tells it its {@link #ownName}
    */
   public void receive(PeerId from, PeerId alias, byte[] message) {
-    onShard(() -> {
+    shard.dispatch(() -> {
       RaftCore running = running();
       if (running == null) {
         return;

@@ -280,12 +280,7 @@ final class TcpMessaging implements Messaging {
    */
   private void retry(Endpoint peer, boolean usesTls) {
     for (NettyShard shard : shards) {
-      Runnable retry = () -> outboundTo(peer, shard).forEach(each -> each.retry(usesTls));
-      if (shard.isCurrent()) {
-        retry.run();
-      } else {
-        shard.execute(retry);
-      }
+      shard.dispatch(() -> outboundTo(peer, shard).forEach(each -> each.retry(usesTls)));
     }
   }
 

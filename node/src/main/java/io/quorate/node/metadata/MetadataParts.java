@@ -87,17 +87,11 @@ public record MetadataParts(
         .onOneWay(
             Verb.RAFT,
             ByteBufUtil::getBytes,
-            (from, message) -> {
-              Runnable receive =
-                  () ->
-                      raft.receive(
-                          names.ofSender(from), RaftNames.ofAddress(from.endpoint()), message);
-              if (node.shard().isCurrent()) {
-                receive.run();
-              } else {
-                node.shard().execute(receive);
-              }
-            });
+            (from, message) ->
+                node.shard()
+                    .dispatch(() ->
+                        raft.receive(
+                            names.ofSender(from), RaftNames.ofAddress(from.endpoint()), message)));
   }
 
   /**

@@ -451,7 +451,11 @@ public final class AdminServer {
             send(NEEDS_TLS, false);
             return;
           }
-          handle(request, connection, this::begin, reply -> onShard(() -> send(reply, keepAlive)));
+          handle(
+              request,
+              connection,
+              this::begin,
+              reply -> connection.shard().dispatch(() -> send(reply, keepAlive)));
         } finally {
           request.release();
         }
@@ -461,14 +465,6 @@ public final class AdminServer {
     private boolean begin() {
       isPermitted = true;
       return !ended;
-    }
-
-    private void onShard(Runnable task) {
-      if (connection.shard().isCurrent()) {
-        task.run();
-      } else {
-        connection.shard().execute(task);
-      }
     }
 
     private void send(Reply reply, boolean keepAlive) {
