@@ -1019,6 +1019,11 @@ public final class Internode {
       this.requestBytes = requestBytes;
     }
 
+    /** Returns the ID of the request, which all copies of its message share. */
+    public long requestId() {
+      return id;
+    }
+
     /** Returns the number of epochs, up to that of the request, that this node may lack. */
     public int allowedLag() {
       return allowedLag;

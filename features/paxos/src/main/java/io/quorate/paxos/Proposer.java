@@ -18,7 +18,6 @@ import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,8 +50,6 @@ final class Proposer {
   /** A large queue with intents waits this long for their next steps. Then it is removed too. */
   private static final long LINGER_NANOS = 2_000_000_000;
 
-  private static final int MAX_ARRIVED = 1 << 14;
-
   /** The services of the node that a proposer uses. */
   record Services(
       UUID hostId,
@@ -70,12 +67,6 @@ final class Proposer {
   /** The queues of each shard, by last use. */
   private final List<Map<Partition, PaxosQueue>> queues = new ArrayList<>();
 
-  /**
-   * The latest statements of each shard. Messages may arrive twice, and a statement that was not
-   * applied could be applied by its second copy, after the client had its answer.
-   */
-  private final List<LinkedHashSet<UUID>> arrived = new ArrayList<>();
-
   /** The queues whose removal is planned. */
   private final Set<PaxosQueue> lingering = ConcurrentHashMap.newKeySet();
 
@@ -84,7 +75,6 @@ final class Proposer {
     this.shards = shards;
     for (int i = 0; i < shards.count(); i++) {
       queues.add(new LinkedHashMap<>(16, 0.75f, true));
-      arrived.add(new LinkedHashSet<>());
     }
   }
 
@@ -95,28 +85,12 @@ final class Proposer {
         submission.serial == ConsistencyLevel.LOCAL_SERIAL ? node.replicas().localDatacenter() : "";
     Partition partition = new Partition(statement.table().id(), token, statement.key(), scope);
     Shard owner = shards.owner(token);
-    if (owner.isCurrent()) {
-      enqueue(owner, partition, submission);
-    } else {
-      owner.execute(() -> enqueue(owner, partition, submission));
-    }
+    owner.dispatch(() -> use(owner, partition, queue -> queue.add(submission)));
   }
 
   /** Returns the shard for the answer to a {@link Submission} that is created now. */
   Shard caller() {
     return shards.currentOrFirst();
-  }
-
-  private void enqueue(Shard owner, Partition partition, Submission submission) {
-    LinkedHashSet<UUID> latest = arrived.get(owner.index());
-    boolean isFirst = latest.add(submission.id);
-    if (latest.size() > MAX_ARRIVED) {
-      latest.removeFirst();
-    }
-    // The outcome of a repetition is always recorded, so its copies get the same answer.
-    if (isFirst || submission.isRepetition) {
-      use(owner, partition, queue -> queue.add(submission));
-    }
   }
 
   /** Decides a step of a transaction. Called on any shard, and answers in a later task of it. */

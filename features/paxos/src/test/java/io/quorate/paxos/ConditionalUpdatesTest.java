@@ -41,9 +41,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 public class ConditionalUpdatesTest {
@@ -173,6 +175,11 @@ public class ConditionalUpdatesTest {
 
   /** Sends a statement to a proposer. The list gets the kinds of the answers. */
   private List<Integer> forward(UUID id, boolean isRepetition, SwapStatement swap, Peer proposer) {
+    return forward(id, isRepetition, swap, proposer, 1);
+  }
+
+  private List<Integer> forward(
+      UUID id, boolean isRepetition, SwapStatement swap, Peer proposer, int copies) {
     Peer from = nodes.peer(proposer == nodes.peer(1) ? 2 : 1);
     List<Integer> answers = new ArrayList<>();
     from.onShard(() -> {
@@ -205,13 +212,17 @@ public class ConditionalUpdatesTest {
           swap,
           ConsistencyLevel.SERIAL,
           ConsistencyLevel.QUORUM);
-      from.internode.send(proposer.info.address(), Traffic.REQUESTS, request);
+      for (int i = 0; i < copies; i++) {
+        from.internode.send(proposer.info.address(), Traffic.REQUESTS, request.copy());
+      }
+      request.release();
     });
     return answers;
   }
 
   private static final UUID ID = new UUID(7, 7);
   private static final int NOT_APPLIED = 0;
+  private static final int APPLIED = 1;
   private static final long LONG_NANOS = 4 * SimulatedReplicas.TIMEOUT_NANOS;
 
   /** The client has the answer of the first copy by then: not applied. */
@@ -225,6 +236,28 @@ public class ConditionalUpdatesTest {
     forward(ID, false, statement, nodes.peer(1));
     nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
     assertThat(swap(nodes.peer(1), 5, 7).applied()).as("the value is still 5").isTrue();
+  }
+
+  /** A column may be dropped between two copies. A refusal promises that nothing has changed. */
+  @ParameterizedTest
+  @CsvSource({"false, 1", "false, 2", "true, 1", "true, 2"})
+  void oneCopyOfAMessageIsNotRefusedWhileTheOtherIsApplied(boolean isRepetition, int refusedCopy) {
+    AtomicInteger copies = new AtomicInteger();
+    nodes.decoder =
+        (statement, answer) -> {
+          if (copies.incrementAndGet() == refusedCopy) {
+            answer.failed(RequestFailure.invalid("Undefined column name v"));
+          } else {
+            SwapStatement.decode(statement, answer);
+          }
+        };
+    List<Integer> answers = forward(ID, isRepetition, new SwapStatement(1, 0, 5), nodes.peer(1), 2);
+    nodes.run(SimulatedReplicas.TIMEOUT_NANOS);
+    nodes.decoder = SwapStatement::decode;
+
+    boolean wasApplied = swap(nodes.peer(1), 5, 7).applied();
+    assertThat(answers).hasSize(1);
+    assertThat(answers.getFirst() == APPLIED).isEqualTo(wasApplied);
   }
 
   /** A statement that was sent again has one outcome, whichever proposer gets it next. */

@@ -7,6 +7,7 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.coordinator.replica.ReadBarrier;
+import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Environment;
 import io.quorate.environment.NodeAddress;
@@ -35,6 +36,9 @@ final class PaxosReplicas extends SimulatedReplicas {
   }
 
   Alteration alteration = (from, to, request) -> request;
+
+  /** Plans the statements of other nodes. */
+  SerialStatement.Decoder decoder = SwapStatement::decode;
 
   /** False for a bug on purpose: reads at QUORUM do not wait for conditional updates. */
   boolean readsWait = true;
@@ -68,7 +72,8 @@ final class PaxosReplicas extends SimulatedReplicas {
     peer.local.hooks().use(new MaybeWaiting(barrier));
     peer.local.hooks().use(serial.acceptor());
     peer.coordinator.use(new TransactionService(environment, peer.clock, peer.replicas, serial));
-    ForwardedStatements.serve(peer.replicas, peer.requests, serial, SwapStatement::decode);
+    ForwardedStatements.serve(
+        peer.replicas, peer.requests, serial, (bytes, answer) -> decoder.decode(bytes, answer));
     services.put(peer, serial);
   }
 
