@@ -804,8 +804,7 @@ final class PaxosQueue {
       readSteps(owners, admitted.steps());
     } else if (hasStatements) {
       readStatements(owners, admitted.statements());
-    } else if (Math.min(table.longestWaitNanos(now), now - confirmedNanos)
-        > Math.max(LockTable.LEASE_NANOS, 6 * roundNanos)) {
+    } else if (now - confirmedNanos > Math.max(LockTable.LEASE_NANOS, 6 * roundNanos)) {
       // Another proposer may have resolved the intents that requests wait for.
       check(owners, Proof.NONE, confirmed -> batch());
     } else {

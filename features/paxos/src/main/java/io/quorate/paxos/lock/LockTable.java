@@ -539,7 +539,7 @@ public final class LockTable {
   }
 
   /** Returns the longest time for which a blocked request has waited; 0 if there is none. */
-  public long longestWaitNanos(long nowNanos) {
+  private long longestWaitNanos(long nowNanos) {
     return blocked.values().stream().mapToLong(since -> nowNanos - since).max().orElse(0);
   }
 
