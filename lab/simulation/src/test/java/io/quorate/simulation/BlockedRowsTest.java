@@ -5,6 +5,7 @@ import static io.quorate.protocol.ConsistencyLevel.SERIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cql.functions.TimeUuids;
+import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.paxos.lock.Step;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
@@ -137,6 +138,25 @@ class BlockedRowsTest {
     long beganNanos = race.world.nowNanos();
 
     assertThat(send(race.incrementBoth())).isNotInstanceOf(Response.Failure.class);
+    assertThat(race.world.nowNanos() - beganNanos).isLessThan(100_000_000);
+  }
+
+  /** As in seed 8720004 of SWARM. The first proposer still knows only the proposal with intents. */
+  @Test
+  void aReadDoesNotWaitForIntentsThatAnotherProposerHasResolved() {
+    Gate resolutions = race.hold(message -> message.is(Step.Resolve.class));
+    assertThat(send(race.incrementBoth())).isNotInstanceOf(Response.Failure.class);
+    SimulatedHost first = blocked.proposer();
+    Gate stepsOfFirst =
+        race.hold(message ->
+            message.step() != null && (message.isTo(first) || message.sender() == first));
+    resolutions.lose();
+    race.run(30_000);
+    stepsOfFirst.lose();
+    long beganNanos = race.world.nowNanos();
+
+    assertThat(RaceCluster.lines(race.send(race.coordinator, blocked.select(), SERIAL).get()))
+        .containsExactly("1");
     assertThat(race.world.nowNanos() - beganNanos).isLessThan(100_000_000);
   }
 }
