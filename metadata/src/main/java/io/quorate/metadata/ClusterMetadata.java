@@ -1212,8 +1212,8 @@ public final class ClusterMetadata {
 
   /**
    * Records that any node may get an auto snapshot of some tables. A node that is down takes its
-   * snapshot when it returns, however late (rule A18). That holds for all tables, because the node
-   * may have missed the change of {@code allow_auto_snapshot}.
+   * snapshot when it returns, however late (rule A18). Tables without {@code allow_auto_snapshot}
+   * are recorded too: the node may have missed the change of that option.
    */
   private ClusterMetadata expectingUndo(Stream<TableMetadata> removed) {
     Set<UUID> keys = new TreeSet<>();

@@ -113,8 +113,8 @@ public final class ForwardedStatements {
   }
 
   /**
-   * Returns false for the second copy of a message, which is not even refused (rule P10). One copy
-   * could be applied after the client has learnt from the other one that nothing has changed.
+   * Returns false for the second copy of a message, which gets no answer (rule P10). Otherwise one
+   * copy could be refused while the other one is applied.
    */
   private boolean isFirst(SerialCodec.Request request, Reply reply) {
     LinkedHashSet<Arrival> latest =
@@ -124,7 +124,7 @@ public final class ForwardedStatements {
         latest.removeFirst();
       }
       boolean isNewStatement = latest.add(new Arrival(request.id(), null));
-      // A coordinator waits for the answer to each repetition that it sends.
+      // A statement that is sent again comes in a new message, which needs its own answer.
       return request.isRepetition()
           ? latest.add(new Arrival(request.id(), reply.requestId()))
           : isNewStatement;
