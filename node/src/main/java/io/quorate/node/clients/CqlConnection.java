@@ -286,7 +286,7 @@ final class CqlConnection implements Handler {
       } else {
         waiting.add(envelope, receivedNanos);
         if (waiting.size() == 1) {
-          waitOrRefuse();
+          waiting.waitOrRefuse(workload(), isTurnOver, unsentBytes == 0);
         }
         readOrPause();
         checkMemory();
@@ -390,18 +390,6 @@ final class CqlConnection implements Handler {
         && !waiting.awaitsEntrance()
         && mayStart()
         && (session == null || isHeartbeat(next) || !shedder.entrance(workload()).isClosed());
-  }
-
-  /**
-   * Decides on the messages that cannot begin. Those that wait for memory are no excess: their
-   * client may just not read its answers.
-   */
-  private void waitOrRefuse() {
-    if (waiting.isEmpty() || session == null || !mayStart()) {
-      waiting.leaveBacklog();
-    } else {
-      waiting.waitOrRefuse(shedder.entrance(workload()), isTurnOver);
-    }
   }
 
   /** Answers a waiting message during a lasting excess. */
@@ -508,7 +496,7 @@ final class CqlConnection implements Handler {
       handle(next.envelope(), next.nanos());
       handled(next.envelope());
     }
-    waitOrRefuse();
+    waiting.waitOrRefuse(workload(), isTurnOver, unsentBytes == 0);
     isStartingWaiting = false;
     readOrPause();
   }

@@ -86,6 +86,12 @@ final class LoadShedder {
   /** Half the default timeout of a write, because many requests take longer than the mean. */
   private static final long LONGEST_NANOS = 1_000_000_000;
 
+  /**
+   * The waiting connections divide this multiple of the limit, so each gets answers about twice a
+   * second. A driver closes a connection that is silent for long.
+   */
+  private static final int LIMITS_IN_A_ROUND = 4;
+
   /** The time for which requests for a partition may wait while this node is not overloaded. */
   private static final long PARTITION_TARGET_NANOS = 250_000_000;
 
@@ -195,7 +201,7 @@ final class LoadShedder {
       return partition.claim(table, token, nowNanos) ? partition : null;
     }
 
-    private boolean isNodeOverloaded() {
+    boolean isNodeOverloaded() {
       return overloadedShards.get() > 0;
     }
 
@@ -223,6 +229,9 @@ final class LoadShedder {
       private final Queue<BooleanSupplier> waiting = new ArrayDeque<>();
       private int own;
 
+      /** While a waiting connection is admitted: the requests that it may still start. */
+      private long allowed = Long.MAX_VALUE;
+
       private Entrance(WorkloadId workload) {
         this.workload = workload;
       }
@@ -231,6 +240,9 @@ final class LoadShedder {
       boolean isClosed() {
         if (!isNodeOverloaded()) {
           return false;
+        }
+        if (allowed <= 0) {
+          return true;
         }
         int workloads = entrances.size();
         return workloads <= 1
@@ -254,7 +266,10 @@ final class LoadShedder {
         boolean isRefusing = backlog.isRefusing(clock.nanos());
         for (int left = waiting.size(); left > 0 && (isRefusing || !isClosed()); left--) {
           waiters--;
-          if (!waiting.remove().getAsBoolean() && !isRefusing) {
+          allowed = Math.ceilDiv((long) LIMITS_IN_A_ROUND * limit, waiting.size());
+          boolean hadTurn = waiting.remove().getAsBoolean();
+          allowed = Long.MAX_VALUE;
+          if (!hadTurn && !isRefusing) {
             return;
           }
         }
@@ -269,6 +284,7 @@ final class LoadShedder {
        */
       void started(int weight) {
         own += weight;
+        allowed -= weight;
         inFlight += weight;
         startProbing();
       }

@@ -1,6 +1,7 @@
 package io.quorate.node.clients;
 
 import io.quorate.environment.MemoryBudget;
+import io.quorate.environment.WorkloadId;
 import io.quorate.protocol.Envelope;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Opcode;
@@ -101,11 +102,29 @@ final class WaitingMessages {
   }
 
   /**
-   * Decides on messages for which the connection has memory, but the shard has no time.
+   * Decides on the messages that cannot begin. Those that wait for memory are an excess only on an
+   * overloaded node, and only if their client reads its answers.
    *
-   * @param awaitsTurn true if they wait for the next turn; false if they wait for the entrance
+   * @param isTurnOver whether the connection waits for its next turn
+   * @param isClientReading whether the client has taken all answers so far
    */
-  void waitOrRefuse(LoadShedder.OfShard.Entrance entrance, boolean awaitsTurn) {
+  void waitOrRefuse(WorkloadId workload, boolean isTurnOver, boolean isClientReading) {
+    boolean isExcess =
+        !isEmpty()
+            && connection.isAdmitted()
+            && (!connection.isFull() || (isClientReading && connection.shedder.isNodeOverloaded()));
+    if (isExcess) {
+      waitOrRefuse(connection.shedder.entrance(workload), isTurnOver || connection.isFull());
+    } else {
+      leaveBacklog();
+    }
+  }
+
+  /**
+   * @param awaitsTurn true if the messages wait for the next turn, or for the answers that free
+   *     their memory; false if they wait for the entrance
+   */
+  private void waitOrRefuse(LoadShedder.OfShard.Entrance entrance, boolean awaitsTurn) {
     long now = connection.turnBeganNanos();
     if (backlog == null) {
       backlog = entrance.backlog;
@@ -113,7 +132,7 @@ final class WaitingMessages {
     }
     // During a lasting excess, a message may wait briefly for a turn, but not for the entrance.
     long briefNanos = awaitsTurn ? LoadShedder.TARGET_NANOS : 0;
-    boolean isFull = size() >= MANY && !mayReadAhead();
+    boolean isFull = size() >= MANY && !mayReadAhead() && !connection.isFull();
     if (hasWaited(briefNanos)
         && backlog.refuses(now, messages.element().nanos, isFull, connection.queueNanos)) {
       while (hasWaited(briefNanos)) {
@@ -137,8 +156,7 @@ final class WaitingMessages {
         && (nanos == 0 || connection.turnBeganNanos() - messages.element().nanos > nanos);
   }
 
-  /** Ends the wait for the shard: there are no messages, or they wait for memory. */
-  void leaveBacklog() {
+  private void leaveBacklog() {
     if (backlog != null) {
       backlog.remove();
       backlog = null;

@@ -144,6 +144,33 @@ class BurstTest {
     assertThat(mostBytes).isLessThan(budget.totalBytes());
   }
 
+  /** Each connection then has memory for one request, so the node's limit is never reached. */
+  @Test
+  void aLastingExcessIsAlsoRefusedIfOtherClientsHoldTheMemory() {
+    budget.open().change(budget.totalBytes());
+    List<Client> clients = connect(300, "any");
+    offerTwiceTheRate(clients, 25);
+    clients.forEach(Client::forget);
+    offerTwiceTheRate(clients, 10);
+
+    assertThat(answered(clients)).isGreaterThan(9 * RATE);
+    assertThat(clients).allMatch(client -> client.longestNanos < SECONDS.toNanos(1));
+  }
+
+  /** The heartbeat of a connection that is not read gets no answer. Any other answer will do. */
+  @Test
+  void eachOfManyConnectionsGetsAnswersDuringABurst() {
+    List<Client> clients = connect(300, "any");
+    run(1_000, () -> clients.forEach(client -> client.send(1 - client.inFlight)));
+    clients.forEach(client -> client.send(12 * RATE / 300));
+    run(2_000, () -> {});
+    for (int i = 0; i < 3; i++) {
+      clients.forEach(Client::forget);
+      run(2_000, () -> {});
+      assertThat(clients).allMatch(client -> client.answered > 0 || client.inFlight == 0);
+    }
+  }
+
   @Test
   void anotherRoleDoesNotWaitBehindABurst() {
     Client other = new Client("any", WorkloadId.ofRole(new UUID(0, 1)));
