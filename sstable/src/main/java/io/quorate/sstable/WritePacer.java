@@ -170,9 +170,13 @@ public final class WritePacer {
   /**
    * Returns the wait of the next write to a table. It is above {@link WriteThrottle#LONGEST_NANOS}
    * only if delays have not slowed the clients down, so that writes have to be refused.
+   *
+   * <p>A wait passes only with time, also after the pacing has ended. Coordinators count down the
+   * waits that they were told. If this replica let clients run ahead meanwhile, the next slower one
+   * would fall behind, and a coordinator would take both for behind.
    */
   public long waitNanos(UUID tableId, boolean isBatch) {
-    Table table = isPacing() ? files.tables().get(tableId) : null;
+    Table table = files.tables().get(tableId);
     if (table == null) {
       return 0;
     }
@@ -203,13 +207,16 @@ public final class WritePacer {
 
   /**
    * The same for hints and repairs. Refused writes come back as hints, from all nodes at once. No
-   * delay slows so many senders down enough.
+   * delay slows so many senders down enough. They must not take the memory that clients need.
    */
   public boolean refusesBackground(UUID tableId) {
     Table table = files.tables().get(tableId);
-    return table != null
-        && table.backlog().runs() > Backlog.SLOWEST
-        && waitNanos(tableId, true) > REFUSED_WAIT_NANOS;
+    if (table == null) {
+      return false;
+    }
+    return memory.usedBytes() > pacedMemoryBytes
+        ? table.throttle().waitNanos(true, clock.nanos()) > REFUSED_WAIT_NANOS
+        : table.backlog().runs() > Backlog.SLOWEST && waitNanos(tableId, true) > REFUSED_WAIT_NANOS;
   }
 
   /**

@@ -140,6 +140,41 @@ class BackPressureTest {
     assertThat(mostBytes).isBetween(MEMORY_BYTES / 2, MEMORY_BYTES + (64 << 10));
   }
 
+  /** Returns an engine whose writes are paced, because its memtables are filling up. */
+  private EngineFixture pacedByMemory() throws IOException {
+    EngineFixture fixture = slowDisk();
+    while (!fixture.engine.writePacer().isPacing()) {
+      send(fixture, false);
+      fixture.world.runUntil(() -> applied == sent, 1_000_000_000);
+    }
+    return fixture;
+  }
+
+  @Test
+  void hintsAreRefusedBeforeTheyFillTheMemtables() throws IOException {
+    EngineFixture fixture = pacedByMemory();
+    WritePacer pacer = fixture.engine.writePacer();
+    assertThat(pacer.refusesBackground(TABLE)).isFalse();
+
+    fixture.environment.shards().get(0).execute(() -> pacer.payBackground(TABLE, MEMORY_BYTES / 4));
+    assertThat(fixture.world.runUntil(() -> pacer.refusesBackground(TABLE), 100_000_000)).isTrue();
+    assertThat(pacer.refusesClient(TABLE, false)).isFalse();
+  }
+
+  /** Coordinators count the wait down, and do not learn that the pacing has ended. */
+  @Test
+  void aNamedWaitPassesOnlyWithTime() throws IOException {
+    EngineFixture fixture = pacedByMemory();
+    WritePacer pacer = fixture.engine.writePacer();
+    while (pacer.isPacing()) {
+      fixture.environment.shards().get(0).execute(() -> pacer.pay(TABLE, MEMORY_BYTES, false));
+      fixture.world.runFor(10_000_000);
+    }
+    assertThat(pacer.waitNanos(TABLE, false)).isGreaterThan(400_000_000);
+    fixture.world.runFor(500_000_000);
+    assertThat(pacer.waitNanos(TABLE, false)).isZero();
+  }
+
   /** The caller must know at once that something which it relies on is not on the disk. */
   @Test
   void aFailureIsNotDelayed() throws IOException {
