@@ -156,6 +156,7 @@ public final class NodeConsistency {
           levels.keys(nowNanos).stream()
               .filter(TableUsage::isWrite)
               .collect(Collectors.groupingBy(TableUsage::table));
+      sampler.writeLevelsChanged();
     }
   }
 
@@ -174,11 +175,13 @@ public final class NodeConsistency {
     long nowNanos = node.clock().nanos();
     UUID table = sample.read().table().id();
     OptionalLong missed =
-        StaleReadCheck.newestMissed(
-            sample.got(),
-            sample.ofReplicas(),
-            sample.read().limits(),
-            sample.beganMicros() - underWayMicros(table, nowNanos));
+        sample.isUnanimous()
+            ? OptionalLong.empty()
+            : StaleReadCheck.newestMissed(
+                sample.got(),
+                sample.ofReplicas(),
+                sample.read().limits(),
+                sample.beganMicros() - underWayMicros(table, nowNanos));
     StaleCounts one =
         missed.isEmpty()
             ? StaleCounts.ofFreshRead(sample.weight())

@@ -17,8 +17,11 @@ import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,7 +68,18 @@ final class ReadSampler {
       ReadResult got,
       List<ReadResult> ofReplicas,
       long beganMicros,
-      double weight) {}
+      double weight) {
+
+    /** Returns whether each replica has the very bytes that the client has got, as is usual. */
+    boolean isUnanimous() {
+      for (ReadResult each : ofReplicas) {
+        if (!Arrays.equals(each.fragment(), got.fragment())) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
 
   private final NodeCore node;
   private final Replicas replicas;
@@ -78,6 +92,12 @@ final class ReadSampler {
 
   /** The reads that were drawn since the last sample began. */
   private final AtomicInteger drawn = new AtomicInteger();
+
+  /**
+   * The results of {@link #canMissWrites}, by table, level and the replicas in each data centre.
+   * Samples are too rare for their code to be compiled, so a search costs more than ten reads.
+   */
+  private final Map<List<?>, Boolean> gaps = new ConcurrentHashMap<>();
 
   /**
    * @param writeLevels returns the levels of the writes of a table that this node has coordinated
@@ -101,6 +121,11 @@ final class ReadSampler {
     return node.config().diagnostics().staleReadProbability();
   }
 
+  /** Tells this sampler that the levels of the writes may have changed. */
+  void writeLevelsChanged() {
+    gaps.clear();
+  }
+
   /** Draws a read for a sample, or ignores it. */
   void consider(PartitionRead read, ReadResult got, ConsistencyLevel level, long sinceNanos) {
     double probability = probability();
@@ -108,9 +133,14 @@ final class ReadSampler {
       return;
     }
     RowReplicas row = new RowReplicas(node.metadata(), read.table().keyspace(), read.token());
-    List<NodeInfo> asked =
-        row.in(replicas.localDatacenter()).stream().filter(replicas::isAlive).toList();
-    if (asked.size() < 2 || !canCompare(read, got) || !canMissWrites(row, read.table(), level)) {
+    List<?> kind = List.of(read.table().id(), level, row.byDatacenter());
+    if (!gaps.computeIfAbsent(kind, _ -> canMissWrites(row, read.table(), level))) {
+      return;
+    }
+    List<NodeInfo> asked = new ArrayList<>(row.all());
+    asked.removeIf(
+        each -> !each.datacenter().equals(replicas.localDatacenter()) || !replicas.isAlive(each));
+    if (asked.size() < 2 || !canCompare(read, got)) {
       return;
     }
     drawn.incrementAndGet();
