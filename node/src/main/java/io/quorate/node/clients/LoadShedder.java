@@ -276,7 +276,7 @@ final class LoadShedder {
       }
 
       private boolean isUnused(long now) {
-        return own == 0 && waiting.isEmpty() && backlog.isEmpty() && !backlog.isRefusing(now);
+        return own == 0 && waiting.isEmpty() && backlog.isEmpty() && !backlog.remembersExcess(now);
       }
 
       /**

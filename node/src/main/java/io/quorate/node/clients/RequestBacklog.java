@@ -6,7 +6,8 @@ package io.quorate.node.clients;
  * <p>The requests of a burst wait. An excess is <em>lasting</em> when requests have waited without
  * a break for {@code native_transport_timeout}, and the wait has reached a third of that time, or
  * no further request finds room to wait. From then on, a request is refused instead of waiting,
- * until a second has passed without a refusal.
+ * until a second has passed without a refusal. If requests wait again within a third of the
+ * timeout, it is still the same excess: the node or its clients may only have paused.
  *
  * <p>Examples, for a timeout of 15 s and a node that answers 10,000 requests a second:
  *
@@ -29,6 +30,9 @@ final class RequestBacklog {
   private boolean hasRefused;
   private long refusedNanos;
 
+  /** The time until which a new wait belongs to the excess of the last refusal. */
+  private long rememberedNanos;
+
   void add(long nowNanos) {
     if (size++ == 0) {
       sinceNanos = nowNanos;
@@ -43,6 +47,11 @@ final class RequestBacklog {
     return size == 0;
   }
 
+  /** Returns whether a wait that begins at a time would continue an excess. */
+  boolean remembersExcess(long nanos) {
+    return hasRefused && nanos - rememberedNanos < 0;
+  }
+
   /** Returns whether an excess lasts. */
   boolean isRefusing(long nowNanos) {
     return hasRefused && nowNanos - refusedNanos < CALM_NANOS;
@@ -55,10 +64,15 @@ final class RequestBacklog {
    * @param isFull whether no further request of its client finds room to wait
    */
   boolean refuses(long nowNanos, long oldestNanos, boolean isFull, long timeoutNanos) {
-    boolean lasts = size > 0 && nowNanos - sinceNanos > timeoutNanos;
-    hasRefused =
+    boolean lasts =
+        size > 0 && (remembersExcess(sinceNanos) || nowNanos - sinceNanos > timeoutNanos);
+    boolean refuses =
         isRefusing(nowNanos) || (lasts && (isFull || nowNanos - oldestNanos > timeoutNanos / 3));
-    refusedNanos = nowNanos;
-    return hasRefused;
+    if (refuses) {
+      hasRefused = true;
+      refusedNanos = nowNanos;
+      rememberedNanos = nowNanos + Math.max(CALM_NANOS, timeoutNanos / 3);
+    }
+    return refuses;
   }
 }

@@ -131,6 +131,18 @@ class BurstTest {
     assertThat(answered(clients)).isEqualTo(4 * RATE);
   }
 
+  @Test
+  void aShortBreakDoesNotTurnAnExcessIntoABurst() {
+    List<Client> clients = connect(4, "any");
+    offerTwiceTheRate(clients, 20);
+    run(2_000, () -> clients.forEach(client -> client.send(1 - client.inFlight)));
+    offerTwiceTheRate(clients, 11);
+    clients.forEach(Client::forget);
+    offerTwiceTheRate(clients, 1);
+    assertThat(refused(clients)).isPositive();
+    assertThat(clients).allMatch(client -> client.longestNanos < SECONDS.toNanos(1));
+  }
+
   /** The node then cannot see how long the requests wait, because they stay in the sockets. */
   @Test
   void aLastingExcessIsAlsoRefusedIfTheMemoryHoldsLittleOfIt() {
