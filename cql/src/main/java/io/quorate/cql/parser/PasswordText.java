@@ -16,6 +16,15 @@ public final class PasswordText {
               + "|\\bwith\\s++(hashed\\s++)?password\\b"
               + "|(^|;)\\s*+login\\s++\\S++");
 
+  /**
+   * A password may also be anywhere after its keyword in a statement that begins in an unknown way.
+   * In the statements that are excepted here, the word is the name of a column.
+   */
+  private static final Pattern MISSPELT =
+      Pattern.compile(
+          "(?i)(^|;)(?!\\s*+(select|insert|update|delete|begin|explain|(create|alter)\\s++"
+              + "(table|columnfamily|type|index|custom|materialized))\\b)[^;]*?pass?wo?r?d");
+
   private static final Pattern MENTION = Pattern.compile("(?i)password");
   private static final Pattern LOGIN = Pattern.compile("(?i)\\blogin\\s++[^\\s=]++\\s++\\S");
   private static final Pattern STRING =
@@ -42,13 +51,15 @@ public final class PasswordText {
       String before = hidden(statement.substring(0, beginning.start()));
       return hiddenFrom(beginning.end(), before + statement.substring(beginning.start()));
     }
+    Matcher misspelt = MISSPELT.matcher(statement);
+    String text = misspelt.find() ? hiddenFrom(misspelt.end(), statement) : statement;
     Matcher mention = MENTION.matcher(statement);
     if (!mention.find()) {
-      return statement;
+      return text;
     }
     // After a stray apostrophe, the password seems to stand between two strings.
     boolean hasStrayQuote = statement.chars().filter(c -> c == '\'').count() % 2 == 1;
-    return withoutStrings(hasStrayQuote ? hiddenFrom(mention.end(), statement) : statement);
+    return withoutStrings(hasStrayQuote ? hiddenFrom(mention.end(), text) : text);
   }
 
   private static String hiddenFrom(int start, String statement) {
