@@ -32,6 +32,7 @@ import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
+import io.quorate.sstable.EngineStatus;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import java.net.InetAddress;
@@ -375,6 +376,20 @@ class OutdatedRightsTest {
     assertThat(read(healthy)).isEqualTo("[null]");
     assertThat(read(victim)).contains("outdated metadata");
     assertThat(admin("keeper", "GET /health/ready?for=clients")).startsWith("503");
+  }
+
+  /** The mask comes before the node has reported that it is stalled. */
+  @Test
+  void aNodeWhoseFlushesFailIsFencedAsSoonAsOneWhoseDiskHangs() {
+    start(ClusterVersion.LATEST);
+    victim.disk().fail(Operation.WRITE, "/tables/");
+    send(healthy, "keeper", "TRUNCATE k.pairs");
+    story.runFor(1);
+    send(healthy, "keeper", "ALTER TABLE k.t ALTER v MASKED WITH mask_null()");
+    story.runFor(EngineStatus.HANG_SECONDS + 2);
+
+    assertThat(read(healthy)).isEqualTo("[null]");
+    assertThat(read(victim)).contains("outdated metadata");
   }
 
   @Test

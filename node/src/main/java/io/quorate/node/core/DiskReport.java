@@ -24,7 +24,7 @@ public final class DiskReport implements NodeService {
   /** A full disk may take one write between two failures. That must not end the downtime. */
   private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** New metadata may wait for a flush, which takes long on a slow disk. */
+  /** New metadata may wait for a flush, which takes long on a slow disk even if it works. */
   private static final long PUBLISH_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final NodeCore node;
@@ -99,10 +99,11 @@ public final class DiskReport implements NodeService {
   private Storage examine() {
     RaftNode raft = node.ring().raft();
     EngineStatus engine = node.engine().status();
-    boolean refusesRows = engine.writeRefusal() != null || engine.flushFailure() != null;
+    boolean flushFails = engine.flushFailure() != null;
+    boolean refusesRows = engine.writeRefusal() != null || flushFails;
     if (raft.stopCause() != null) {
       return Storage.RAFT_STOPPED;
-    } else if (unpublishedNanos() >= PUBLISH_NANOS
+    } else if (unpublishedNanos() >= (flushFails ? HANG_NANOS : PUBLISH_NANOS)
         || raft.status().failure() != null
         || raft.pendingWriteNanos() >= HANG_NANOS + 2 * raft.writeNanos()
         || engine.isDiskHanging()) {
