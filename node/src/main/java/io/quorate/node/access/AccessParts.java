@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record AccessParts(
     Passwords passwords,
     AuditLog audit,
+    List<NodeService> dataServices,
     @Nullable Authenticator authenticator,
     @Nullable LoginStart logins)
     implements ServiceGroup {
@@ -35,14 +36,16 @@ public record AccessParts(
             () -> node.settings().current().security().access().minPasswordLength());
     AccessConfig config = node.config().security().access();
     AuditLog audit = new AuditLog(environment, config.audit());
+    List<NodeService> services = List.of(new AuditedNames(node, config.audit()));
     if (config.allowsAnonymous()) {
-      return new AccessParts(passwords, audit, null, null);
+      return new AccessParts(passwords, audit, services, null, null);
     }
     Authenticator authenticator =
         new Authenticator(environment, node.ring(), node.self().datacenter(), passwords, audit);
     return new AccessParts(
         passwords,
         audit,
+        services,
         authenticator,
         new LoginStart(node, passwords, authenticator, superuserPassword));
   }

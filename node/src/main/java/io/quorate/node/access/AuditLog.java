@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * {@link AuditRotation} keep one client from pushing out the events of others.
  */
 public final class AuditLog {
-  private static final String ALL = "*";
+  static final String ALL = "*";
 
   private final AuditSettings settings;
   private final boolean recordsData;

@@ -12,6 +12,7 @@
  *       io.quorate.node.access.AuditEvent}s to record, by the {@link
  *       io.quorate.node.config.AuditSettings}. {@code RepeatedFailures} counts repetitions. {@code
  *       AuditFile} writes the events, and {@code AuditRotation} makes room.
+ *   <li>{@code AuditedNames}: warns of names in these settings that do not exist.
  * </ul>
  *
  * <p>The roles are in {@code metadata.roles}. The module {@code cql} checks the permissions.

@@ -23,6 +23,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.node.Node;
 import io.quorate.node.RunningNode;
 import io.quorate.node.config.AccessConfig;
+import io.quorate.node.config.AuditSettings;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.config.ConfigSource;
 import io.quorate.node.config.Diagnostics;
@@ -416,6 +417,15 @@ public final class SimulatedCluster {
   /** Sets the place of backups for nodes that are started from now on. */
   public void setBackups(BackupConfig config) {
     backups = config;
+  }
+
+  /** Gives the nodes an audit log. Call this before a node starts. */
+  public void setAudit(AuditSettings audit) {
+    AccessConfig old = security.access();
+    AccessConfig audited =
+        new AccessConfig(
+            old.allowsAnonymous(), null, audit, old.queryEditor(), old.minPasswordLength());
+    security = new SecurityConfig(audited, security.tls(), null);
   }
 
   /** Makes the nodes demand a login. Call this before a node starts. */
