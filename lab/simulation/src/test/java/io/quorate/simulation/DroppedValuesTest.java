@@ -241,4 +241,23 @@ class DroppedValuesTest {
     }
     assertThat(story.cluster.node(story.first).parts().data().replicas().mismatches()).isZero();
   }
+
+  /** Only the first node hears from the last one, which then dies. */
+  @Test
+  void aNodeThatDiesDuringTheDecisionCausesNoMismatches() {
+    start(3, 3, PLAIN);
+    drop();
+    String second = story.cluster.hosts().get(1).name();
+    messages.lose((from, to, message) ->
+        from.equals(second)
+            && to.equals(story.last.name())
+            && LostMessages.asks(message, Verb.UNDOABLE_COLUMNS));
+    clear(story.cluster.hosts());
+    story.last.kill();
+    story.runFor(60);
+    for (int i = 0; i < 20; i++) {
+      story.run("SELECT v FROM k.t WHERE k = 3");
+    }
+    assertThat(story.cluster.node(story.first).parts().data().replicas().mismatches()).isZero();
+  }
 }

@@ -53,9 +53,9 @@ import org.slf4j.LoggerFactory;
  *                       drop that is final: table id, column id and timestamp
  * </pre>
  *
- * <p>Nothing is stored. After its start, a node first takes over the final drops of the others.
- * Otherwise it would return cells that they leave out, and each read would find a difference for as
- * long as any node is down. Owned by the first shard.
+ * <p>Nothing is stored. After its start, and after a check that has failed, a node first takes over
+ * the final drops of the others. Otherwise it would return cells that they leave out, and each read
+ * would find a difference for as long as any node is down. Owned by the first shard.
  */
 public final class ColumnErasure implements NodeService {
   private static final Logger log = LoggerFactory.getLogger(ColumnErasure.class);
@@ -67,7 +67,7 @@ public final class ColumnErasure implements NodeService {
   /** By the id of the table. Read on any thread. */
   private final Map<UUID, Permit> permits = new ConcurrentHashMap<>();
 
-  /** The nodes whose final drops this process has taken over. */
+  /** The nodes whose final drops this process has taken over since its last failed check. */
   private final Set<UUID> answered = new HashSet<>();
 
   /**
@@ -192,7 +192,10 @@ public final class ColumnErasure implements NodeService {
         .then(node.catchUp())
         .run(() -> tables.forEach(this::permit))
         .onlyWhile(() -> !tables.isEmpty())
-        .ifFailed(why -> log.debug("the values of dropped columns are not erased yet: {}", why));
+        .ifFailed(why -> {
+          log.debug("the values of dropped columns are not erased yet: {}", why);
+          answered.clear(); // the check of another node may have succeeded just before
+        });
   }
 
   /** A node that does not answer is asked again in the next check. */
