@@ -17,13 +17,9 @@ import io.quorate.environment.NodeAddress;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.ReadLimits;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Receives the conditional updates and SERIAL reads that other coordinators send to this node as
@@ -35,21 +31,12 @@ public final class ForwardedStatements {
   /** The most memory that statements of other nodes take while they wait here. */
   private static final long MAX_FORWARDED_BYTES = 32 << 20;
 
-  private static final int MAX_ARRIVED = 1 << 14;
-
   private final Replicas replicas;
   private final MetadataRing ring;
   private final Proposer proposer;
   private final SerialStatement.Decoder statements;
   private final AtomicLong forwardedBytes = new AtomicLong();
-
-  /** The latest arrivals, for each shard that owns partitions. Each set is its own lock. */
-  private final List<LinkedHashSet<Arrival>> arrived = new ArrayList<>();
-
-  /**
-   * @param message the ID of a message with the statement; null stands for any such message
-   */
-  private record Arrival(UUID statement, @Nullable Long message) {}
+  private final LatestArrivals arrivals;
 
   private ForwardedStatements(
       Replicas replicas, Proposer proposer, SerialStatement.Decoder statements) {
@@ -57,9 +44,7 @@ public final class ForwardedStatements {
     this.ring = replicas.ring();
     this.proposer = proposer;
     this.statements = statements;
-    for (int i = 0; i < replicas.local().shards().count(); i++) {
-      arrived.add(new LinkedHashSet<>());
-    }
+    this.arrivals = new LatestArrivals(replicas.local().shards().all());
   }
 
   /** Registers the message handler. To be called before the messaging starts. */
@@ -77,7 +62,7 @@ public final class ForwardedStatements {
 
   private void decide(
       NodeAddress from, long epoch, long deadlineNanos, SerialCodec.Request request, Reply reply) {
-    if (!isFirst(request, reply)) {
+    if (!arrivals.isFirst(request.id(), request.isRepetition(), reply.requestId())) {
       return;
     }
     int bytes = ReplicaService.memoryBytes(reply, request.slices());
@@ -109,25 +94,6 @@ public final class ForwardedStatements {
                   RequestFailure.invalid("A forwarded statement is for another partition"));
             }
           }));
-    }
-  }
-
-  /**
-   * Returns false for the second copy of a message, which gets no answer (rule P10). Otherwise one
-   * copy could be refused while the other one is applied.
-   */
-  private boolean isFirst(SerialCodec.Request request, Reply reply) {
-    LinkedHashSet<Arrival> latest =
-        arrived.get(replicas.local().shards().owner(request.token()).index());
-    synchronized (latest) {
-      while (latest.size() > MAX_ARRIVED) {
-        latest.removeFirst();
-      }
-      boolean isNewStatement = latest.add(new Arrival(request.id(), null));
-      // A statement that is sent again comes in a new message, which needs its own answer.
-      return request.isRepetition()
-          ? latest.add(new Arrival(request.id(), reply.requestId()))
-          : isNewStatement;
     }
   }
 

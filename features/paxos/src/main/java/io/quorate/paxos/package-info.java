@@ -17,8 +17,9 @@
  * <ul>
  *   <li>{@code SerialService}: connects the following. {@code SerialCoordination}: sends one
  *       statement to the proposer of its partition, in the form of {@code SerialCodec}. {@code
- *       ForwardedStatements} receives it there. {@code SerialRead}: a read as a statement. {@code
- *       ForwardedSteps}: carries the steps of transactions, which use the same queues.
+ *       ForwardedStatements} receives it there, and {@code LatestArrivals} recognizes a second
+ *       copy. {@code SerialRead}: a read as a statement. {@code ForwardedSteps}: carries the steps
+ *       of transactions, which use the same queues.
  *   <li>{@code Proposer}: has a {@code PaxosQueue} for each partition. {@code Submission}: a
  *       statement in a queue. {@code StatementBatch}: evaluates the statements that are decided
  *       together.
