@@ -7,7 +7,6 @@ case ${1:-cassandra} in cassandra | -*) ;; *) exec "$@" ;; esac
 here=$(dirname -- "$(readlink -f -- "$0")")
 home=/var/lib/quorate
 data=$home
-read -r address _ < <(hostname -i)
 
 refuse() {
   printf '%s\n' "$@" >&2
@@ -29,6 +28,12 @@ if [ "$(id -u)" = 0 ]; then
     2> /dev/null || true
   HOME=$home exec "${become[@]}" "$here/entrypoint.sh" "$@"
 fi
+
+read -r address _ < <(hostname -i 2> /dev/null) || true
+[[ -n $address || $(hostname -I) == *[.:]* ]] || address=127.0.0.1 # as with --network none
+[ -n "$address${QUORATE_BROADCAST_ADDRESS:-}" ] || refuse \
+  "the host name of this container, $HOSTNAME, does not resolve to an address." \
+  "Set QUORATE_BROADCAST_ADDRESS to the address at which clients and other nodes reach it."
 
 follow_cassandra "$@"
 

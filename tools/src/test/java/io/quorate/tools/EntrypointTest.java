@@ -120,6 +120,20 @@ class EntrypointTest {
     assertThat(start(OPEN, "CASSANDRA_PORT=tcp://10.96.0.7:9042").seeds()).isEmpty();
   }
 
+  @Test
+  void aContainerWithoutANetworkUsesItsLoopbackAddress() throws Exception {
+    program("hostname", "#!/bin/sh\n[ $1 = -I ] && echo\n");
+    start();
+    assertThat(Files.readAllLines(yaml())).contains("broadcast_address: 127.0.0.1");
+  }
+
+  @Test
+  void aContainerWhoseNameHasNoAddressAsksForOne() throws Exception {
+    program("hostname", "#!/bin/sh\n[ $1 = -I ] && echo 172.17.0.1 10.9.8.7\n");
+    assertThat(refusal()).contains("QUORATE_BROADCAST_ADDRESS");
+    start("QUORATE_BROADCAST_ADDRESS=10.9.8.7");
+  }
+
   /** Variables that the cluster manager defines by itself would keep the node from starting. */
   @Test
   void theEntrypointWritesTheConfigurationKeys() throws Exception {
