@@ -84,7 +84,7 @@ class GuideTablesTest {
         .isSubsetOf(command("shell").optionsMap().keySet())
         .isSubsetOf(command("nodetool").optionsMap().keySet())
         .isSubsetOf(command("bench").optionsMap().keySet());
-    assertThat(column("migrate.md", "| options | for |", 0))
+    assertThat(column("migrate.md", "| options | purpose |", 0))
         .isNotEmpty()
         .map(option -> option.split(" ")[0])
         .isSubsetOf(command("migrate").optionsMap().keySet());
