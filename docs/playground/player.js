@@ -118,7 +118,6 @@ const ACTIONS = {
 const openLinked = () => openScene(scenes.find((each) => fragment(each) === location.hash) ?? scenes[0]);
 
 document.head.prepend(html('style', {}, styleSheet));
-byId('console').hidden = location.protocol === 'file:'; // the link leads to a page of the site
 scenes.forEach((each) => onPress(byId('scenes').appendChild(html('button', {}, each.title)), () => openScene(each)));
 Object.entries(ACTIONS).forEach(([id, action]) => onPress(byId(id), action));
 byId('position').addEventListener('input', (event) => go(event.target.valueAsNumber));
