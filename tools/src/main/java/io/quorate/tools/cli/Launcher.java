@@ -8,7 +8,12 @@ public final class Launcher {
 
   /** Returns the word with which the user calls the script, for commands in messages. */
   public static String command() {
-    return System.getProperty("quorate.command", "./quorate");
+    return quoted(System.getProperty("quorate.command", "./quorate"));
+  }
+
+  /** Returns a word of a command as the user must type it into a shell. */
+  public static String quoted(String word) {
+    return word.matches("[\\w./:-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   /** Returns the script, which also starts servers. */

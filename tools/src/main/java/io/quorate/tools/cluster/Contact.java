@@ -108,7 +108,10 @@ public record Contact(String host, int nativePort, int adminPort) {
     List<NodeDirectory> nodes = nodes(directory);
     if (nodes.isEmpty()) {
       if (directory != null) {
-        throw new CommandFailed("there is no cluster in " + directory);
+        throw new CommandFailed(
+            "there is no cluster in "
+                + directory
+                + ": check --dir, or start one with 'quorate up'");
       }
       NodeAddresses usual = NodeAddresses.DEFAULT;
       return new Contact(usual.first(), usual.nativePort(), usual.adminPort());
@@ -122,7 +125,7 @@ public record Contact(String host, int nativePort, int adminPort) {
                     "the cluster in "
                         + Objects.requireNonNullElse(directory, DEFAULT_DIRECTORY)
                         + " is not running: start it (quorate up"
-                        + (directory == null ? "" : " --dir " + directory)
+                        + (directory == null ? "" : UpCommand.dirOption(directory))
                         + "), or name a node"));
     return ofNode(node.config());
   }

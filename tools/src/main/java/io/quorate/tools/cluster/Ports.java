@@ -4,6 +4,7 @@ import io.quorate.admin.api.NodeAnswers.InfoAnswer;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Launcher;
 import io.quorate.tools.cli.Pause;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -107,7 +108,8 @@ final class Ports {
       String used = host + ":" + adminPort + " is used by ";
       return cluster == null || !new NodeDirectory(cluster, 1).exists()
           ? used + "the node whose data is in " + data
-          : "%sthe cluster in %s (quorate down --dir %2$s stops it)".formatted(used, cluster);
+          : "%sthe cluster in %s (quorate down --dir %s stops it)"
+              .formatted(used, cluster, Launcher.quoted(cluster.toString()));
     } catch (CommandFailed | IllegalArgumentException e) {
       return null;
     }

@@ -347,7 +347,7 @@ public final class UpCommand implements Callable<Integer> {
   }
 
   /** Suggests the next commands, ready to copy, with {@code --dir} where they need it. */
-  private static String next(Path directory) {
+  static String next(Path directory) {
     String dir = dirOption(directory);
     String next =
         String.format(
@@ -358,6 +358,8 @@ public final class UpCommand implements Callable<Integer> {
 
   /** Returns the option that names the cluster in another command; empty for the default one. */
   static String dirOption(Path directory) {
-    return directory.equals(Contact.DEFAULT_DIRECTORY) ? "" : " --dir " + directory;
+    return directory.equals(Contact.DEFAULT_DIRECTORY)
+        ? ""
+        : " --dir " + Launcher.quoted(directory.toString());
   }
 }

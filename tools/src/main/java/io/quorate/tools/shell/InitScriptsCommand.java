@@ -136,21 +136,18 @@ public final class InitScriptsCommand implements Callable<Integer> {
 
   /** Returns the two ways on from scripts that have stopped. */
   private String advice(String place) {
-    String command = Launcher.command() + " init-scripts --from " + quoted(place);
+    String command = Launcher.command() + " init-scripts --from " + Launcher.quoted(place);
     if (paths.isEmpty()) {
       return "remove the cause, and continue in the container: "
           + command
           + "\nor start afresh: delete the volumes of all nodes";
     }
-    String cluster = dir == null ? "" : " --dir " + quoted(dir.toString());
-    String files = String.join(" ", paths.stream().map(path -> quoted(path.toString())).toList());
+    String cluster = dir == null ? "" : " --dir " + Launcher.quoted(dir.toString());
+    String files =
+        String.join(" ", paths.stream().map(path -> Launcher.quoted(path.toString())).toList());
     String afresh = "%nor start afresh: %s down --delete%s".formatted(Launcher.command(), cluster);
     return "remove the cause, and continue: %s%s %s%s"
         .formatted(command, cluster, files, profile.isChosen(dir) ? "" : afresh);
-  }
-
-  private static String quoted(String word) {
-    return word.matches("[\\w./:-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   /** Fails if a line, counted from 1, is beyond the end of a script. */
@@ -331,7 +328,10 @@ public final class InitScriptsCommand implements Callable<Integer> {
         if (ready >= wanted) {
           return;
         } else if (System.nanoTime() - deadline > 0) {
-          throw new CommandFailed("the init scripts have not begun: only " + count);
+          throw new CommandFailed(
+              "the init scripts have not begun: only "
+                  + count
+                  + ". Start the other nodes, and run the command again");
         } else if (!count.equals(said)) {
           say("the init scripts wait: " + count);
           said = count;

@@ -1,6 +1,7 @@
 package io.quorate.lab.demo;
 
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.Launcher;
 import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cluster.LocalCluster;
 import java.io.IOException;
@@ -84,7 +85,9 @@ public final class DemoCommand implements Callable<Integer> {
       ended = true;
     } finally {
       if (keep) {
-        out.println("The cluster keeps running; to stop it: quorate down --dir " + directory);
+        out.println(
+            "The cluster keeps running; to stop it: quorate down --dir "
+                + Launcher.quoted(directory.toString()));
       } else {
         cluster.stop(cluster.nodes());
         if (ended && output.failures().isEmpty()) {
