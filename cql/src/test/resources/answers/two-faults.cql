@@ -117,7 +117,7 @@ BEGIN UNLOGGED BATCH INSERT INTO t (k, c, b) VALUES (1, 1, text_as_blob(?)) INSE
 BEGIN BATCH UPDATE t SET b = text_as_blob(?) WHERE k IN (1, 2, 3, 4, 5, 6, 7, 8, 9) AND c = 1 APPLY BATCH
 -- with 'x' * 8000000
 -> INVALID Batch too large
-=> INVALID The statement computes more than 134217728 bytes for one row or one write
+=> INVALID The statement computes more than 134217728 bytes for one row or one write. Use fewer functions and filters on large values
 SELECT x FROM t WHERE k = 'a'
 -> INVALID Invalid STRING constant (a) for "k" of type int
 SELECT x FROM t WHERE v = 1

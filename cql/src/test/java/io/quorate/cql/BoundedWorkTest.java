@@ -275,7 +275,9 @@ class BoundedWorkTest {
     List<Integer> many = IntStream.range(0, 60_000).boxed().toList();
     List<Integer> one = List.of(1);
     String update = "UPDATE c SET b = ? WHERE k IN ? AND c IN ?";
-    String tooLarge = "The changes of this request have more than 67108864 bytes";
+    String tooLarge =
+        "The changes of this request have more than 67108864 bytes. Split it into several"
+            + " requests";
     assertThat(failure(cql.execute(update, large, many, one))).isEqualTo(tooLarge);
     assertThat(failure(cql.execute(update, large, one, many))).isEqualTo(tooLarge);
     assertThat(failure(cql.execute("DELETE FROM c WHERE k IN ? AND c IN ?", many, many)))

@@ -52,7 +52,8 @@ class RoleStatementsTest {
         .isEqualTo(
             new Response.Failure(
                 ErrorCode.OVERLOADED,
-                "The role anna may have at most 1 scans at the same time on this node"));
+                "The role anna may have at most 1 scans at the same time on this node. Send fewer, or"
+                    + " raise the limit with ALTER ROLE"));
     assertThat(ask(client, "SELECT * FROM ks.t WHERE k = 1")).isInstanceOf(Response.Rows.class);
 
     usage.endScan();

@@ -130,7 +130,8 @@ final class FeedExecution {
   private ChangeRead request(FeedQuery query) {
     TokenRange tokens = RangeCursor.tokens(plan, context);
     if (tokens == null) {
-      throw RequestException.invalid("The range of tokens of CHANGES AFTER is empty");
+      throw RequestException.invalid(
+          "The range of tokens of CHANGES AFTER is empty. Correct the bounds of token()");
     }
     ValueSlot cursor = new ValueSlot();
     if (query.cursor() != null) {

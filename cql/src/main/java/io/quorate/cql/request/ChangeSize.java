@@ -25,7 +25,9 @@ public final class ChangeSize {
   public void check(int unfinishedBytes) {
     if (finishedBytes + unfinishedBytes > MAX_BYTES) {
       throw RequestException.invalid(
-          "The changes of this request have more than " + MAX_BYTES + " bytes");
+          "The changes of this request have more than "
+              + MAX_BYTES
+              + " bytes. Split it into several requests");
     }
   }
 

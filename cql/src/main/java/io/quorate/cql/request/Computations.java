@@ -63,7 +63,8 @@ public final class Computations {
             if (clock.nanos() - queuedNanos > MAX_WAIT_NANOS) {
               throw new RequestException(
                   ErrorCode.OVERLOADED,
-                  "This role has more long computations than this node can do in time");
+                  "This role has more long computations than this node can do in time. Send"
+                      + " fewer statements with functions or filters on large values at once");
             }
             rest = step.get();
           } catch (RuntimeException e) {

@@ -44,7 +44,9 @@ public final class Errors {
     Response refusal = refusal(e);
     if (refusal == null) {
       answer.accept(
-          new Response.Failure(ErrorCode.SERVER_ERROR, "Internal error; see the log of the node"));
+          new Response.Failure(
+              ErrorCode.SERVER_ERROR,
+              "Internal error; see the log of the node, and report it as a bug"));
       throw e;
     }
     answer.accept(refusal);

@@ -46,7 +46,13 @@ public final class RequestException extends RuntimeException {
   static RequestException overLimit(String role, int limit, String what) {
     return new RequestException(
         ErrorCode.OVERLOADED,
-        "The role " + role + " may have at most " + limit + " " + what + " on this node");
+        "The role "
+            + role
+            + " may have at most "
+            + limit
+            + " "
+            + what
+            + " on this node. Send fewer, or raise the limit with ALTER ROLE");
   }
 
   /**

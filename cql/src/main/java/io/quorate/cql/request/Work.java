@@ -170,7 +170,8 @@ public final class Work {
       throw RequestException.invalid(
           "A write that reads rows, or a transaction, can have at most "
               + MAX_PINNED_CALCULATIONS
-              + " long calculations with decimals and varints");
+              + " long calculations with decimals and varints. Calculate the values in the"
+              + " application");
     }
     checkTime();
   }
@@ -184,7 +185,10 @@ public final class Work {
     computedBytes += bytes;
     if (computedBytes > MAX_BYTES) {
       throw RequestException.invalid(
-          "The statement computes more than " + MAX_BYTES + " bytes for one row or one write");
+          "The statement computes more than "
+              + MAX_BYTES
+              + " bytes for one row or one write. Use fewer functions and filters on"
+              + " large values");
     }
     examined(bytes);
   }
@@ -233,7 +237,8 @@ public final class Work {
     } else if (nowNanos - endNanos > 0 || (slice == TimeSlice.RUNNING && isTurnOver())) {
       if (slice == TimeSlice.OVER) {
         throw RequestException.invalid(
-            "The statement computes for more than a second for one row or one write");
+            "The statement computes for more than a second for one row or one write. Use"
+                + " fewer functions and filters on large values");
       }
       slice = TimeSlice.OVER;
       endNanos = nowNanos + MAX_OVERTIME_NANOS;

@@ -98,7 +98,9 @@ final class Footprint {
     KeyspaceMetadata keyspace = context.coordinator().metadata().keyspace(table.keyspace());
     if (keyspace != null && !keyspace.durableWrites()) {
       throw RequestException.invalid(
-          "A transaction needs durable writes, but the keyspace of " + table + " has none");
+          "A transaction needs durable writes, but the keyspace of "
+              + table
+              + " has none. Set durable_writes = true with ALTER KEYSPACE");
     }
     Partition added = new Partition(partitions.size(), table, key);
     partitions.put(name, added);

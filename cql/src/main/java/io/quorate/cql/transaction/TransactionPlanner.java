@@ -62,7 +62,8 @@ public final class TransactionPlanner {
     List<ParsedStatement> statements = block.statements();
     if (statements.isEmpty()
         || (statements.size() == block.lets().size() && block.returned().isEmpty())) {
-      throw RequestException.invalid("The transaction neither returns nor changes anything");
+      throw RequestException.invalid(
+          "The transaction neither returns nor changes anything. Add a SELECT or a change");
     }
     block.lets().forEach(this::let);
     SelectPlan select = block.select() == null ? null : select(block.select(), false);

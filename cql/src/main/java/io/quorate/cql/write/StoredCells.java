@@ -55,7 +55,9 @@ public final class StoredCells {
     bytes += fragment.length;
     if (bytes > ChangeSize.MAX_BYTES) {
       throw RequestException.invalid(
-          "The rows whose lists are changed have more than " + ChangeSize.MAX_BYTES + " bytes");
+          "The rows whose lists are changed have more than "
+              + ChangeSize.MAX_BYTES
+              + " bytes. Change fewer rows at once, or assign the whole list");
     }
     FragmentReader reader = new FragmentReader();
     reader.reset(fragment);
