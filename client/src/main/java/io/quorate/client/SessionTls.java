@@ -90,7 +90,8 @@ record SessionTls(SSLContext context) {
   /** Describes a failed handshake. */
   static String reason(Throwable failure) {
     if (failure instanceof NotSslRecordException || failure instanceof ClosedChannelException) {
-      return "the node does not offer TLS on this port";
+      return "the node does not offer TLS on this port: set client_tls on the node, or"
+          + " connect without TLS";
     }
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof CertificateExpiredException

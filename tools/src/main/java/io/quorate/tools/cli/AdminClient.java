@@ -86,7 +86,10 @@ public final class AdminClient {
   /** Returns this client, if it reaches a certain node: {@link #at} only guesses the port. */
   public AdminClient requireNode(UUID hostId) {
     if (!get("/v1/info", InfoAnswer.class).hostId().equals(hostId)) {
-      throw new CommandFailed("another node answers at " + new Endpoint(host, port));
+      throw new CommandFailed(
+          "another node answers at "
+              + new Endpoint(host, port)
+              + ": name the right node with -h and -p");
     }
     return this;
   }
@@ -162,11 +165,20 @@ public final class AdminClient {
     try {
       return askOnce(method, path, parameters);
     } catch (ConnectException | UnknownHostException e) {
-      String hint = port == 7199 ? "; that is Cassandra's JMX port, so try without -p" : "";
+      String hint =
+          port == 7199
+              ? "; that is Cassandra's JMX port, so try without -p"
+              : "; check that the node runs, and its address and admin port";
       throw new CommandFailed(
           "no node answers at " + host + ":" + port + " (" + reason(e) + ")" + hint, e);
     } catch (SocketTimeoutException e) {
-      throw new CommandFailed("the node at " + host + ":" + port + " did not answer in time", e);
+      throw new CommandFailed(
+          "the node at "
+              + host
+              + ":"
+              + port
+              + " did not answer in time: it may be overloaded or hang, so check its log",
+          e);
     } catch (SSLException e) {
       throw new CommandFailed(
           host + ":" + port + " cannot be reached with TLS: " + tlsReason(e), e);
@@ -205,7 +217,7 @@ public final class AdminClient {
       throw new CommandFailed("a token is sent to " + host + " only with TLS: add --ssl");
     }
     if (!token.strip().matches("\\p{Graph}+")) { // the JDK's exception would show it
-      throw new CommandFailed("QUORATE_TOKEN contains an invalid character");
+      throw new CommandFailed("QUORATE_TOKEN contains an invalid character: copy the token again");
     }
     return "Bearer " + token.strip();
   }

@@ -214,7 +214,11 @@ public final class LocalCluster {
             .map(slot -> slot % addresses.slots() + 1)
             .filter(slot -> !taken.contains(slot))
             .findFirst()
-            .orElseThrow(() -> new CommandFailed("there is no other address for " + node.name()));
+            .orElseThrow(() ->
+                new CommandFailed(
+                    "there is no other address for "
+                        + node.name()
+                        + ": all addresses of this cluster are taken"));
     node.reconfigure(addresses.keys(next));
   }
 

@@ -248,7 +248,10 @@ public final class NodeDirectory {
     try {
       return ProcessHandle.of(Long.parseLong(read(pidFile).strip())).filter(this::isThisNode);
     } catch (NumberFormatException e) {
-      throw new CommandFailed(pidFile + " does not contain a process ID", e);
+      throw new CommandFailed(
+          pidFile
+              + " does not contain a process ID: stop the node if it runs, and delete this file",
+          e);
     }
   }
 

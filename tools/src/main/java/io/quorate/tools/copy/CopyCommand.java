@@ -139,7 +139,8 @@ public record CopyCommand(
           "the DELIMITER cannot be a line break, nor a letter or digit in the FORMAT 'text'");
     }
     if (!isImport && !charset().canEncode()) {
-      throw new CommandFailed("this ENCODING is only for imports");
+      throw new CommandFailed(
+          "this ENCODING is only for imports: choose another one, such as 'utf8'");
     }
     String special = "\r\n" + csv.delimiter() + (csv.dialect() == Dialect.TEXT ? "" : csv.quote());
     if (csv.nullText().chars().anyMatch(c -> special.indexOf(c) >= 0)) {
@@ -180,7 +181,8 @@ public record CopyCommand(
             "COPY has no option " + name + "; it has " + String.join(", ", CopyOption.NAMES));
       }
       if (!CopyOption.valueOf(name).accepts(value)) {
-        throw new CommandFailed("'" + value + "' is not a valid value for the option " + name);
+        throw new CommandFailed(
+            "'" + value + "' is not a valid value for the option " + name + "; see HELP COPY");
       }
       options.put(CopyOption.valueOf(name), value);
     }

@@ -142,7 +142,8 @@ final class CsvScalars {
     }
     String plain = number.replace(thousandsSeparator, "").replace(decimalSeparator, ".");
     if (!withSeparators(plain).equals(number)) {
-      throw new InvalidValueException("'" + number + "' has no groups of three digits");
+      throw new InvalidValueException(
+          "'" + number + "' does not have THOUSANDSSEP between groups of three digits");
     }
     return plain;
   }

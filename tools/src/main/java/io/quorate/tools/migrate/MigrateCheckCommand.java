@@ -83,7 +83,8 @@ final class MigrateCheckCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     (options.isJson ? List.of(Json.write(report)) : lines(report)).forEach(out::println);
     if (report.remarks().stream().anyMatch(remark -> remark.kind() == Kind.CONFLICT)) {
-      throw new CommandFailed("the migration would not begin");
+      throw new CommandFailed(
+          "the migration would not begin: solve the problems that are listed above");
     }
     PrintWriter advice = options.isJson ? spec.commandLine().getErr() : out;
     return new Conclusion(options, report.remarks(), advice::println).exitCode();

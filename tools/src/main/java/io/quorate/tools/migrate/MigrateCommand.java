@@ -196,7 +196,9 @@ public final class MigrateCommand implements Callable<Integer> {
     if (last.failed() > 0) {
       migration.say(STILL_HELD);
       throw new CommandFailed(
-          "some rows could not be moved. They are named in " + migration.report());
+          "some rows could not be moved. They are named in "
+              + migration.report()
+              + ". Remove the causes that it gives, and run the command again");
     }
     migration.schema().addConstraints();
     migration.schema().release();

@@ -43,7 +43,9 @@ final class MigrateVerifyCommand implements Callable<Integer> {
                 "verify", migration.schema().tables(), mode, Checkpoint.inMemory(), _ -> false);
     if (result.unequal() + (allowsLater ? 0 : result.later()) > 0) {
       throw new CommandFailed(
-          "the clusters differ in the rows that are named in " + migration.report());
+          "the clusters differ in the rows that are named in "
+              + migration.report()
+              + ". If clients do not use the target yet, add --fix to overwrite these rows");
     }
     return migration
         .conclusion()

@@ -133,7 +133,9 @@ final class SchemaMove {
     List<Remark> conflicts = found.stream().filter(each -> each.kind() == Kind.CONFLICT).toList();
     if (!conflicts.isEmpty()) {
       RemarkText.lines(conflicts, NAMES_SHOWN).forEach(say);
-      throw new CommandFailed("stopped before any further change of the target");
+      throw new CommandFailed(
+          "stopped before any further change of the target: solve the problems that are"
+              + " listed above, and run the command again");
     }
   }
 

@@ -63,7 +63,9 @@ public final class ClusterRestore {
       throw new CommandFailed(failure.getMessage() + "; " + GOES_ON, failure);
     }
     if (status.number() != number) {
-      throw new CommandFailed("the restore has ended, and a later one has replaced its result");
+      throw new CommandFailed(
+          "the restore has ended, and a later one has replaced its result: check the"
+              + " restored tables");
     }
     return status;
   }

@@ -58,7 +58,11 @@ final class ConsistencyCommand extends NodeToolCommand {
     try {
       report = Json.convert(answer.result(), ConsistencyReport.class);
     } catch (IOException e) {
-      throw new CommandFailed("the node's answer is invalid: " + e.getMessage(), e);
+      throw new CommandFailed(
+          "the node's answer is invalid: "
+              + e.getMessage()
+              + "; use the nodetool of the node's version",
+          e);
     }
     String warnings = warnings(answer, report);
     if (report.tables().isEmpty()) {

@@ -25,7 +25,11 @@ record NodeRows<R>(Combined answer, List<Sent<R>> rows) {
         rows.add(new Sent<>(Json.convert(row, Sender.class).node(), Json.convert(row, type)));
       }
     } catch (IOException e) {
-      throw new CommandFailed("the node's answer is invalid: " + e.getMessage(), e);
+      throw new CommandFailed(
+          "the node's answer is invalid: "
+              + e.getMessage()
+              + "; use the nodetool of the node's version",
+          e);
     }
     return new NodeRows<>(answer, rows);
   }

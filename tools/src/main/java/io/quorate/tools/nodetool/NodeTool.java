@@ -342,7 +342,8 @@ public final class NodeTool implements Callable<Integer> {
         .forEach(task -> print(task.work().what() + ": " + task.outcome() + "\n"));
     long failed = tasks.stream().filter(task -> !task.isDone()).count();
     if (failed > 0) {
-      throw new CommandFailed(failed + " of " + tasks.size() + " tasks did not succeed");
+      throw new CommandFailed(
+          failed + " of " + tasks.size() + " tasks did not succeed; see 'nodetool tasks list'");
     }
     return print(done + " " + SnapshotReports.count(tables, "table") + "\n");
   }

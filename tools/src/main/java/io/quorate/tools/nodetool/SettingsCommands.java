@@ -115,7 +115,8 @@ final class SettingsCommands extends NodeToolCommand {
         .filter(each -> each.name().equals(key))
         .map(Setting::value)
         .findAny()
-        .orElseThrow(() -> new CommandFailed("the node has no setting " + key));
+        .orElseThrow(() ->
+            new CommandFailed("the node has no setting " + key + "; see 'nodetool settings list'"));
   }
 
   private int changeAtEachNode(String key, @Nullable String value, boolean isConfirmed) {

@@ -493,7 +493,10 @@ final class Interpreter implements AutoCloseable {
     try {
       return session.openBatchSession();
     } catch (ServerException | ConnectionException e) {
-      new CopyProgress(screen).note("not as batch work: " + ErrorText.describe(e));
+      new CopyProgress(screen)
+          .note(
+              "cannot run as batch work, so COPY may slow down other clients: "
+                  + ErrorText.describe(e));
       return null;
     }
   }

@@ -73,7 +73,9 @@ public final class ReaderProcess implements AutoCloseable {
       throw new BadFiles(
           greeting == null
               ? "the reader in %s does not start (see %s)".formatted(home, log)
-              : "the reader in " + home + " belongs to another version of Quorate");
+              : "the reader in "
+                  + home
+                  + " belongs to another version of Quorate: unpack the reader of this release");
     }
   }
 

@@ -21,6 +21,9 @@ class AdminClientTest {
     AdminClient admin = new AdminClient(SharedNode.ADDRESS, 7080, TestTimeout.MILLIS);
     assertThat(admin.requireNode(admin.get("/v1/info", InfoAnswer.class).hostId())).isSameAs(admin);
     assertThatThrownBy(() -> admin.requireNode(new UUID(0, 1)))
-        .hasMessage("another node answers at " + SharedNode.ADDRESS + ":7080");
+        .hasMessage(
+            "another node answers at "
+                + SharedNode.ADDRESS
+                + ":7080: name the right node with -h and -p");
   }
 }

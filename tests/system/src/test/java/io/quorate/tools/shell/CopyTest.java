@@ -255,7 +255,7 @@ class CopyTest {
     assertThatThrownBy(() -> run("COPY orders TO 'x' WITH HEADERS = true;"))
         .hasMessageStartingWith("COPY has no option HEADERS; it has HEADER, FORMAT");
     assertThatThrownBy(() -> run("COPY orders TO 'x' WITH PAGESIZE = many;"))
-        .hasMessage("'many' is not a valid value for the option PAGESIZE");
+        .hasMessage("'many' is not a valid value for the option PAGESIZE; see HELP COPY");
     assertThatThrownBy(() -> run("COPY orders (x) TO 'x';"))
         .hasMessage("the table has no column x");
     assertThatThrownBy(() -> run("COPY unknown TO 'x';"))
