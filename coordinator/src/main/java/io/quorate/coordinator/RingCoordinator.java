@@ -585,7 +585,7 @@ public final class RingCoordinator implements Coordinator {
             int up = members.size() - missing.down().size();
             answer.failed(
                 RequestFailure.metadataTimeout(
-                    "The change was made, but these nodes have not confirmed it in time: "
+                    "The change was made. Check these nodes, which have not confirmed it in time: "
                         + missing.addresses(),
                     ConsistencyLevel.ALL,
                     up - missing.silent().size(),

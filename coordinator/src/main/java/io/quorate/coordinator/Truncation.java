@@ -66,7 +66,7 @@ final class Truncation {
     if (missing.addresses().isEmpty()) {
       answer.succeeded(Done.DONE);
     } else {
-      fail(missing.addresses() + " did not answer in time");
+      fail(missing.addresses() + " did not answer in time; check these nodes, and truncate again");
     }
   }
 

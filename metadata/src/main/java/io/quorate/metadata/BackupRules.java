@@ -505,7 +505,7 @@ final class BackupRules {
     } else if (takeOver.lastNumber() != lastNumber) {
       refusal = new ChangeOutcome.Conflict();
     } else if (takeOver.found().size() > MAX_KEPT) {
-      refuse("the folder has more than " + MAX_KEPT + " backups");
+      refuse("the folder has more than " + MAX_KEPT + " backups: choose another folder");
     } else {
       oldestWithLogs = takeOver.folderId().equals(folderId) ? oldestWithLogs : 0;
       folderId = takeOver.folderId();

@@ -1098,7 +1098,8 @@ public final class ClusterMetadata {
 
   /** Returns the error message for a node that does not support the version of this cluster. */
   public String tooOld(String name, NodeInfo node) {
-    return "the build of %s is too old for this cluster: its cluster version is %d, and not %d"
+    return ("the build of %s is too old for this cluster: its cluster version is %d, and"
+            + " not %d. Upgrade that node")
         .formatted(name, node.clusterVersion(), version);
   }
 

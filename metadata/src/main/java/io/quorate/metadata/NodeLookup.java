@@ -18,7 +18,8 @@ public final class NodeLookup {
       found = found.stream().filter(info -> metadata.node(info.hostId()) != null).toList();
     }
     if (found.isEmpty()) {
-      throw new IllegalArgumentException("there is no node '" + name + "' in the cluster");
+      throw new IllegalArgumentException(
+          "there is no node '" + name + "' in the cluster (see 'nodetool status')");
     }
     if (found.size() > 1) {
       throw new IllegalArgumentException("'" + name + "' matches several nodes: use the host ID");

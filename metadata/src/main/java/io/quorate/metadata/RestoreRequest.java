@@ -78,7 +78,8 @@ public record RestoreRequest(
       throw new IllegalArgumentException("name either a backup, or a time");
     }
     if (isLocal && presentRows == PresentRows.REPLACE) {
-      throw new IllegalArgumentException("the rows of a single node cannot be replaced");
+      throw new IllegalArgumentException(
+          "the rows of a single node cannot be replaced: leave out --replace or --this-node");
     }
     if (isOfColumns(backup, directory) && (scope.renames() || presentRows == PresentRows.REPLACE)) {
       throw new IllegalArgumentException(

@@ -246,12 +246,14 @@ final class RestoreRules {
   private void checkFound() {
     String name = source.backup();
     if (found.readers().isEmpty() && before.request().isOfAutoSnapshot()) {
-      fail("no node has the auto snapshot " + name);
+      fail("no node has the auto snapshot " + name + "; see 'nodetool autosnapshot list'");
     } else if (found.readers().isEmpty()) {
       fail(
           found.hasManifest()
-              ? "no node finds an export of backup " + name
-              : "there is no backup " + name);
+              ? "no node finds the files of backup "
+                  + name
+                  + "; check it with 'nodetool backup verify'"
+              : "there is no backup " + name + "; see 'nodetool backup list'");
     } else if (!found.hasManifest() && !before.request().isPartial()) {
       fail("backup " + name + " was not completed: run 'nodetool backup " + name + "' again");
     }
@@ -265,7 +267,7 @@ final class RestoreRules {
     if (!step.isOfDriver()) {
       awaited.addAll(nodes);
     } else if (possible.isEmpty()) {
-      fail("the nodes that find the backup are down");
+      fail("the nodes that can read the backup are down: start them, and run the command again");
     } else {
       driver = possible.contains(driver) ? driver : possible.getFirst();
       awaited.add(driver);

@@ -174,7 +174,8 @@ public record Topology(
       return new Outcome.Refused(
           "node "
               + node.hostId()
-              + " is already in the cluster with other tokens or in another rack");
+              + " is already in the cluster in another data centre or rack, or with other tokens:"
+              + " check datacenter and rack in its configuration");
     }
     if (known == null
         && !node.isWitness()
@@ -261,7 +262,8 @@ public record Topology(
       return new Outcome.Conflict();
     }
     if (replaced != null && !replacementsOf(replaced).isEmpty()) {
-      return new Outcome.Refused("another new node replaces node " + replaced + " already");
+      return new Outcome.Refused(
+          "another new node replaces node " + replaced + " already: stop one of the two");
     }
     Outcome rejection = rejection(newcomer.node(), replaced == null ? Set.of() : Set.of(replaced));
     if (rejection != null) {
@@ -293,11 +295,13 @@ public record Topology(
   Outcome cancel(long number, boolean keepsNewcomers, long epoch) {
     Transition now = transition(number);
     if (now == null) {
-      return new Outcome.Refused("there is no such change of ownership in progress");
+      return new Outcome.Refused(
+          "there is no such change of ownership in progress; see 'nodetool cluster status'");
     }
     if (now.step() != Step.WRITE_BOTH) {
       return new Outcome.Refused(
-          "the new owners already serve reads, so the change can no longer be cancelled");
+          "the new owners already serve reads, so the change can no longer be cancelled:"
+              + " wait for its end");
     }
     Topology cancelled = without(now).ownedSince(epoch);
     return new Outcome.Changed(keepsNewcomers ? cancelled : cancelled.withoutNewcomers(now::isOf));

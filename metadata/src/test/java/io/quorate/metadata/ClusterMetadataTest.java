@@ -387,7 +387,8 @@ class ClusterMetadataTest {
     assertThat(metadata.apply(new MetadataChange.RegisterNode(late)))
         .isEqualTo(
             new ChangeOutcome.Invalid(
-                "the build of n3:1 is too old for this cluster: its cluster version is 400, and not 601"));
+                "the build of n3:1 is too old for this cluster: its cluster version is 400, and not"
+                    + " 601. Upgrade that node"));
     assertThat(metadata.apply(MetadataChange.BeginTransition.of(Transition.Kind.JOIN, late, false)))
         .isInstanceOf(ChangeOutcome.Invalid.class);
     ClusterMetadata back = MetadataCodec.decode(MetadataCodec.encode(metadata));

@@ -121,7 +121,7 @@ public record NodeIdentity(
                 + last.clusterName
                 + "'; this node is configured for '"
                 + clusterName
-                + "'");
+                + "': correct cluster_name or data_directory");
       }
       if (last.state == State.LEFT) {
         throw new StartupException(removed(last.hostId));
@@ -136,7 +136,12 @@ public record NodeIdentity(
     } else {
       for (Path part : parts) {
         if (!files.list(part).isEmpty()) {
-          throw new StartupException(file + " is missing, but " + part + " is not empty");
+          throw new StartupException(
+              file
+                  + " is missing, but "
+                  + part
+                  + " is not empty: put the file back, or replace this node with an empty"
+                  + " data directory and replace_node");
         }
         files.createDirectories(part);
       }

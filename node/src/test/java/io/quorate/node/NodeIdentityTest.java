@@ -159,7 +159,9 @@ class NodeIdentityTest {
     write(PARTS.getFirst().resolve("something"), "precious");
     disk.lose(IDENTITY);
     assertThatThrownBy(this::begin)
-        .hasMessage("/data/identity is missing, but /data/storage is not empty");
+        .hasMessage(
+            "/data/identity is missing, but /data/storage is not empty: put the file back, or"
+                + " replace this node with an empty data directory and replace_node");
   }
 
   @Test

@@ -755,6 +755,7 @@ final class EngineShard {
     files.bugs().report(new SetAsideWork(table.id(), key, what), bug);
     shard.execute(() ->
         answer.failed(
-            new ReadFailure(ReadFailure.Reason.DISK, "the read has met a bug; see the log")));
+            new ReadFailure(
+                ReadFailure.Reason.DISK, "the read has met a bug; report it with the log")));
   }
 }

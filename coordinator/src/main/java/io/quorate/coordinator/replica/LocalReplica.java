@@ -55,10 +55,10 @@ public final class LocalReplica {
   private static final int PAGE_BYTES = 1 << 20;
   private static final long RETRY_NANOS = 1_000_000;
   private static final ReplicaRefusal OUTDATED =
-      new ReplicaRefusal("it gains these rows, and has not yet removed their outdated copies");
+      new ReplicaRefusal("a new replica is still removing outdated rows; try again soon");
 
   private static final ReplicaRefusal NOT_CAUGHT_UP =
-      new ReplicaRefusal("it gains this row, and cannot keep old data before it has caught up");
+      new ReplicaRefusal("a new replica refuses old timestamps until it has caught up; retry");
 
   public static final ReplicaRefusal FAR_BEHIND =
       ReplicaRefusal.overloaded("its disk is far behind the writes to this table");

@@ -191,7 +191,7 @@ public final class ReplicaService {
    */
   public boolean isBeforeCutElseRefuse(long epoch, Reply reply) {
     if (epoch < ring.metadata().transactions().fence()) {
-      reply.refuse(ReplicaRefusal.stale("the fence has risen during the read"));
+      reply.refuse(ReplicaRefusal.stale("the metadata changed during the read; retry"));
       return false;
     }
     return true;
@@ -230,7 +230,7 @@ public final class ReplicaService {
       return;
     }
     if (internode.peers().isSelfStalled()) {
-      reply.refuse(new ReplicaRefusal("its disk does not take metadata epoch " + epoch));
+      reply.refuse(new ReplicaRefusal("its disk cannot store metadata epoch " + epoch));
       return;
     }
     int sizeBytes = memoryBytes(reply, slices);

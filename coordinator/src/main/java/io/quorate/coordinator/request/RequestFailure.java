@@ -144,8 +144,7 @@ public record RequestFailure(
   /** The memory budget has no room for the rows of a read. */
   public static RequestFailure noMemory() {
     return overloaded(
-            "This node has no memory for the rows of this answer now: ask for smaller pages,"
-                + " or later")
+            "This node has no memory for the rows of this answer now: use smaller pages, or retry")
         .because(ErrorDetails.Reason.NO_MEMORY);
   }
 

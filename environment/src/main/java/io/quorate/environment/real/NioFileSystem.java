@@ -232,7 +232,10 @@ final class NioFileSystem implements FileSystem {
     }
     if (lock == null) {
       channel.close();
-      throw new IOException(file + " is locked by another process");
+      throw new IOException(
+          file
+              + " is locked by another process: stop the node that uses this directory, or"
+              + " choose another one");
     }
     return channel;
   }

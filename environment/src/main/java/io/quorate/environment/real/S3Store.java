@@ -168,7 +168,7 @@ final class S3Store implements ObjectStore {
           + " file with credentials, or give the machine a role";
     }
     if (message.startsWith("Unable to load region")) {
-      return "the region of the bucket is not known; set it";
+      return "the region of the bucket is not known; set it in backup_s3_region or AWS_REGION";
     }
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof IOException broken) {

@@ -425,7 +425,10 @@ public final class NodeProcess {
     }
     try {
       log.error("a task failed", failure);
-      halt("this node stops because its state may be inconsistent: " + failure);
+      halt(
+          "this node stops because its state may be inconsistent: "
+              + failure
+              + "; restart it, and report this bug with the log");
     } finally {
       // Must happen even if there is no memory left for the messages.
       Runtime.getRuntime().halt(1);

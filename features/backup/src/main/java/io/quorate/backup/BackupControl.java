@@ -206,7 +206,8 @@ public final class BackupControl {
     }
     BackupId id = folder.find(name);
     if (id == null || (isOwn && state.isGone(id.number()))) {
-      throw new IOException("there is no backup " + name + " in " + folder);
+      throw new IOException(
+          "there is no backup " + name + " in " + folder + "; see 'nodetool backup list'");
     }
     return id;
   }

@@ -254,7 +254,10 @@ public final class FeedService implements FeedCoordinator {
     } else if (interruption != null) {
       return invalidCursor(interruption);
     } else if (!origin.table().equals(read.table().id())) {
-      return RequestFailure.invalid("The cursor belongs to another table than " + read.table());
+      return RequestFailure.invalid(
+          "The cursor belongs to another table than "
+              + read.table()
+              + ". Keep a separate cursor for each table");
     } else if (!origin.datacenter().equals(datacenterOf(metadata, read))) {
       return RequestFailure.invalid(
           "The cursor belongs to data centre " + origin.datacenter() + ". Connect to a node there");

@@ -373,7 +373,8 @@ public final class Acceptor implements RegisterStore {
     if (!request.isOfChosen() && !takesPart(request.partition())) {
       answer.failed(
           new ReplicaRefusal(
-              "this node has only just become a replica, or was left out of a pause or a change of ownership"));
+              "this node cannot serve conditional updates of these rows until it has caught"
+                  + " up; try again"));
       return;
     }
     OfShard owner = ownerOf(request.partition().token());

@@ -69,7 +69,10 @@ public final class ForwardedStatements {
     Decided answer = new Decided(reply, bytes);
     replicas.internode().timeouts().enter(answer, deadlineNanos);
     if (forwardedBytes.addAndGet(bytes) > MAX_FORWARDED_BYTES) {
-      answer.failed(RequestFailure.overloaded("Too many conditional updates wait at the replicas"));
+      answer.failed(
+          RequestFailure.overloaded(
+              "Too many conditional updates wait at the replicas. Try again, and send fewer"
+                  + " at once"));
       return;
     }
     ReadLimits limits = request.read();

@@ -258,7 +258,9 @@ final class PaxosQueue {
   void add(Submission submission) {
     if (queue.size() >= MAX_WAITING) {
       submission.fail(
-          RequestFailure.overloaded("Too many conditional updates are waiting for this partition"));
+          RequestFailure.overloaded(
+              "Too many conditional updates are waiting for this partition. Try again,"
+                  + " and send fewer at once"));
       return;
     }
     if (handsOver(submission.hop) && submission.redirect(ANY_PROPOSER)) {

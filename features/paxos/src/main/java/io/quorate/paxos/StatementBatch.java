@@ -38,7 +38,8 @@ final class StatementBatch {
 
   static final RequestFailure NOT_EVALUATED =
       RequestFailure.notEvaluated(
-          "The conditional update has failed for a reason that is in the log of a replica");
+          "The conditional update has failed because of an internal error, and changed"
+              + " nothing. Report it with the logs of the replicas");
 
   static final int MAX_STATEMENTS = 256;
 
@@ -159,7 +160,9 @@ final class StatementBatch {
         first,
         first.statement.isTransaction()
             ? SerialRows.TOO_LARGE_FOR_TRANSACTION
-            : RequestFailure.invalid("The rows of the conditional update are too large together"));
+            : RequestFailure.invalid(
+                "The rows of the conditional update are too large together. Name fewer"
+                    + " rows, or store smaller values"));
   }
 
   /**

@@ -247,7 +247,7 @@ class NewDatacenterTest {
     List<String> heard = new ArrayList<>();
     rebuild(newNodes.getFirst(), heard);
     await("an answer", () -> !heard.isEmpty());
-    assertThat(heard.getFirst()).contains("fewer than a majority is alive");
+    assertThat(heard.getFirst()).contains("are alive, so the rebuild could miss rows");
   }
 
   /** Negative control of the check above. */

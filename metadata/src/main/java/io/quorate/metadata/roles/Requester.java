@@ -35,6 +35,8 @@ public record Requester(String role, UUID loginDigest, List<Need> needs) {
     Role now = roles.named(role);
     return role.isEmpty() || (now != null && now.loginDigest().equals(loginDigest))
         ? null
-        : "the login of role " + role + " has changed, and the node that was asked had the old one";
+        : "the login of role "
+            + role
+            + " has changed, and the contacted node has checked the old one: log in again";
   }
 }

@@ -182,7 +182,8 @@ public final class Authenticator {
     Role role = roles().withTokenHash(Passwords.fastHash(token));
     if (role == null) {
       record("", from, "unknown token");
-      return new LoginVerdict.Refused("The token is unknown");
+      return new LoginVerdict.Refused(
+          "The token is unknown. Check it, or ask an administrator for a new one");
     }
     return admit(role, "", from);
   }

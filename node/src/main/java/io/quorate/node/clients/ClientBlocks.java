@@ -34,7 +34,9 @@ public final class ClientBlocks {
   public synchronized void add(ClientFilter clients, long seconds) {
     checkDuration(seconds);
     if (all().size() >= MAX_BLOCKS && !untilNanos.containsKey(clients)) {
-      throw new IllegalArgumentException(MAX_BLOCKS + " blocks are in force; lift some first");
+      throw new IllegalArgumentException(
+          MAX_BLOCKS
+              + " blocks are in force already; lift some with 'nodetool disconnect --unblock'");
     }
     untilNanos.put(clients, clock.nanos() + TimeUnit.SECONDS.toNanos(seconds));
   }

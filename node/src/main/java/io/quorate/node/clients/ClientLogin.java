@@ -128,7 +128,8 @@ final class ClientLogin implements Admission {
     RoleLimits limits = accepted.role().limits();
     if (!accepted.usage().beginConnection(limits)) {
       String why =
-          "The role %s may have at most %s connections on this node"
+          ("The role %s may have at most %s connections on this node. Close some, or raise"
+                  + " the limit with ALTER ROLE")
               .formatted(role, limits.connections());
       audit.add(new AuditEvent(AuditEvent.Kind.LOGIN, role, from, action, why));
       return new Response.Failure(ErrorCode.OVERLOADED, why);

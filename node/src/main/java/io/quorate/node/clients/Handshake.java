@@ -197,7 +197,10 @@ final class Handshake {
     long blockedSeconds = admission.session() == null ? 0 : listener.blockedSeconds(identity);
     if (blockedSeconds > 0) {
       // After this error, drivers keep trying to reconnect.
-      String why = "An operator has blocked this client for another " + blockedSeconds + " s";
+      String why =
+          "An operator has blocked this client for another "
+              + blockedSeconds
+              + " s. Wait, or ask the operator to lift the block";
       connection.respond(request, new Response.Failure(ErrorCode.OVERLOADED, why));
       connection.end();
       return;

@@ -48,7 +48,9 @@ final class UnderWay implements ResponseReceiver, RequestObserver.Answered {
   /** The response to a request that caused an unexpected exception. */
   static final Response FAILED =
       new Response.Failure(
-          ErrorCode.SERVER_ERROR, "The request has failed for a reason that is in the node's log");
+          ErrorCode.SERVER_ERROR,
+          "The request has failed because of an internal error. Report it with the"
+              + " log of this node");
 
   private static final int MANY_TOMBSTONES = 1_000;
 
@@ -342,7 +344,10 @@ final class UnderWay implements ResponseReceiver, RequestObserver.Answered {
   static Response.Failure overloaded(String what) {
     return new Response.Failure(
         ErrorCode.OVERLOADED,
-        "This node has no memory for " + what + " now: too much is under way for other requests");
+        "This node has no memory for "
+            + what
+            + " now: other requests use it. Try again, and send fewer or smaller requests"
+            + " at once");
   }
 
   /** Returns the error for rows that find no memory. OVERLOADED says that nothing was changed. */
@@ -351,7 +356,8 @@ final class UnderWay implements ResponseReceiver, RequestObserver.Answered {
         ? overloaded("these rows")
         : new Response.Failure(
             ErrorCode.WRITE_TIMEOUT,
-            "The transaction was executed, but this node has no memory for its result",
+            "The transaction was executed, but this node has no memory for its result. Read"
+                + " the rows to see whether it changed them",
             new ErrorDetails.WriteTimeout(transactionLevel, 0, 1, WriteType.CAS));
   }
 

@@ -27,7 +27,9 @@ final class WaitingMessages {
 
   private static final Response TOO_BUSY =
       new Response.Failure(
-          ErrorCode.OVERLOADED, "This node has more requests than it can answer in time");
+          ErrorCode.OVERLOADED,
+          "This node has more requests than it can answer in time. Send fewer"
+              + " requests at once, or add nodes");
 
   record Received(Envelope envelope, long nanos) {}
 

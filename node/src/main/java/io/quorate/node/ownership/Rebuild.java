@@ -229,7 +229,8 @@ public final class Rebuild {
   private List<Streaming.Piece> pieces(
       ClusterMetadata metadata, String datacenter, @Nullable String only) {
     if (metadata.nodes().stream().noneMatch(each -> each.datacenter().equals(datacenter))) {
-      throw new IllegalArgumentException("there is no data centre '" + datacenter + "'");
+      throw new IllegalArgumentException(
+          "there is no data centre '" + datacenter + "'; see 'nodetool status'");
     }
     NodeInfo here = metadata.node(node.hostId());
     if (here != null && here.datacenter().equals(datacenter)) {
@@ -291,9 +292,10 @@ public final class Rebuild {
     int wanted = there.isEmpty() ? 0 : there.size() / 2 + 1;
     if (living.size() < wanted) {
       throw new IllegalArgumentException(
-          "of the replicas "
+          "too few of the replicas "
               + there.stream().map(NodeInfo::internode).toList()
-              + " fewer than a majority is alive: rows might be missing");
+              + " are alive, so the rebuild could miss rows: start a majority of them, and try"
+              + " again");
     }
     Map<Boolean, List<NodeInfo>> bySickness =
         living.stream().collect(Collectors.partitioningBy(node.internode().peers()::isSick));

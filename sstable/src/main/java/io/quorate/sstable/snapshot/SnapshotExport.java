@@ -57,7 +57,11 @@ public final class SnapshotExport {
     SnapshotManifest exported = target.manifest(host, manifest.name());
     if (exported != null && !exported.equals(manifest)) {
       throw new IOException(
-          "another snapshot " + manifest.name() + " of this node is in " + target + " already");
+          "another snapshot "
+              + manifest.name()
+              + " of this node is in "
+              + target
+              + " already: choose another directory");
     }
     Set<DataFile> known = since == null ? Set.of() : earlier(since).files();
     task.begin(manifest.bytes());
@@ -114,7 +118,12 @@ public final class SnapshotExport {
   private SnapshotManifest earlier(String since) throws IOException {
     SnapshotManifest earlier = target.manifest(host, since);
     if (earlier == null) {
-      throw new IOException("snapshot " + since + " of this node was not exported to " + target);
+      throw new IOException(
+          "snapshot "
+              + since
+              + " of this node was not exported to "
+              + target
+              + ": export it first, or leave out --since");
     }
     return earlier;
   }

@@ -364,10 +364,12 @@ public final class Snapshots {
       task.failIfCancelled();
       Path target = directory.resolve(request.name());
       if (files.exists(target.resolve(SnapshotManifest.FILE_NAME))) {
-        throw new IOException("there is a snapshot " + request.name() + " already");
+        throw new IOException(
+            "there is a snapshot " + request.name() + " already: clear it, or choose another name");
       }
       if (kept.size() < request.tables().size()) {
-        throw new IOException("a table of the snapshot was dropped meanwhile");
+        throw new IOException(
+            "a table of the snapshot was dropped meanwhile: take the snapshot again");
       }
       remove(request.name());
       SnapshotManifest manifest = write(request, beganMillis, kept, target, task);
@@ -583,7 +585,7 @@ public final class Snapshots {
 
   private SnapshotManifest manifest(String name) throws IOException {
     if (!files.exists(directory.resolve(name).resolve(SnapshotManifest.FILE_NAME))) {
-      throw new IOException("there is no snapshot " + name);
+      throw new IOException("there is no snapshot " + name + "; see 'nodetool listsnapshots'");
     }
     return SnapshotManifest.load(files, directory.resolve(name));
   }
@@ -623,7 +625,8 @@ public final class Snapshots {
         answer,
         () -> {
           if (!files.list(directory).contains(name)) {
-            throw new IOException("there is no snapshot " + name);
+            throw new IOException(
+                "there is no snapshot " + name + "; see 'nodetool listsnapshots'");
           }
           IrreversibleStep.SNAPSHOT_BY_COMMAND.reached();
           remove(name);

@@ -45,7 +45,10 @@ final class CheckupApi {
         (request, reply) -> {
           if (waiting.incrementAndGet() > MAX_WAITING) {
             waiting.decrementAndGet();
-            reply.accept(Reply.error(503, "earlier checks of its disks have not ended"));
+            reply.accept(
+                Reply.error(
+                    503,
+                    "earlier checks of its disks have not ended: a disk of the node may hang"));
             return;
           }
           thread.execute(() -> {

@@ -141,7 +141,9 @@ final class ClientsApi {
     if (node.life().isNormal()) {
       clients.drain(() -> reply.accept(Reply.EMPTY));
     } else { // it may be about to open the port
-      reply.accept(Reply.error(409, "this node is " + node.life().state()));
+      reply.accept(
+          Reply.error(
+              409, "this node is " + node.life().state() + "; try again when it is NORMAL"));
     }
   }
 

@@ -215,7 +215,8 @@ public final class ClusterRoutes {
       nodes.removeIf(each ->
           !address.equals(each.internode().toString()) && !address.equals(each.internode().host()));
       if (nodes.isEmpty()) {
-        throw new IllegalArgumentException("no node has the address " + address);
+        throw new IllegalArgumentException(
+            "no node has the address " + address + "; see 'nodetool status'");
       }
     }
     return nodes;

@@ -31,7 +31,7 @@ record CrossSiteGuard(Set<String> hostNames) {
     HttpHeaders headers = request.headers();
     List<String> hosts = headers.getAll(HttpHeaderNames.HOST);
     if (hosts.size() > 1) {
-      return Optional.of("a request has one Host header");
+      return Optional.of("a request must have only one Host header");
     }
     String host = hosts.isEmpty() ? "" : hosts.getFirst().strip().toLowerCase(Locale.ROOT);
     // Only HTTP/1.0 requests may lack it; browsers always send it.

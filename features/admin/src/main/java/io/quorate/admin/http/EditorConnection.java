@@ -192,7 +192,11 @@ final class EditorConnection implements Connection {
     shard()
         .execute(() -> {
           switch (state) {
-            case LOGGING_IN -> end(Reply.error(503, "this node has refused the connection"));
+            case LOGGING_IN ->
+                end(
+                    Reply.error(
+                        503,
+                        "this node has refused the connection; try again, or use another node"));
             case EXECUTING ->
                 end(Reply.error(502, "the connection has ended; the statement may have run"));
             case ANSWERED -> {} // ends when the response is formatted

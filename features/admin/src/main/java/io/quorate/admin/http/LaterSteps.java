@@ -32,7 +32,10 @@ public final class LaterSteps {
         () -> {
           if (isOpen.getAndSet(false)) {
             reply.accept(
-                Reply.error(503, "this node cannot store its metadata: its disk is full or slow"));
+                Reply.error(
+                    503,
+                    "this node cannot store its metadata: its disk is full or slow."
+                        + " Check the disk, or use another node"));
           }
         };
     Shard shard = node.environment().shards().currentOrFirst();

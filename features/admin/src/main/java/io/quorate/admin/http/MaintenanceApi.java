@@ -187,7 +187,8 @@ final class MaintenanceApi {
     List<String> datacenters = request.list("datacenters");
     for (String name : datacenters) {
       if (metadata.members().stream().noneMatch(member -> member.datacenter().equals(name))) {
-        throw new IllegalArgumentException("there is no data centre '" + name + "'");
+        throw new IllegalArgumentException(
+            "there is no data centre '" + name + "'; see 'nodetool status'");
       }
     }
     List<UUID> named =
@@ -203,7 +204,9 @@ final class MaintenanceApi {
       }
     }
     if (excluded.contains(node.hostId())) {
-      throw new IllegalArgumentException("the repair must include the contacted node");
+      throw new IllegalArgumentException(
+          "the repair must include the contacted node: name it or its data centre too,"
+              + " or contact another node with -h");
     }
     return excluded;
   }
@@ -237,7 +240,8 @@ final class MaintenanceApi {
     }
     Tasks.Task task = node.tasks().find(Long.parseLong(text));
     if (task == null) {
-      throw new IllegalArgumentException("there is no task " + text);
+      throw new IllegalArgumentException(
+          "there is no task " + text + "; see 'nodetool tasks list'");
     }
     return task;
   }
@@ -280,7 +284,8 @@ final class MaintenanceApi {
   private Supplier<List<TokenRange>> kept(ClusterMetadata settled, TableMetadata table) {
     UUID self = node.hostId();
     if (settled.node(self) == null || !node.life().isNormal()) {
-      throw new IllegalArgumentException("this node has not joined the ring");
+      throw new IllegalArgumentException(
+          "this node has not joined the ring: wait until 'nodetool status' shows it as UN");
     }
     return Cleanup.orOwned(node, table, Cleanup.keptTokens(settled, self, table.keyspace()));
   }

@@ -99,7 +99,10 @@ final class MetadataRingApi {
 
   private Reply log(@Nullable LogTail tail) {
     return tail == null
-        ? Reply.error(503, "this node's member of the metadata ring is not running")
+        ? Reply.error(
+            503,
+            "this node does not take part in the metadata ring now; 'nodetool info'"
+                + " shows its state")
         : Reply.json(
             new RecentLog(
                 node.raftNames().labelledStatus().self(),
@@ -296,7 +299,9 @@ final class MetadataRingApi {
       throw new IllegalArgumentException("'to' must be one of " + status.voters());
     }
     if (!status.self().equals(status.leader())) {
-      reply.accept(Reply.error(409, "this node does not lead; ask " + status.leader()));
+      reply.accept(
+          Reply.error(
+              409, "this node is not the leader of the metadata ring; ask " + status.leader()));
       return;
     }
     RaftNode raft = node.ring().raft();

@@ -189,7 +189,9 @@ final class OwnershipApi {
   private NodeInfo self(ClusterMetadata now) {
     NodeInfo self = now.node(node.hostId());
     if (self == null) {
-      throw new IllegalArgumentException("this node is not in the cluster");
+      throw new IllegalArgumentException(
+          "this node is not in the cluster: wait until it has joined, or contact"
+              + " another node with -h");
     }
     return self;
   }
@@ -373,12 +375,18 @@ final class OwnershipApi {
             .filter(transition -> metadata.needed(transition).contains(dead.hostId()))
             .toList();
     if (waiting.isEmpty()) {
-      throw new IllegalArgumentException(dead.internode() + ": no change is waiting for this node");
+      throw new IllegalArgumentException(
+          dead.internode() + ": no change is waiting for this node; see 'nodetool cluster status'");
     }
     Transition now = named(metadata, waiting, request.parameter("change"));
     if (now.isOf(dead.hostId()) && node.storesRows(dead.hostId())) {
       // A node that leaves would lose its hints.
-      reply.accept(Reply.error(409, dead.internode() + " works, and this is its own change"));
+      reply.accept(
+          Reply.error(
+              409,
+              dead.internode()
+                  + " is up, and cannot be skipped in its own change: wait, or run 'nodetool"
+                  + " cluster cancel'"));
       return;
     }
 
@@ -429,7 +437,7 @@ final class OwnershipApi {
     return keyspaces.isEmpty()
         ? List.of()
         : List.of(
-            "the removed nodes were down when they lost rows of "
+            "the removed nodes were down when other nodes took over some of their rows of "
                 + SomeNames.of(keyspaces)
                 + ". Their removal gives up the writes that only they have");
   }

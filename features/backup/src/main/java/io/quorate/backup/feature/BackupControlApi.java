@@ -120,7 +120,9 @@ final class BackupControlApi {
     String table = request.parameter("table");
     if (name.startsWith(BackupLeader.SCHEDULED)) {
       throw new IllegalArgumentException(
-          "only the names of scheduled backups begin with " + BackupLeader.SCHEDULED);
+          "only the names of scheduled backups begin with "
+              + BackupLeader.SCHEDULED
+              + ": choose another name");
     }
     BackupRequest wanted =
         new BackupRequest(

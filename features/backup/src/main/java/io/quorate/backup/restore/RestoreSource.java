@@ -106,7 +106,8 @@ public final class RestoreSource {
     }
     if (saved.whole() == null || time.isBefore(firstTime)) {
       throw new IOException(
-          "backup %s cannot lead to %s: that takes an earlier backup of all keyspaces"
+          ("backup %s cannot be used to restore %s: that needs a backup of all keyspaces"
+                  + " from before that time; see 'nodetool restore --times'")
               .formatted(backup, time));
     }
     long micros = time.getEpochSecond() * 1_000_000 + time.getNano() / 1_000;
@@ -212,7 +213,8 @@ public final class RestoreSource {
       }
     }
     throw new IOException(
-        "%s cannot be restored: the first backup of all keyspaces was begun at %s"
+        ("%s cannot be restored: the first backup of all keyspaces was begun at %s; see"
+                + " 'nodetool restore --times'")
             .formatted(time, backups.getFirst().created()));
   }
 

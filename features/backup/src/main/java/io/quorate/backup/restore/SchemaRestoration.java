@@ -93,7 +93,9 @@ final class SchemaRestoration {
     ClusterMetadata saved = source.metadata();
     boolean lacksRoles = options.restoresRoles() && source.grants().isEmpty();
     if (saved == null && (lacksRoles || options.restoresSettings())) {
-      throw new IllegalArgumentException("only a backup of all keyspaces has roles and settings");
+      throw new IllegalArgumentException(
+          "only a backup of all keyspaces has roles and settings: restore such a"
+              + " backup, or leave out --roles and --settings");
     }
     ClusterMetadata outcome =
         stage == Stage.FINISH ? cluster : planSchema(stage, node.environment().random());

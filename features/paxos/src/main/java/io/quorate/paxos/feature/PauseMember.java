@@ -133,7 +133,7 @@ public final class PauseMember implements NodeService {
     Function<List<HeldIntent>, Procedure> judge =
         held ->
             !held.isEmpty() && (hasDamagedRegisters() || !node.storesRows(node.hostId()))
-                ? fail("it cannot remove its intents")
+                ? fail("its disk cannot store the end of its transactions")
                 : failWhenStuck(pause);
     return steps().sleep(UNREADABLE_NANOS).then(() -> withIntents(pause, judge));
   }
@@ -159,7 +159,8 @@ public final class PauseMember implements NodeService {
 
   /** Fails if this node has an intent or a commit record in the tables of a pause. */
   public Procedure checkEmpty(TransactionPause pause) {
-    return withIntents(pause, held -> held.isEmpty() ? NOTHING : fail("it has an intent"));
+    return withIntents(
+        pause, held -> held.isEmpty() ? NOTHING : fail("it has an unfinished transaction"));
   }
 
   /** Fails with the reason if a pause would not drain, and would hold up clients in vain. */
@@ -265,7 +266,7 @@ public final class PauseMember implements NodeService {
         || !metadata.backupGaps(backup.request(), without).isEmpty()) {
       return NOTHING;
     }
-    String why = "it is sick, and has not reached the cut in time";
+    String why = "it is slow or cannot store, and was not ready for its snapshot in time";
     return steps()
         .forEach(
             pause.awaited(),

@@ -71,7 +71,9 @@ public record ChangeTimestamp(long micros, @Nullable RequestFailure refusal) {
       }
     }
     if (replaced == Long.MAX_VALUE) {
-      return refused("A value has the greatest possible timestamp, so no update can replace it");
+      return refused(
+          "A value has the greatest possible timestamp, so no update can replace it."
+              + " Store the row under another key");
     }
     long far = clockMicros + HybridClock.MAX_LEAD_MICROS;
     long asFar = Math.max(far, Math.max(far, replaced) - HybridClock.MAX_LEAD_MICROS);

@@ -214,7 +214,8 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
     if (of.claim().rows().size() > SerialRows.MAX_SLICES_OF_MESSAGE
         || attempt.sizeBytes() + of.claim().sizeBytes() > maxListBytes() / 4) {
       return Optional.of(
-          RequestFailure.invalid("The keys of the transaction are too large together"));
+          RequestFailure.invalid(
+              "The keys of the transaction are too large together. Name fewer rows"));
     }
     return quorum(metadata, of, serial)
         .unavailable(replicas::isAlive)
@@ -276,7 +277,8 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
             : RequestFailure.writeTimeout(serial, 0, required, WriteType.CAS);
     return failure.withMessage(
         hasStaged
-            ? "The transaction timed out in its commit. Its outcome is unknown"
+            ? "The transaction timed out in its commit. Its outcome is unknown. Read"
+                + " its rows at SERIAL, or retry it if it has a request id"
             : "The transaction timed out before its commit. It waited for other transactions on"
                 + " its rows, for a backup or for replicas; see 'nodetool transactions'");
   }
@@ -468,7 +470,8 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
         if (mutation.length > limit || bytes > Transaction.MAX_BYTES) {
           return new Transaction.Refused(
               RequestFailure.invalid(
-                  "The changes of a transaction may have %d bytes, and %d bytes in one partition"
+                  ("The changes of a transaction may have %d bytes, and %d bytes in one"
+                          + " partition. This one has more: split it")
                       .formatted(Transaction.MAX_BYTES, limit)));
         }
         byte[] rows = fragments.get(each.index());

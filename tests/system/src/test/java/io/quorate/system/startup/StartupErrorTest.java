@@ -145,7 +145,8 @@ class StartupErrorTest {
         server,
         "data directory "
             + data
-            + " belongs to cluster 'first'; this node is configured for 'second'");
+            + " belongs to cluster 'first'; this node is configured for 'second': correct"
+            + " cluster_name or data_directory");
     assertThat(contents(data)).isEqualTo(before);
   }
 
@@ -158,7 +159,11 @@ class StartupErrorTest {
         start(
             directory.resolve("other"),
             yaml(Subnet.reserve().address(1)) + "data_directory: " + data + "\n");
-    assertRefused(second, data.resolve("lock") + " is locked by another process");
+    assertRefused(
+        second,
+        data.resolve("lock")
+            + " is locked by another process: stop the node that uses this directory, or choose"
+            + " another one");
     assertThat(data.resolve("identity")).hasBinaryContent(identity);
     assertThat(running.process().isAlive()).isTrue();
   }
