@@ -85,7 +85,7 @@ final class CqlConnection implements Handler {
    * Limit of the memory of a connection before its login, which needs far less. Also the limit of
    * every connection while the node's budget is overdrawn.
    */
-  private static final int HARMLESS_BYTES = 2 * SMALL_BYTES;
+  static final int HARMLESS_BYTES = 2 * SMALL_BYTES;
 
   private static final int TURN_MESSAGES = 256;
 

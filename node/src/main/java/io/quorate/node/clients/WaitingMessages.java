@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The messages that a {@link CqlConnection} has read, and that wait for memory, for a turn, or for
  * the {@link LoadShedder}. They are refused if the excess lasts ({@link RequestBacklog}). To learn
- * how long its messages wait, the connection reads ahead while the memory budget is mostly free.
- * Owned by its shard.
+ * how long its messages wait, the connection reads ahead: a little always, and far while the memory
+ * budget is mostly free. Owned by its shard.
  */
 final class WaitingMessages {
   /** A client has no more stream ids for requests without an answer. */
@@ -100,7 +100,8 @@ final class WaitingMessages {
   }
 
   private boolean mayReadAhead() {
-    return size() < MAX / 2 && memory.isBudgetMostlyFree();
+    return (size() < MANY && bytes < CqlConnection.HARMLESS_BYTES)
+        || (size() < MAX / 2 && memory.isBudgetMostlyFree());
   }
 
   /**

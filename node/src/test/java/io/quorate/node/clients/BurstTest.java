@@ -66,6 +66,10 @@ class BurstTest {
   private final LoadShedder shedder = new LoadShedder(loop, List.of(loop), List.of(stats));
   private final List<Client> all = new ArrayList<>();
   private MemoryBudget budget = new MemoryBudget(256 << 20);
+
+  /** At most, one read takes as many small requests as fit into 64 KiB. */
+  private int requestsPerRead = 400;
+
   private long replicaFreeNanos;
   private long mostBytes;
   private int counted;
@@ -166,6 +170,19 @@ class BurstTest {
     offerTwiceTheRate(clients, 10);
 
     assertThat(answered(clients)).isGreaterThan(9 * RATE);
+    assertThat(clients).allMatch(client -> client.longestNanos < SECONDS.toNanos(1));
+  }
+
+  /** The few requests of one read do not wait for long. The rest of the queue is in the socket. */
+  @Test
+  void aLastingExcessIsAlsoRefusedIfEachReadBringsLittleOfIt() {
+    budget.open().change(budget.totalBytes() / 2);
+    requestsPerRead = 10;
+    List<Client> clients = connect(300, "any");
+    offerTwiceTheRate(clients, 25);
+    clients.forEach(Client::forget);
+    offerTwiceTheRate(clients, 5);
+
     assertThat(clients).allMatch(client -> client.longestNanos < SECONDS.toNanos(1));
   }
 
@@ -330,11 +347,10 @@ class BurstTest {
       longestNanos = 0;
     }
 
-    /** One read takes as many small requests as fit into 64 KiB. */
     void deliver() {
       if (isRead && !socket.isEmpty()) {
         ByteBuf bytes = Unpooled.buffer();
-        for (int i = 0; i < 400 && !socket.isEmpty(); i++) {
+        for (int i = 0; i < requestsPerRead && !socket.isEmpty(); i++) {
           bytes.writeBytes(socket.remove());
         }
         connection.received(bytes);
