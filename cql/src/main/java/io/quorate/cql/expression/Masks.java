@@ -106,7 +106,7 @@ public final class Masks {
     byte[] bytes = constant.encoded();
     if (bytes != null && bytes.length > MAX_ARGUMENT_BYTES) {
       throw RequestException.invalid(
-          "An argument of a mask can have at most " + MAX_ARGUMENT_BYTES + " bytes");
+          "An argument of a masking function can have at most " + MAX_ARGUMENT_BYTES + " bytes");
     }
     return ColumnMask.Argument.of(bytes);
   }
