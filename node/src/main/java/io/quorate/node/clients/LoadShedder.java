@@ -276,7 +276,11 @@ final class LoadShedder {
       }
 
       private boolean isUnused(long now) {
-        return own == 0 && waiting.isEmpty() && backlog.isEmpty() && !backlog.remembersExcess(now);
+        return own == 0
+            && waiting.isEmpty()
+            && backlog.isEmpty()
+            && !backlog.isRefusing(now)
+            && !backlog.remembersExcess(now);
       }
 
       /**
@@ -284,7 +288,7 @@ final class LoadShedder {
        */
       void started(int weight) {
         own += weight;
-        allowed -= weight;
+        allowed -= Math.max(0, weight);
         inFlight += weight;
         startProbing();
       }

@@ -6,8 +6,9 @@ package io.quorate.node.clients;
  * <p>The requests of a burst wait. An excess is <em>lasting</em> when requests have waited without
  * a break for {@code native_transport_timeout}, and the wait has reached a third of that time, or
  * no further request finds room to wait. From then on, a request is refused instead of waiting,
- * until a second has passed without a refusal. If requests wait again within a third of the
- * timeout, it is still the same excess: the node or its clients may only have paused.
+ * until a second has passed without a refusal. If the refusals went on for more than a second, and
+ * requests wait again within a third of the timeout, it is still the same excess: the node or its
+ * clients may only have paused.
  *
  * <p>Examples, for a timeout of 15 s and a node that answers 10,000 requests a second:
  *
@@ -29,6 +30,9 @@ final class RequestBacklog {
   private long sinceNanos;
   private boolean hasRefused;
   private long refusedNanos;
+
+  /** The first of the refusals that have followed each other without a calm second. */
+  private long firstRefusedNanos;
 
   /** The time until which a new wait belongs to the excess of the last refusal. */
   private long rememberedNanos;
@@ -69,9 +73,12 @@ final class RequestBacklog {
     boolean refuses =
         isRefusing(nowNanos) || (lasts && (isFull || nowNanos - oldestNanos > timeoutNanos / 3));
     if (refuses) {
+      firstRefusedNanos = isRefusing(nowNanos) ? firstRefusedNanos : nowNanos;
       hasRefused = true;
       refusedNanos = nowNanos;
-      rememberedNanos = nowNanos + Math.max(CALM_NANOS, timeoutNanos / 3);
+      // The rest of a burst is refused at once, and must not make the next burst an excess.
+      boolean goesOn = nowNanos - firstRefusedNanos > CALM_NANOS;
+      rememberedNanos = nowNanos + (goesOn ? timeoutNanos / 3 : 0);
     }
     return refuses;
   }

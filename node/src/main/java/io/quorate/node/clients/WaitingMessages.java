@@ -20,7 +20,7 @@ final class WaitingMessages {
   static final int MAX = 1 << 15;
 
   /** Fewer messages that fill the memory are large ones. Their client is slowed, not refused. */
-  private static final int MANY = 64;
+  private static final int MANY = 32;
 
   /** Memory of a message in addition to its body. */
   private static final int ENVELOPE_BYTES = 96;

@@ -21,6 +21,7 @@ import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.node.RawClient;
+import io.quorate.node.clients.LoadShedder.OfShard.Entrance;
 import io.quorate.node.config.RequestLimits;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
@@ -145,6 +146,35 @@ class BurstTest {
     offerTwiceTheRate(clients, 1);
     assertThat(refused(clients)).isPositive();
     assertThat(clients).allMatch(client -> client.longestNanos < SECONDS.toNanos(1));
+  }
+
+  /** Only the first of these bursts can belong to the excess. */
+  @Test
+  void burstsThatFollowAnExcessAreAnsweredAgain() {
+    List<Client> clients = connect(16, "any");
+    offerTwiceTheRate(clients, 20);
+    for (int burst = 0; burst < 2; burst++) {
+      run(2_000, () -> {});
+      clients.forEach(Client::forget);
+      clients.forEach(client -> client.send(8 * RATE / 16));
+      while (clients.stream().anyMatch(client -> client.inFlight > 0)) {
+        run(10, () -> {});
+      }
+    }
+    assertThat(refused(clients)).isZero();
+  }
+
+  /** A request for a hot partition may find out in a later task that it counts for nothing. */
+  @Test
+  void aRequestThatGivesUpItsWeightLeavesTheEntranceOpen() {
+    List<Client> clients = connect(16, "any");
+    clients.forEach(client -> client.send(5 * RATE / 16));
+    Entrance entrance = shedder.of(loop).entrance(WorkloadId.ANONYMOUS);
+    entrance.started(300);
+    run(2_000, () -> {});
+    entrance.started(-300);
+    run(3_500, () -> {});
+    assertThat(answered(clients)).isEqualTo(5 * RATE);
   }
 
   /** The node then cannot see how long the requests wait, because they stay in the sockets. */
