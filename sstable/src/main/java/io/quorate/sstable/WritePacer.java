@@ -106,8 +106,7 @@ public final class WritePacer {
 
   /** Pays for bytes that a table gets, and returns the wait of their writer. Called on a shard. */
   public long pay(UUID tableId, long bytes, boolean isBatch) {
-    TableShard table =
-        isPacing() ? shards.get(shards.threads().currentOrFirst().index()).table(tableId) : null;
+    TableShard table = isPacing() ? ofThisShard(tableId) : null;
     if (table == null) {
       return 0;
     }
@@ -152,8 +151,7 @@ public final class WritePacer {
     }
     long usedBytes = memory.usedBytes();
     if (usedBytes > pacedMemoryBytes) {
-      double share =
-          Math.max(LEAST_MEMORY_SHARE, (double) table.flush.memory.usedBytes() / usedBytes);
+      double share = Math.max(LEAST_MEMORY_SHARE, shareOfMemory(table));
       double ofMemory = Math.max(1, memory.limitBytes() - usedBytes) * share / FREE_MEMORY_SECONDS;
       if (ofMemory < ofMerges) {
         return new Rate(ofMemory, Cause.FLUSH, refuses(backlog));
@@ -161,6 +159,15 @@ public final class WritePacer {
     }
     Cause cause = backlog.isOfGarbage() ? Cause.GARBAGE : Cause.COMPACTION;
     return Double.isInfinite(ofMerges) ? null : new Rate(ofMerges, cause, refuses(backlog));
+  }
+
+  private @Nullable TableShard ofThisShard(UUID tableId) {
+    return shards.get(shards.threads().currentOrFirst().index()).table(tableId);
+  }
+
+  /** Returns the share that a table has of the used memory. */
+  private double shareOfMemory(TableShard table) {
+    return (double) table.flush.memory.usedBytes() / Math.max(1, memory.usedBytes());
   }
 
   private static boolean refuses(Backlog backlog) {
@@ -207,14 +214,17 @@ public final class WritePacer {
 
   /**
    * The same for hints and repairs. Refused writes come back as hints, from all nodes at once. No
-   * delay slows so many senders down enough. They must not take the memory that clients need.
+   * delay slows so many senders down enough. Those of the table that fills the memtables must leave
+   * the rest of the memory to clients.
    */
   public boolean refusesBackground(UUID tableId) {
     Table table = files.tables().get(tableId);
     if (table == null) {
       return false;
     }
-    return memory.usedBytes() > pacedMemoryBytes
+    TableShard own = memory.usedBytes() > pacedMemoryBytes ? ofThisShard(tableId) : null;
+    boolean fillsMemory = own != null && shareOfMemory(own) > 0.5;
+    return fillsMemory
         ? table.throttle().waitNanos(true, clock.nanos()) > REFUSED_WAIT_NANOS
         : table.backlog().runs() > Backlog.SLOWEST && waitNanos(tableId, true) > REFUSED_WAIT_NANOS;
   }

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * accepted a little later.
  */
 class BackPressureTest {
+  private static final UUID SMALL_TABLE = new UUID(9, 9);
   private static final long MEMORY_BYTES = 4 << 20;
   private static final EngineOptions OPTIONS =
       new EngineOptions(
@@ -143,6 +144,7 @@ class BackPressureTest {
   /** Returns an engine whose writes are paced, because its memtables are filling up. */
   private EngineFixture pacedByMemory() throws IOException {
     EngineFixture fixture = slowDisk();
+    fixture.createTable(SMALL_TABLE, TableSettings.DEFAULT);
     while (!fixture.engine.writePacer().isPacing()) {
       send(fixture, false);
       fixture.world.runUntil(() -> applied == sent, 1_000_000_000);
@@ -159,6 +161,22 @@ class BackPressureTest {
     fixture.environment.shards().get(0).execute(() -> pacer.payBackground(TABLE, MEMORY_BYTES / 4));
     assertThat(fixture.world.runUntil(() -> pacer.refusesBackground(TABLE), 100_000_000)).isTrue();
     assertThat(pacer.refusesClient(TABLE, false)).isFalse();
+  }
+
+  /** Its rate is so low that each burst of a restore would be refused. */
+  @Test
+  void hintsOfATableThatUsesLittleMemoryAreOnlyDelayed() throws IOException {
+    EngineFixture fixture = pacedByMemory();
+    WritePacer pacer = fixture.engine.writePacer();
+    List<Long> waits = new ArrayList<>();
+    fixture
+        .environment
+        .shards()
+        .get(0)
+        .execute(() -> waits.add(pacer.payBackground(SMALL_TABLE, 50_000)));
+    fixture.world.runUntil(() -> !waits.isEmpty(), 100_000_000);
+    assertThat(waits.getFirst()).isGreaterThan(1_500_000_000);
+    assertThat(pacer.refusesBackground(SMALL_TABLE)).isFalse();
   }
 
   /** Coordinators count the wait down, and do not learn that the pacing has ended. */
