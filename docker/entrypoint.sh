@@ -31,11 +31,11 @@ fi
 
 read -r address _ < <(hostname -i 2> /dev/null) || true
 [[ -n $address || $(hostname -I) == *[.:]* ]] || address=127.0.0.1 # as with --network none
+
+follow_cassandra "$@"
 [ -n "$address${QUORATE_BROADCAST_ADDRESS:-}" ] || refuse \
   "the host name of this container, $HOSTNAME, does not resolve to an address." \
   "Set QUORATE_BROADCAST_ADDRESS to the address at which clients and other nodes reach it."
-
-follow_cassandra "$@"
 
 # The node reads only the file that this script writes.
 advice="has no effect on the node: remove it, and set its keys as QUORATE_* variables"

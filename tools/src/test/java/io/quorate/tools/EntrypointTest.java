@@ -132,6 +132,7 @@ class EntrypointTest {
     program("hostname", "#!/bin/sh\n[ $1 = -I ] && echo 172.17.0.1 10.9.8.7\n");
     assertThat(refusal()).contains("QUORATE_BROADCAST_ADDRESS");
     start("QUORATE_BROADCAST_ADDRESS=10.9.8.7");
+    start(OPEN, "CASSANDRA_BROADCAST_ADDRESS=10.9.8.7");
   }
 
   /** Variables that the cluster manager defines by itself would keep the node from starting. */
