@@ -38,8 +38,8 @@ final class StatementBatch {
 
   static final RequestFailure NOT_EVALUATED =
       RequestFailure.notEvaluated(
-          "The conditional update has failed because of an internal error, and changed"
-              + " nothing. Report it with the logs of the replicas");
+          "The conditional update has failed because of an internal error. Report it with the"
+              + " logs of the replicas");
 
   static final int MAX_STATEMENTS = 256;
 

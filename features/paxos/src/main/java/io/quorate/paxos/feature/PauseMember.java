@@ -133,7 +133,8 @@ public final class PauseMember implements NodeService {
     Function<List<HeldIntent>, Procedure> judge =
         held ->
             !held.isEmpty() && (hasDamagedRegisters() || !node.storesRows(node.hostId()))
-                ? fail("its disk cannot store the end of its transactions")
+                ? fail(
+                    "it cannot end its transactions: its disk takes no rows, or a file is damaged")
                 : failWhenStuck(pause);
     return steps().sleep(UNREADABLE_NANOS).then(() -> withIntents(pause, judge));
   }
