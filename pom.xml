@@ -399,7 +399,7 @@
     </profile>
 
     <profile>
-      <!-- Sources and Javadoc of the published modules. release/build and -Ddriver use it. -->
+      <!-- Sources and Javadoc of the published modules. release/build and the guide use it. -->
       <id>release</id>
       <activation><property><name>driver</name></property></activation>
       <build>
