@@ -1,6 +1,6 @@
 # docs/guide/kubernetes.md explains these values by their tasks.
 
-# The image, in a registry that your cluster can reach. Required.
+# The image, in a registry that your cluster can reach. Only the chart of a release has a default.
 image: ""
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
