@@ -1,6 +1,7 @@
 name: Release
 
-# A run that is started by hand builds and tests, and publishes nothing.
+# A run that is started by hand builds, tests and rehearses. It publishes nothing.
+# CONTRIBUTING.md lists the secrets and the settings that a tag needs.
 on:
   push:
     tags: ["v*"]
@@ -16,16 +17,21 @@ jobs:
   scan:
     uses: ./.github/workflows/scan.yml
 
+  # The Java runtime and the startup cache are made by the machine that they are for.
   build:
-    runs-on: ubuntu-latest
+    strategy:
+      matrix:
+        include:
+          - {architecture: amd64, runner: ubuntu-24.04}
+          - {architecture: arm64, runner: ubuntu-24.04-arm}
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           persist-credentials: false
-      - name: The tag is the version
-        if: github.event_name == 'push'
-        run: test "$GITHUB_REF_NAME" = "v$(release/version)"
+      - if: github.event_name == 'push'
+        run: release/check-tag "$GITHUB_REF_NAME"
       # The last version becomes JAVA_HOME.
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
@@ -42,58 +48,62 @@ jobs:
           release/build target/again
           diff target/release/SHA256SUMS target/again/SHA256SUMS
       - run: sudo release/test
-      - run: |
+      - run: release/test-image
+      - if: matrix.architecture == 'amd64'
+        run: |
           export QUORATE_JAVA_HOME=$JAVA_HOME
           JAVA_HOME=$JAVA_HOME_17_X64 release/test-application
-      - run: docker save -o target/image.tar "quorate:$(release/version)"
+      - if: matrix.architecture == 'amd64' && github.event_name != 'push'
+        run: sudo apt-get install -y docker-registry && sudo release/test-publish
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
-          name: release
-          path: |
-            target/release
-            target/image.tar
+          name: release-${{ matrix.architecture }}
+          path: target/release
+          overwrite: true
 
-  # Only this job may write, and it runs no code of the build.
+  # Only this job has the secrets. It runs neither Maven nor anything that was built.
   publish:
     if: github.event_name == 'push'
     needs: [ci, scan, build]
-    runs-on: ubuntu-latest
-    timeout-minutes: 15
+    runs-on: ubuntu-24.04 # has buildah, skopeo, helm and gh
+    timeout-minutes: 150 # release/publish waits twice for Maven Central, up to an hour each time
+    environment: release
+    concurrency: publish
     permissions:
       contents: write
       packages: write
       id-token: write # signs the attestations
       attestations: write
-    env:
-      GH_TOKEN: ${{ github.token }}
-      GH_REPO: ${{ github.repository }}
     steps:
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+        with:
+          persist-credentials: false
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
-          name: release
+          pattern: release-*
+          path: target
       - name: Attest the files
         uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
         with:
-          subject-path: release/*
-      - name: Push the image
-        id: image
-        run: |
-          version=${GITHUB_REF_NAME#v}
-          image=ghcr.io/${GITHUB_REPOSITORY,,}:$version
-          docker load -i image.tar
-          docker tag "quorate:$version" "$image"
-          echo "$GH_TOKEN" | docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin
-          docker push "$image"
-          pushed=$(docker inspect --format '{{index .RepoDigests 0}}' "$image")
-          echo "name=${image%:*}" >> "$GITHUB_OUTPUT"
-          echo "digest=${pushed#*@}" >> "$GITHUB_OUTPUT"
+          subject-path: target/release-*/quorate*
+      - id: publish
+        run: release/publish target/release-amd64 target/release-arm64
+        env:
+          GH_TOKEN: ${{ github.token }}
+          CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
+          CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
+          SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
+          SIGNING_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
       - name: Attest the image
         uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
         with:
-          subject-name: ${{ steps.image.outputs.name }}
-          subject-digest: ${{ steps.image.outputs.digest }}
-          push-to-registry: true
-      - name: Create the release
-        run: >
-          gh release create "$GITHUB_REF_NAME" release/* --verify-tag
-          --title "Quorate ${GITHUB_REF_NAME#v}" --notes "CHANGELOG.md lists the changes."
+          subject-name: ${{ steps.publish.outputs.image }}
+          subject-digest: ${{ steps.publish.outputs.digest }}
+
+  site:
+    needs: publish
+    uses: ./.github/workflows/site.yml
+    permissions:
+      contents: read
+      pages: write
+      id-token: write

@@ -1,9 +1,8 @@
 name: Site
 
-# Once, in the settings of the repository: under Pages, choose GitHub Actions as the source.
+# The site describes the last release. CONTRIBUTING.md lists the settings that it needs.
 on:
-  push:
-    branches: [main]
+  workflow_call: # by release.yml
   workflow_dispatch:
 
 permissions:
