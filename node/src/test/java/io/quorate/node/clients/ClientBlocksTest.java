@@ -40,6 +40,6 @@ class ClientBlocksTest {
     for (int i = 0; i < ClientBlocks.MAX_BLOCKS; i++) {
       blocks.add(new ClientFilter("app " + i, null, null), 1);
     }
-    assertThatThrownBy(() -> blocks.add(jobs, 1)).hasMessageContaining("lift some first");
+    assertThatThrownBy(() -> blocks.add(jobs, 1)).hasMessageContaining("disconnect --unblock");
   }
 }
