@@ -228,6 +228,12 @@ class PastFailuresTest {
     assertThat(Simulation.run(recipe).violations()).isEmpty();
   }
 
+  /** The checker demanded a fence for a keyspace that got its first table while a node moved. */
+  @Test
+  void aKeyspaceGetsItsFirstTableDuringAMove() {
+    assertThat(Simulation.run(Scenario.SWARM.recipe(1799157000000008L)).violations()).isEmpty();
+  }
+
   private static Recipe recipe(Ingredient... ingredients) {
     return new Recipe(1, 4, 0, 1, List.of(ingredients), FaultSelection.ALL);
   }

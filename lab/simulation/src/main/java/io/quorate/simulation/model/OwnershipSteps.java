@@ -2,8 +2,11 @@ package io.quorate.simulation.model;
 
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.raft.SafetyChecker;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,9 @@ public final class OwnershipSteps {
 
   private final TreeMap<Long, ClusterMetadata> known = new TreeMap<>();
 
+  /** By the ID of a table, the lowest epoch at which a node has known the table. */
+  private final Map<UUID, Long> knownSince = new HashMap<>();
+
   /**
    * Records the metadata that a node has published.
    *
@@ -38,6 +44,7 @@ public final class OwnershipSteps {
     if (known.putIfAbsent(metadata.epoch(), metadata) != null) {
       return;
     }
+    recordTables(metadata);
     ClusterMetadata before = known.get(metadata.epoch() - 1);
     ClusterMetadata after = known.get(metadata.epoch() + 1);
     if (before != null) {
@@ -54,12 +61,28 @@ public final class OwnershipSteps {
     }
   }
 
-  /** Checks that the old replicas that have missed a change are no quorum when its reads move. */
-  static void checkFence(
+  private void recordTables(ClusterMetadata metadata) {
+    for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
+      for (TableMetadata table : keyspace.tables().values()) {
+        knownSince.merge(table.id(), metadata.epoch(), Math::min);
+      }
+    }
+  }
+
+  /**
+   * Checks that the old replicas that have missed a change are no quorum when its reads move. Only
+   * a table that a node has known before the change can have a write for the old replicas alone.
+   */
+  private void checkFence(
       ClusterMetadata before, ClusterMetadata after, Map<UUID, ClusterMetadata> serving) {
+    serving.values().forEach(this::recordTables);
+    long begun = beginningOfChange(before, after);
     for (KeyspaceMetadata keyspace : after.keyspaces()) {
       String name = keyspace.name();
-      for (long token : keyspace.tables().isEmpty() ? Set.<Long>of() : tokens(before, after)) {
+      boolean hasOlderTable =
+          keyspace.tables().values().stream()
+              .anyMatch(table -> Objects.requireNonNull(knownSince.get(table.id())) < begun);
+      for (long token : hasOlderTable ? tokens(before, after) : Set.<Long>of()) {
         Set<UUID> old = ids(before.replicas(name, token));
         if (old.isEmpty() || old.equals(ids(after.replicas(name, token)))) {
           continue;
@@ -82,6 +105,18 @@ public final class OwnershipSteps {
         }
       }
     }
+  }
+
+  /** Returns the first epoch of the newest change that a step moves on; else that after it. */
+  private static long beginningOfChange(ClusterMetadata before, ClusterMetadata after) {
+    return before.transitions().stream()
+        .filter(change -> {
+          Transition next = after.transition(change.number());
+          return next != null && next.step() != change.step();
+        })
+        .mapToLong(Transition::number)
+        .max()
+        .orElse(after.epoch() + 1);
   }
 
   private static Set<Long> tokens(ClusterMetadata before, ClusterMetadata after) {

@@ -43,15 +43,21 @@ class OwnershipStepsTest {
   }
 
   private static ClusterMetadata cluster() {
+    return withTable(withoutTables());
+  }
+
+  private static ClusterMetadata withoutTables() {
     ClusterMetadata metadata = ClusterMetadata.EMPTY;
     for (NodeInfo node : nodes()) {
       metadata = applied(metadata, new MetadataChange.RegisterNode(node));
     }
-    metadata =
-        applied(
-            metadata,
-            new MetadataChange.CreateKeyspace(
-                new KeyspaceMetadata("ks", new Replication.Simple(1), true), false));
+    return applied(
+        metadata,
+        new MetadataChange.CreateKeyspace(
+            new KeyspaceMetadata("ks", new Replication.Simple(1), true), false));
+  }
+
+  private static ClusterMetadata withTable(ClusterMetadata metadata) {
     TableMetadata table =
         new TableMetadata(
             new UUID(1, 1),
@@ -177,6 +183,31 @@ class OwnershipStepsTest {
     assertThatThrownBy(() -> published.forEach(each -> steps.take(each, () -> serving)))
         .isInstanceOf(SafetyChecker.Violation.class)
         .hasMessageContaining("a quorum of its old replicas has missed the change");
+  }
+
+  /** The replica would learn the table from the first write, and need not learn the change. */
+  @Test
+  void anOldReplicaThatHasMissedTheTableTooIsDetected() {
+    List<ClusterMetadata> published = toTheEnd(applied(cluster(), leave(1)));
+    OwnershipSteps steps = taken(List.of(cluster()));
+    Map<UUID, ClusterMetadata> serving = Map.of(nodes().get(1).hostId(), withoutTables());
+    assertThatThrownBy(() -> published.forEach(each -> steps.take(each, () -> serving)))
+        .isInstanceOf(SafetyChecker.Violation.class)
+        .hasMessageContaining("a quorum of its old replicas has missed the change");
+  }
+
+  /** Each coordinator that knows such a table writes to the new replicas too. */
+  @Test
+  void aTableThatIsYoungerThanTheChangeNeedsNoFence() {
+    ClusterMetadata created = withTable(applied(withoutTables(), leave(1)));
+    long token = nodes().get(1).tokens().getFirst();
+    assertThat(created.replicas("ks", token)).containsExactly(nodes().get(1));
+    assertThat(created.otherReplicas("ks", token)).containsExactly(nodes().get(2));
+
+    OwnershipSteps steps = taken(List.of(withoutTables()));
+    Map<UUID, ClusterMetadata> serving = Map.of(nodes().get(1).hostId(), withoutTables());
+    assertThatCode(() -> toTheEnd(created).forEach(each -> steps.take(each, () -> serving)))
+        .doesNotThrowAnyException();
   }
 
   /** The change of its replication then ends without waiting for the nodes. */
