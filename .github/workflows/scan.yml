@@ -5,7 +5,7 @@ on:
   schedule:
     - cron: "41 4 * * 1" # vulnerabilities are also published while the code does not change
   pull_request:
-    paths: ["**/pom.xml", .github/workflows/scan.yml]
+    paths: ["**/pom.xml", .github/workflows/scan.yml, .github/osv-scanner.toml]
   workflow_call: # by release.yml
   workflow_dispatch:
 
@@ -30,7 +30,7 @@ jobs:
       - run: mvn -B -ntp -Dquick -Prelease package
       - name: Scan the SBOM of each archive
         run: >
-          "$RUNNER_TEMP/scanner/bin/osv-scanner" scan source
+          "$RUNNER_TEMP/scanner/bin/osv-scanner" scan source --config .github/osv-scanner.toml
           --lockfile lab/commands/target/bom.json
           --lockfile integrations/kafka-connector/target/bom.json
           --lockfile integrations/migrate/cassandra-reader/target/bom.json
