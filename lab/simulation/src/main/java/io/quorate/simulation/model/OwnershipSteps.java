@@ -82,9 +82,11 @@ public final class OwnershipSteps {
       boolean hasOlderTable =
           keyspace.tables().values().stream()
               .anyMatch(table -> Objects.requireNonNull(knownSince.get(table.id())) < begun);
-      for (long token : hasOlderTable ? tokens(before, after) : Set.<Long>of()) {
+      for (long token : keyspace.tables().isEmpty() ? Set.<Long>of() : tokens(before, after)) {
         Set<UUID> old = ids(before.replicas(name, token));
-        if (old.isEmpty() || old.equals(ids(after.replicas(name, token)))) {
+        Set<UUID> next = ids(after.replicas(name, token));
+        boolean allWritesHadBoth = !hasOlderTable && sets(before, name, token).contains(next);
+        if (old.isEmpty() || old.equals(next) || allWritesHadBoth) {
           continue;
         }
         List<UUID> unfenced =
