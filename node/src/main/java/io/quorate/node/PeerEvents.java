@@ -34,6 +34,7 @@ final class PeerEvents implements Membership.Listener {
 
   @Override
   public void onAlive(Member member) {
+    node.internode().nodeUp(member.hostId());
     hints.targetAlive(member.hostId());
     clock.nodeUp(member.hostId());
     if (node.engine().pacer().isYielding()) {

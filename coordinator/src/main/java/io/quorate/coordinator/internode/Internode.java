@@ -139,6 +139,7 @@ public final class Internode {
     private WorkloadId workload = WorkloadId.NODE;
     private long id;
     private long sentNanos;
+    private boolean isOfJob;
     private @Nullable UUID table;
 
     /** Lets the request wait only for the epochs that concern a table. Returns this request. */
@@ -273,6 +274,18 @@ public final class Internode {
               request.run();
             }
           });
+    }
+
+    void endRequestsOfJobs(UUID hostId, long sentBeforeNanos) {
+      for (Pending pending : List.copyOf(waiting.values())) {
+        if (pending.isOfJob
+            && hostId.equals(Objects.requireNonNull(pending.to).hostId())
+            && pending.sentNanos - sentBeforeNanos < 0
+            && waiting.remove(pending.id) != null) {
+          pending.leaveWheel();
+          pending.failed(ReplicaRefusal.NO_ANSWER);
+        }
+      }
     }
 
     @SuppressWarnings("EnumOrdinal")
@@ -416,6 +429,17 @@ public final class Internode {
         lane -> lane.backgroundTimes.keySet().removeIf(node -> hostId.equals(node.hostId())));
   }
 
+  /**
+   * Ends the requests of background jobs that a node has left unanswered while it was down. They
+   * are probably lost, and their time limits are up to minutes. The jobs send them again.
+   */
+  public void nodeUp(UUID hostId) {
+    long nowNanos = clock.nanos();
+    for (Lane lane : lanes) {
+      shards.get(lane.shard).execute(() -> lane.endRequestsOfJobs(hostId, nowNanos));
+    }
+  }
+
   /** Returns the usual response time of a node for the current shard; 0 while it is unknown. */
   public long usualNanos(NodeInfo node, Verb verb) {
     return lane().times(node.address(), verb, false).timeout().meanNanos();
@@ -520,6 +544,7 @@ public final class Internode {
     pending.lane = lane;
     pending.to = to;
     pending.id = id;
+    pending.isOfJob = isBackground || verb == Verb.SUM_RANGE;
     pending.workload = verb.takesTurns() && !isBackground ? lane.turns.current() : WorkloadId.NODE;
     lane.timeouts.enter(pending, deadlineNanos);
     pending.sentNanos = clock.nanos();

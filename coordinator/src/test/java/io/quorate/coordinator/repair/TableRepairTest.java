@@ -268,6 +268,25 @@ class TableRepairTest {
     assertThat(repair(first).problems()).contains(third.info.internode() + ": no answer in time");
   }
 
+  @Test
+  void aRequestThatWasLostIsSentAgainWhenItsReplicaIsUp() {
+    nodes.put(1, first, second);
+    nodes.world.links().cut(first.host.name(), third.host.name());
+    Progress progress = new Progress();
+    first.onShard(() -> first.repairs.repair(scope(TokenRange.ALL), progress));
+    nodes.run(TimeUnit.SECONDS.toNanos(5));
+    nodes.world.links().heal();
+
+    first.internode.nodeUp(second.info.hostId());
+    nodes.run(TimeUnit.SECONDS.toNanos(20));
+    assertThat(progress.reports).as("the request to the third node still waits").isEmpty();
+
+    first.internode.nodeUp(third.info.hostId());
+    nodes.run(TimeUnit.SECONDS.toNanos(20));
+    assertThat(progress.reports).hasSize(1).allMatch(report -> report.problems().isEmpty());
+    assertThat(third.has(1)).isTrue();
+  }
+
   /** A replica that waits for a rate limit beyond the deadline keeps no place for other nodes. */
   @Test
   void aSumThatCannotEndInTimeIsGivenUpAtOnce() {

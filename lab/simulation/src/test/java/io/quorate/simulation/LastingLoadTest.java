@@ -77,6 +77,12 @@ class LastingLoadTest {
     assertThat(Simulation.run(recipe).violations()).isEmpty();
   }
 
+  /** A replica restarted during a repair, which waited a minute for its lost request. */
+  @Test
+  void aRepairGoesOnWhenARestartedReplicaIsUp() {
+    assertThat(Simulation.run(Scenario.SWARM.recipe(1799160288000003L)).violations()).isEmpty();
+  }
+
   @Test
   void theSameSeedGivesTheSameSteps() {
     ScenarioRuns.repeat(Scenario.LASTING.recipe(1));
