@@ -161,7 +161,9 @@ public final class Internode {
      */
     public abstract void answered(ByteBuf payload) throws MalformedPayload;
 
-    /** Handles a refusal, or {@link ReplicaRefusal#NO_ANSWER} at the deadline. */
+    /**
+     * Handles a refusal, or {@link ReplicaRefusal#NO_ANSWER} at the deadline or {@link #nodeUp}.
+     */
     public abstract void failed(ReplicaRefusal refusal);
 
     @Override
@@ -430,8 +432,9 @@ public final class Internode {
   }
 
   /**
-   * Ends the requests of background jobs that a node has left unanswered while it was down. They
-   * are probably lost, and their time limits are up to minutes. The jobs send them again.
+   * Ends the open requests of {@link #askInBackground}, and those for checksums, to a node that is
+   * up again. They are probably lost, and their time limits are up to minutes. Reads and writes
+   * keep waiting, because their coordinations do not send them again.
    */
   public void nodeUp(UUID hostId) {
     long nowNanos = clock.nanos();
@@ -544,7 +547,6 @@ public final class Internode {
     pending.lane = lane;
     pending.to = to;
     pending.id = id;
-    pending.isOfJob = isBackground || verb == Verb.SUM_RANGE;
     pending.workload = verb.takesTurns() && !isBackground ? lane.turns.current() : WorkloadId.NODE;
     lane.timeouts.enter(pending, deadlineNanos);
     pending.sentNanos = clock.nanos();
@@ -764,6 +766,7 @@ public final class Internode {
       long deadlineNanos,
       boolean isBackground,
       Pending pending) {
+    pending.isOfJob = isBackground || verb == Verb.SUM_RANGE;
     ByteBuf request =
         request(to, verb, USUAL_PAYLOAD_BYTES, pending, deadlineNanos, plannedEpoch, isBackground);
     payload.accept(request);

@@ -287,6 +287,23 @@ class TableRepairTest {
     assertThat(third.has(1)).isTrue();
   }
 
+  /** Nothing sends such a write again, so its late answer must still count. */
+  @Test
+  void aRepairWriteKeepsWaitingWhenItsReplicaIsUp() {
+    nodes.put(1, first, second);
+    nodes.world.links().delay(third.host.name(), TimeUnit.SECONDS.toNanos(2));
+    Progress progress = new Progress();
+    first.onShard(() -> first.repairs.repair(scope(TokenRange.ALL), progress));
+    for (int i = 0; i < 1_000 && !third.has(1); i++) {
+      nodes.run(TimeUnit.MILLISECONDS.toNanos(200));
+    }
+
+    first.internode.nodeUp(third.info.hostId());
+
+    assertThat(nodes.world.runUntil(() -> !progress.reports.isEmpty(), LIMIT_NANOS)).isTrue();
+    assertThat(progress.reports.getFirst().problems()).isEmpty();
+  }
+
   /** A replica that waits for a rate limit beyond the deadline keeps no place for other nodes. */
   @Test
   void aSumThatCannotEndInTimeIsGivenUpAtOnce() {

@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
@@ -18,6 +19,7 @@ import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.row.RowSizes;
+import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.transfer.TransferSizes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -77,10 +79,29 @@ class LastingLoadTest {
     assertThat(Simulation.run(recipe).violations()).isEmpty();
   }
 
-  /** A replica restarted during a repair, which waited a minute for its lost request. */
+  /** The repair waited a minute for the request that the replica had lost. */
   @Test
   void aRepairGoesOnWhenARestartedReplicaIsUp() {
-    assertThat(Simulation.run(Scenario.SWARM.recipe(1799160288000003L)).violations()).isEmpty();
+    SimulatedWorld world = new SimulatedWorld(1);
+    SimulatedCluster cluster = new SimulatedCluster(world, 3);
+    cluster.startAll();
+    createTable(cluster);
+    world.runFor(SECONDS.toNanos(1));
+    SimulatedHost replica = cluster.hosts().getLast();
+
+    replica.crash();
+    StorageTask repair =
+        cluster
+            .node(cluster.hosts().getFirst())
+            .parts()
+            .repair()
+            .tables()
+            .add(TableRepair.Scope.ofAll(BulkRows.TABLE.id(), false), () -> {});
+    world.runFor(SECONDS.toNanos(5));
+    cluster.start(replica);
+    world.runFor(SECONDS.toNanos(20));
+
+    assertThat(repair.state()).isEqualTo(StorageTask.State.DONE);
   }
 
   @Test
