@@ -161,6 +161,9 @@ public final class ClusterClock {
     watchLinks();
     sendToPeers();
     hasPassedOnAStep = false;
+    if (ring.metadata().member(hostId) == null) {
+      begunNanos = clock.nanos(); // only members exchange readings
+    }
     // Starting nodes wait for each other's readings.
     boolean isYoung = clock.nanos() - begunNanos < GRACE_NANOS;
     shard.schedule(isYoung ? EXCHANGE_NANOS / 10 : EXCHANGE_NANOS, this::exchange);
@@ -325,8 +328,8 @@ public final class ClusterClock {
 
   /**
    * Runs {@code then} on the shard once this node may give timestamps: when it has the readings of
-   * a majority of its peers, or two seconds after the start. Its own clock may have been set back
-   * while the node was down. Called on the shard, once.
+   * a majority of its peers, or two seconds after its start as a member. Its own clock may have
+   * been set back while the node was down. Called on the shard, once.
    */
   public void whenSynchronised(Runnable then) {
     hasJoined = true;

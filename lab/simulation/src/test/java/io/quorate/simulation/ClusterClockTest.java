@@ -13,7 +13,9 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Outcome;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -129,6 +131,30 @@ class ClusterClockTest {
               .mapToLong(host -> run.cluster.node(host).coordinator().nextTimestampMicros())
               .summaryStatistics();
       assertThat(timestamps.getMax() - timestamps.getMin()).isLessThan(5_000);
+    }
+  }
+
+  /** The time that a node waits for other clocks had passed before it became a member. */
+  @Test
+  void theNodesOfANewClusterServeOnlyWhenTheyHaveHeardAnotherClock() {
+    for (long seed = 1; seed <= 3; seed++) {
+      SimulatedWorld world = new SimulatedWorld(seed);
+      SimulatedCluster cluster = new SimulatedCluster(world, 5);
+      Map<String, Long> firstConfirmedSeconds = new TreeMap<>();
+      cluster.hosts().forEach(cluster::start);
+
+      world.runUntil(
+          () -> {
+            for (SimulatedHost host : cluster.serving()) {
+              firstConfirmedSeconds.putIfAbsent(
+                  host.name(),
+                  cluster.node(host).parts().data().replicas().clock().confirmedSeconds());
+            }
+            return firstConfirmedSeconds.size() == 5;
+          },
+          TimeUnit.SECONDS.toNanos(30));
+
+      assertThat(firstConfirmedSeconds).as("seed %d", seed).hasSize(5).doesNotContainValue(0L);
     }
   }
 
