@@ -201,7 +201,7 @@ class BadInputTest {
 
   /** Drivers learn the supported versions from the version and the text of this answer. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 6, 66})
+  @ValueSource(ints = {6, 66})
   void anUnsupportedVersionGetsTheSupportedOnes(int version) throws IOException {
     try (RawClient client = new RawClient(HOST, CQL)) {
       client.send(RawClient.frame(version, 3, RawClient.STARTUP, RawClient.startupBody()));
@@ -214,6 +214,19 @@ class BadInputTest {
               + "); supported versions are (3/v3, 4/v4, 5/v5)");
       assertThat(answer.version()).isEqualTo(0x85);
       assertThat(answer.stream()).isEqualTo(3);
+    }
+  }
+
+  /** The header of these versions has only one byte for the stream. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void anOldVersionGetsTheSupportedOnesInItsOwnFormat(int version) throws IOException {
+    try (RawClient client = new RawClient(HOST, CQL)) {
+      client.send(new byte[] {(byte) version, 0, 3, RawClient.OPTIONS, 0, 0, 0, 0});
+      byte[] answer = client.readToEnd();
+      assertThat(answer).startsWith(0x80 | version, 0, 3, RawClient.ERROR);
+      assertThat(new String(answer, StandardCharsets.ISO_8859_1))
+          .contains("version (" + version + "); supported versions are (3/v3, 4/v4, 5/v5)");
     }
   }
 

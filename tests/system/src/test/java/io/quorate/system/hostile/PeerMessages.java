@@ -7,6 +7,7 @@ import io.quorate.environment.Messaging;
 import io.quorate.environment.NodeAddress;
 import io.quorate.node.RawClient;
 import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -131,6 +132,13 @@ final class PeerMessages {
       out.write(checksum(said, said.length));
       frame(out, ids.array());
     });
+  }
+
+  /** Skips to the first frame of a connection, which is its hello. */
+  static void skipPreamble(DataInputStream in) throws IOException {
+    in.skipNBytes(Integer.BYTES + 1);
+    in.skipNBytes(in.readUnsignedByte());
+    in.skipNBytes(in.readUnsignedByte() + Short.BYTES + Integer.BYTES);
   }
 
   static void frame(DataOutputStream out, byte[] message) throws IOException {

@@ -247,11 +247,12 @@ class PeerMessagesTest {
 
   private void readMessages(Socket answer, CompletableFuture<Boolean> answered) {
     try (DataInputStream in = new DataInputStream(answer.getInputStream())) {
-      in.skipNBytes(this.messages.hello(cluster.address(1)).length);
+      PeerMessages.skipPreamble(in);
       while (true) {
         int length = in.readInt();
         in.readInt();
-        if (in.readNBytes(length)[0] == PeerMessages.RESPONSE) {
+        boolean isHeartbeat = length < 0;
+        if (!isHeartbeat && in.readNBytes(length)[0] == PeerMessages.RESPONSE) {
           answered.complete(true);
         }
       }
