@@ -10,6 +10,7 @@ import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.Replication;
 import java.io.IOException;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /** Four nodes, and a row with three replicas, one of which leaves. */
@@ -44,8 +45,16 @@ public final class LeavingOwner {
   }
 
   public void isAnnouncedToAll() {
-    ClusterMetadata announced =
-        nodes.change(MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, leaving.info, false));
+    announce(MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, leaving.info, false));
+  }
+
+  /** The owner is removed as a dead node instead. */
+  public void itsRemovalIsAnnouncedToAll() {
+    announce(MetadataChange.BeginTransition.removal(List.of(leaving.info), false, false));
+  }
+
+  private void announce(MetadataChange change) {
+    ClusterMetadata announced = nodes.change(change);
     assertThat(owners(announced.otherReplicas("ks", token())))
         .containsExactlyInAnyOrder(second, third, coming);
     adoptAll();
@@ -58,10 +67,8 @@ public final class LeavingOwner {
   /** All nodes know the step, and the new owner has fetched the row. Reads use the new owners. */
   public void readsAskTheOwnersAfter() {
     long number = transition().number();
-    for (Peer peer : nodes.peers) {
-      nodes.change(
-          new MetadataChange.AcknowledgeStep(
-              number, Transition.Step.WRITE_BOTH, peer.info.hostId()));
+    for (UUID awaited : transition().awaited()) {
+      nodes.change(new MetadataChange.AcknowledgeStep(number, Transition.Step.WRITE_BOTH, awaited));
     }
     List.copyOf(transition().receivers())
         .forEach(receiver -> nodes.change(new MetadataChange.FinishStreaming(number, receiver, 0)));
@@ -72,9 +79,8 @@ public final class LeavingOwner {
   /** The leaving owner has left. */
   public void isOver() {
     long number = transition().number();
-    for (Peer peer : nodes.peers) {
-      nodes.change(
-          new MetadataChange.AcknowledgeStep(number, Transition.Step.READ_NEW, peer.info.hostId()));
+    for (UUID awaited : transition().awaited()) {
+      nodes.change(new MetadataChange.AcknowledgeStep(number, Transition.Step.READ_NEW, awaited));
     }
     assertThat(nodes.metadata().isRemoved(leaving.info.hostId())).isTrue();
     adoptAll();

@@ -51,6 +51,8 @@ import java.util.stream.Stream;
  *   <li>If the target no longer owns the range or has left the cluster, the mutation goes to all
  *       owners that may have taken its place. A write at ANY may exist only as a hint, and goes to
  *       all owners.
+ *   <li>The other hints for a dead node end with its removal or replacement. Its successors have
+ *       fetched from all other replicas, and one of these has acknowledged the write.
  *   <li>When this node leaves the cluster, it hands the hints for nodes that are down over to
  *       another node, which stores them from then on.
  *   <li>A hint that could bring deleted rows back is not sent: see {@link WriteCopies}.
@@ -88,6 +90,9 @@ public final class HintDelivery {
 
   /** Of all nodes that this process has known. The metadata keep only the ID of a removed node. */
   private final Map<UUID, String> datacenters = new ConcurrentHashMap<>();
+
+  /** The nodes that this process has seen leave as dead ones. The metadata do not keep that. */
+  private final Set<UUID> dead = ConcurrentHashMap.newKeySet();
 
   /** True while this node leaves the cluster. */
   private volatile boolean isLeaving;
@@ -128,12 +133,16 @@ public final class HintDelivery {
     this.ring = ring;
     this.internode = internode;
     this.local = local;
-    noteDatacenters(ring.metadata());
-    ring.onMetadata(this::noteDatacenters);
+    noteNodes(ring.metadata());
+    ring.onMetadata(this::noteNodes);
   }
 
-  private void noteDatacenters(ClusterMetadata metadata) {
+  private void noteNodes(ClusterMetadata metadata) {
     metadata.members().forEach(node -> datacenters.put(node.hostId(), node.datacenter()));
+    for (Transition transition : metadata.transitions()) {
+      dead.removeAll(transition.leaving()); // after a cancelled removal, a node may leave alive
+      dead.addAll(transition.dead());
+    }
   }
 
   /**
@@ -240,6 +249,10 @@ public final class HintDelivery {
       return;
     }
     boolean isOnlyCopy = hint.isAcknowledgement();
+    if (!isOnlyCopy && metadata.isRemoved(target) && dead.contains(target)) {
+      answer.accept(Outcome.DISCARDED);
+      return;
+    }
     if (isHurried && !isOnlyCopy) {
       compare.accept(target);
       answer.accept(Outcome.DISCARDED);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.LeavingOwner;
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
+import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.Replication;
 import java.io.IOException;
@@ -72,6 +73,42 @@ class HintDeliveryTest {
     assertThat(row.third.has(KEY)).isTrue();
     assertThat(row.coming.has(KEY)).isTrue();
     assertThat(row.leaving.has(KEY)).isFalse();
+  }
+
+  /** A dead node can have many hints. They kept its busy successors from other work. */
+  @Test
+  void aHintForADeadNodeEndsWithItsRemoval() {
+    row.itsRemovalIsAnnouncedToAll();
+    row.readsAskTheOwnersAfter();
+    row.isOver();
+    row.coming.host.pause(2 * TIMEOUT_NANOS);
+    assertThat(deliver(row.leaving)).containsExactly(true);
+    assertThat(row.third.has(KEY)).isFalse();
+  }
+
+  @Test
+  void aHintThatMayBeTheOnlyCopyOutlivesTheRemovalOfItsTarget() {
+    HintedMutation plain = HintedMutation.decode(row.second.hint(KEY));
+    row.itsRemovalIsAnnouncedToAll();
+    row.readsAskTheOwnersAfter();
+    row.isOver();
+    row.second.deliver(
+        new HintedMutation(plain.epoch(), plain.mutation(), true).encode(), row.leaving);
+    nodes.run(TIMEOUT_NANOS);
+    assertThat(List.of(row.second, row.third, row.coming)).allMatch(owner -> owner.has(KEY));
+  }
+
+  /** The successor of a live node fetches only from that node, which lacks the write. */
+  @Test
+  void aNodeThatLeavesAfterACancelledRemovalPassesItsHintsOn() {
+    row.itsRemovalIsAnnouncedToAll();
+    long removal = nodes.metadata().transitions().getFirst().number();
+    nodes.change(new MetadataChange.CancelTransition(removal, true));
+    row.isAnnouncedToAll();
+    row.readsAskTheOwnersAfter();
+    row.isOver();
+    assertThat(deliver(row.leaving)).containsExactly(true);
+    assertThat(row.coming.has(KEY)).isTrue();
   }
 
   @Test
