@@ -355,7 +355,9 @@ class SecondClusterTest {
             });
     assertThat(nodes.cluster.hosts()).noneMatch(host -> host.disk().exists(PERMIT));
 
-    wipe(nodes, 3).forEach(nodes.cluster::start);
+    List<SimulatedHost> rebooted = wipe(nodes, 3);
+    nodes.runFor(1); // a last message of an old process would prove that a cluster exists
+    rebooted.forEach(nodes.cluster::start);
     nodes.runFor(60);
     assertThat(nodes.cluster.serving()).isEmpty();
     assertThat(nodes.problems(nodes.first))
