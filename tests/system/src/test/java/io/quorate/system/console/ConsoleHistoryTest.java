@@ -67,7 +67,7 @@ class ConsoleHistoryTest extends ConsoleFixture {
     browser.await(() -> assertThat(steps()).as("no steps before the first sample").matches("11?"));
 
     browser.open(CONSOLE + "#history?node=10.1.1.1:7000");
-    browser.awaitText("No node has the address 10.1.1.1:7000.");
+    browser.awaitText("No node has the address 10.1.1.1:7000; see 'nodetool status'.");
 
     eventsAreListedOnce();
     browser.open(CONSOLE);
