@@ -114,7 +114,12 @@ class LauncherIT {
   @Test
   @Tag("soak")
   void serversAndCommandsUseTheStartupCache() throws Exception {
-    quorate.run("", "startup-cache");
+    try {
+      quorate.run("", "startup-cache");
+    } catch (AssertionError failed) {
+      System.out.println(Files.readString(home.resolve("quorate.aot.log"))); // it is deleted soon
+      throw failed;
+    }
     assertThat(home.resolve("quorate.aot")).isRegularFile();
     try (var files = Files.list(home)) {
       assertThat(files.map(file -> String.valueOf(file.getFileName())))
