@@ -64,7 +64,7 @@ final class AddressMistakes {
                   "false")),
           new PlantedMistake(
               "addresses.AN_ADDRESS_IS_FORGOTTEN_WHILE_DNS_IS_DOWN",
-              swarmWith(Fault.DNS_OUTAGES, 38, "K8"),
+              swarmWith(Fault.DNS_OUTAGES, 162, "K8"),
               new Edit(BOOK, "lookUp(node, route);", "routes.remove(node.hostId());")),
           new PlantedMistake(
               "addresses.AN_OLD_DISK_IS_ACCEPTED",
