@@ -68,7 +68,7 @@ final class AddressMistakes {
               new Edit(BOOK, "lookUp(node, route);", "routes.remove(node.hostId());")),
           new PlantedMistake(
               "addresses.AN_OLD_DISK_IS_ACCEPTED",
-              swarmWith(Fault.REVERTED_DISKS, 666, "stale read"),
+              Trial.of(19, 1, 80, AddressMistakes::revertedRegisters, "stale read"),
               NO_MARKS),
           new PlantedMistake(
               "addresses.EMPTY_SEEDS_DO_NOT_LISTEN",
@@ -99,6 +99,13 @@ final class AddressMistakes {
   private static Recipe movingRegisters(long seed) {
     List<Ingredient> ingredients = List.of(Workload.REGISTERS, Fault.NEW_ADDRESSES);
     return new Recipe(seed, 60, 0, 4, ingredients, FaultSelection.ALL);
+  }
+
+  /** An old disk shows only in a write that another replica has missed. */
+  private static Recipe revertedRegisters(long seed) {
+    List<Ingredient> ingredients =
+        List.of(Workload.REGISTERS, Fault.REVERTED_DISKS, Fault.BARE_QUORUMS);
+    return new Recipe(seed, 40, 0, 1, ingredients, FaultSelection.ALL);
   }
 
   /** Tries seeds of the swarm that have the fault, registers, and few other ingredients. */
