@@ -66,6 +66,23 @@ public final class LeavingOwner {
 
   /** All nodes know the step, and the new owner has fetched the row. Reads use the new owners. */
   public void readsAskTheOwnersAfter() {
+    endFirstStep();
+    adoptAll();
+  }
+
+  /** The leaving owner has left. */
+  public void isOver() {
+    endSecondStep();
+    adoptAll();
+  }
+
+  /** The change goes through both steps, and no node adopts the metadata. */
+  public void endsUnseen() {
+    endFirstStep();
+    endSecondStep();
+  }
+
+  private void endFirstStep() {
     long number = transition().number();
     for (UUID awaited : transition().awaited()) {
       nodes.change(new MetadataChange.AcknowledgeStep(number, Transition.Step.WRITE_BOTH, awaited));
@@ -73,17 +90,14 @@ public final class LeavingOwner {
     List.copyOf(transition().receivers())
         .forEach(receiver -> nodes.change(new MetadataChange.FinishStreaming(number, receiver, 0)));
     assertThat(transition().step()).isEqualTo(Transition.Step.READ_NEW);
-    adoptAll();
   }
 
-  /** The leaving owner has left. */
-  public void isOver() {
+  private void endSecondStep() {
     long number = transition().number();
     for (UUID awaited : transition().awaited()) {
       nodes.change(new MetadataChange.AcknowledgeStep(number, Transition.Step.READ_NEW, awaited));
     }
     assertThat(nodes.metadata().isRemoved(leaving.info.hostId())).isTrue();
-    adoptAll();
   }
 
   public void adoptAll() {

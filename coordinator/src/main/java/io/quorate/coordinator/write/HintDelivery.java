@@ -20,6 +20,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
+import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
@@ -51,8 +52,8 @@ import java.util.stream.Stream;
  *   <li>If the target no longer owns the range or has left the cluster, the mutation goes to all
  *       owners that may have taken its place. A write at ANY may exist only as a hint, and goes to
  *       all owners.
- *   <li>The other hints for a dead node end with its removal or replacement. Its successors have
- *       fetched from all other replicas, and one of these has acknowledged the write.
+ *   <li>The other hints for a dead node end with its removal or replacement, if all other nodes
+ *       took part in it. Its successors have then fetched the acknowledged writes from them.
  *   <li>When this node leaves the cluster, it hands the hints for nodes that are down over to
  *       another node, which stores them from then on.
  *   <li>A hint that could bring deleted rows back is not sent: see {@link WriteCopies}.
@@ -91,8 +92,8 @@ public final class HintDelivery {
   /** Of all nodes that this process has known. The metadata keep only the ID of a removed node. */
   private final Map<UUID, String> datacenters = new ConcurrentHashMap<>();
 
-  /** The nodes that this process has seen leave as dead ones. The metadata do not keep that. */
-  private final Set<UUID> dead = ConcurrentHashMap.newKeySet();
+  /** The nodes that were the only missing ones in their removal. The metadata do not keep that. */
+  private final Set<UUID> deadAlone = ConcurrentHashMap.newKeySet();
 
   /** True while this node leaves the cluster. */
   private volatile boolean isLeaving;
@@ -139,9 +140,11 @@ public final class HintDelivery {
 
   private void noteNodes(ClusterMetadata metadata) {
     metadata.members().forEach(node -> datacenters.put(node.hostId(), node.datacenter()));
+    deadAlone.removeIf(node -> !metadata.isRemoved(node)); // its removal may have been cancelled
     for (Transition transition : metadata.transitions()) {
-      dead.removeAll(transition.leaving()); // after a cancelled removal, a node may leave alive
-      dead.addAll(transition.dead());
+      if (transition.dead().size() == 1 && transition.absent().isEmpty()) {
+        deadAlone.addAll(transition.dead());
+      }
     }
   }
 
@@ -249,7 +252,8 @@ public final class HintDelivery {
       return;
     }
     boolean isOnlyCopy = hint.isAcknowledgement();
-    if (!isOnlyCopy && metadata.isRemoved(target) && dead.contains(target)) {
+    if (!isOnlyCopy && metadata.isRemoved(target) && deadAlone.contains(target)) {
+      IrreversibleStep.HINT_FOR_A_REMOVED_NODE.reached();
       answer.accept(Outcome.DISCARDED);
       return;
     }

@@ -7,6 +7,7 @@ import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.Replication;
 import java.io.IOException;
 import java.util.List;
@@ -96,6 +97,33 @@ class HintDeliveryTest {
         new HintedMutation(plain.epoch(), plain.mutation(), true).encode(), row.leaving);
     nodes.run(TIMEOUT_NANOS);
     assertThat(List.of(row.second, row.third, row.coming)).allMatch(owner -> owner.has(KEY));
+  }
+
+  /** The second dead node may be the one that has acknowledged the write. */
+  @Test
+  void aHintOutlivesTheRemovalOfTwoReplicas() {
+    nodes.change(
+        MetadataChange.BeginTransition.removal(
+            List.of(row.leaving.info, row.third.info), true, true));
+    row.adoptAll();
+    row.readsAskTheOwnersAfter();
+    row.isOver();
+    assertThat(deliver(row.leaving)).containsExactly(true);
+    assertThat(List.of(row.second, row.coming)).allMatch(owner -> owner.has(KEY));
+  }
+
+  /** The sender has missed the whole decommission, and catches up by a snapshot. */
+  @Test
+  void aCancelledRemovalIsForgottenAtOnce() {
+    row.itsRemovalIsAnnouncedToAll();
+    long removal = nodes.metadata().transitions().getFirst().number();
+    nodes.change(new MetadataChange.CancelTransition(removal, true));
+    row.adoptAll();
+    nodes.change(MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, row.leaving.info, false));
+    row.endsUnseen();
+    row.adoptAll();
+    assertThat(deliver(row.leaving)).containsExactly(true);
+    assertThat(row.coming.has(KEY)).isTrue();
   }
 
   /** The successor of a live node fetches only from that node, which lacks the write. */

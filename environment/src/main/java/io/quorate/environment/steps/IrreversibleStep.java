@@ -40,6 +40,7 @@ public enum IrreversibleStep {
   OLD_MASTER_KEY("an old master key"),
   OLDEST_AUDIT_FILE("the oldest audit file"),
   DELIVERED_HINT("a delivered or obsolete hint"),
+  HINT_FOR_A_REMOVED_NODE("a hint for a dead node that was removed or replaced"),
   UNDELIVERED_HINT("a hint, by command"),
   BATCH_LOG_ENTRY("a batch log entry"),
   LATE_WRITE("a late write, or a batch of a truncated or dropped table"),
