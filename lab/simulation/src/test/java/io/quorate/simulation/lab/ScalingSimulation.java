@@ -44,7 +44,7 @@ import java.util.stream.IntStream;
  *
  * <p>The cluster has three racks and three replicas, and its nodes choose their own tokens.
  * Requests are at QUORUM, and go to the right shard of a replica, as those of a shard-aware driver
- * do. Each shard has one request in flight on average.
+ * do. On average, each shard has one request in flight, or two reads.
  */
 final class ScalingSimulation {
   private static final int REPLICAS = 3;
@@ -53,9 +53,13 @@ final class ScalingSimulation {
   private static final int KEYS_PER_SHARD = 48;
 
   /**
-   * A read has few tasks. In a shorter run, periodic messages would decide on the busiest shard.
+   * A read has few tasks. With a single one in flight, a shard would be so far from its capacity
+   * that heartbeats were a fifth of the work of the Raft leader. These are counted separately.
    */
-  private static final int READS_PER_KEY = 4;
+  private static final int READS_IN_FLIGHT = 2;
+
+  /** In a shorter run, one burst of periodic messages would decide on the busiest shard. */
+  private static final int READS_PER_KEY = 4 * READS_IN_FLIGHT;
 
   /** A request that asks every shard needs no large sample. */
   private static final int SEARCHES_PER_NODE = 4;
@@ -97,8 +101,9 @@ final class ScalingSimulation {
   /**
    * @param shards of each node
    * @param flushedFiles the SSTables that one node writes when it flushes the rows
+   * @param idleTasks the tasks of the busiest shard in a second without requests
    */
-  record Counts(int nodes, int shards, Map<Kind, Load> loads, int flushedFiles) {
+  record Counts(int nodes, int shards, Map<Kind, Load> loads, int flushedFiles, long idleTasks) {
     Load load(Kind kind) {
       return Objects.requireNonNull(loads.get(kind));
     }
@@ -129,11 +134,12 @@ final class ScalingSimulation {
     simulation.createTables();
     simulation.awaitRepairRounds();
     long[] keys = simulation.evenKeys();
+    long idleTasks = simulation.idleTasks();
     Map<Kind, Load> loads = new EnumMap<>(Kind.class);
     for (Kind kind : Kind.values()) {
       loads.put(kind, simulation.count(kind, keys));
     }
-    return new Counts(nodes, shards, loads, simulation.flush());
+    return new Counts(nodes, shards, loads, simulation.flush(), idleTasks);
   }
 
   private void startNodes() {
@@ -216,6 +222,12 @@ final class ScalingSimulation {
     return ByteBuffer.allocate(Long.BYTES).putLong(key).array();
   }
 
+  private long idleTasks() {
+    long[] before = tasks();
+    world.runFor(SETTLE_NANOS);
+    return tasksSince(before).getMax() / TimeUnit.NANOSECONDS.toSeconds(SETTLE_NANOS);
+  }
+
   private Load count(Kind kind, long[] keys) {
     world.runFor(SETTLE_NANOS);
     int requests =
@@ -227,13 +239,13 @@ final class ScalingSimulation {
     sent = 0;
     answered = 0;
     Map<Shard, Integer> coordinated = new HashMap<>();
-    for (int i = 0; i < (kind.isByKey() ? nodes * shards : nodes); i++) {
+    int inFlight =
+        kind.isByKey() ? nodes * shards * (kind == Kind.READ ? READS_IN_FLIGHT : 1) : nodes;
+    for (int i = 0; i < inFlight; i++) {
       sendNext(kind, keys, requests, coordinated);
     }
     await("not all requests have ended", () -> answered == requests);
-    long[] after = tasks();
-    LongSummaryStatistics tasks =
-        IntStream.range(0, after.length).mapToLong(i -> after[i] - before[i]).summaryStatistics();
+    LongSummaryStatistics tasks = tasksSince(before);
     return new Load(
         (double) requests / tasks.getMax(),
         (double) tasks.getSum() / requests,
@@ -305,6 +317,11 @@ final class ScalingSimulation {
 
   private long[] tasks() {
     return cluster.hosts().stream().flatMapToLong(SimulatedHost::tasksOfShards).toArray();
+  }
+
+  private LongSummaryStatistics tasksSince(long[] before) {
+    long[] now = tasks();
+    return IntStream.range(0, now.length).mapToLong(i -> now[i] - before[i]).summaryStatistics();
   }
 
   private long messages() {

@@ -13,6 +13,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** If this breaks, more machines or more cores do not serve more requests. */
 @Isolated("48 nodes take most of the heap")
 class ScalingSimulationTest {
+  /** In a second. The busiest shard is that of the Raft leader, whose work grows with the nodes. */
+  private static final long MOST_IDLE_TASKS = 600;
+
   @Test
   @Tag("ci")
   void twiceTheNodesServeNearlyTwiceTheRequests() {
@@ -42,5 +45,7 @@ class ScalingSimulationTest {
     gains.forEach((kind, gain) ->
         assertThat(gain >= least).as("%s: %.2f", kind, gain).isEqualTo(kind.isByKey()));
     assertThat(large.flushedFiles()).isEqualTo(small.flushedFiles());
+    System.out.printf("idle tasks in a second: %d, %d%n", small.idleTasks(), large.idleTasks());
+    assertThat(large.idleTasks()).isLessThanOrEqualTo(MOST_IDLE_TASKS);
   }
 }
