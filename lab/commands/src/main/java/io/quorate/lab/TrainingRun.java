@@ -99,7 +99,7 @@ public final class TrainingRun {
       node.awaitReady();
     }
     bench("write");
-    missWrites(SEEDS - 1); // early, before any flush changes the files that it copies
+    missWrites(SEEDS - 1);
     bench("write --prepare");
     command("shell", contactPoint(), "-e", "DESCRIBE KEYSPACES; SELECT * FROM system.local;");
     command("shell", contactPoint(), "-e", STATEMENTS);
@@ -115,12 +115,15 @@ public final class TrainingRun {
     }
   }
 
-  /** Restarts a node after some writes, on a copy of its data as a crash would leave it. */
+  /**
+   * Lets a node crash, and restarts it after some writes. It gets a copy of its data, because this
+   * process still has the lock of the directory.
+   */
   private void missWrites(int node) throws Exception {
     Path home = directory.resolve("node" + node);
-    copy(home.resolve("data"), home.resolve("killed"));
-    nodes.get(node).end();
+    nodes.get(node).crash();
     bench("write");
+    copy(home.resolve("data"), home.resolve("killed"));
     nodes.set(node, start(node, "killed"));
     nodes.get(node).awaitReady();
   }
@@ -194,10 +197,9 @@ public final class TrainingRun {
     }
   }
 
-  /** Leaves out the history of the charts, whose files the running node replaces. */
   private static void copy(Path from, Path to) throws IOException {
     Files.copy(from, to);
-    if (Files.isDirectory(from) && !from.endsWith("history")) {
+    if (Files.isDirectory(from)) {
       try (var files = Files.list(from)) {
         for (Path file : files.toList()) {
           copy(file, to.resolve(file.getFileName()));
@@ -231,6 +233,10 @@ public final class TrainingRun {
 
     void awaitReady() throws Exception {
       ready.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    void crash() {
+      realEnvironment.close();
     }
 
     void end() throws Exception {
