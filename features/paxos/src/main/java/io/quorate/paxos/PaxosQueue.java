@@ -588,6 +588,15 @@ final class PaxosQueue {
       PaxosRequest request,
       List<NodeInfo> confirming,
       Consumer<Map<NodeInfo, PaxosReply>> granted) {
+    ask(owners, request, confirming, timeoutNanos(owners.deciding()), granted);
+  }
+
+  private void ask(
+      Owners owners,
+      PaxosRequest request,
+      List<NodeInfo> confirming,
+      long timeoutNanos,
+      Consumer<Map<NodeInfo, PaxosReply>> granted) {
     RequestQuorum deciding = owners.deciding();
     required = deciding.required();
     new PaxosRound(
@@ -597,7 +606,7 @@ final class PaxosQueue {
             request,
             chosen,
             confirming,
-            timeoutNanos(deciding),
+            timeoutNanos,
             new PaxosRound.Listener() {
               @Override
               public boolean keeps(PaxosReply reply) {
@@ -730,15 +739,17 @@ final class PaxosQueue {
     }
     // A rival is asked first, and only once. If it is at work, no other replica is disturbed.
     NodeInfo rival = failures == 0 ? rivalry.rival(roundNanos) : null;
-    RequestQuorum deciding = owners.deciding();
-    List<NodeInfo> later = new ArrayList<>(deciding.targets());
-    boolean isPolite =
-        rival != null && later.removeIf(each -> each.hostId().equals(rival.hostId()));
-    ask(
-        owners,
-        new PaxosRequest.Prepare(partition, next, isPolite),
-        isPolite ? later : List.of(),
-        replies -> promised(owners, next, replies));
+    List<NodeInfo> later = new ArrayList<>(owners.deciding().targets());
+    Consumer<Map<NodeInfo, PaxosReply>> then = replies -> promised(owners, next, replies);
+    if (rival != null && later.removeIf(each -> each.hostId().equals(rival.hostId()))) {
+      // A majority does not need the rival, so a silent one gets little time.
+      long usualNanos =
+          Math.max(roundNanos, node.replicas().internode().peers().roundTripNanos(rival));
+      long timeoutNanos = Math.max(SHORT_ROUND_NANOS, 2 * usualNanos);
+      ask(owners, new PaxosRequest.Prepare(partition, next, true), later, timeoutNanos, then);
+    } else {
+      ask(owners, new PaxosRequest.Prepare(partition, next, false), List.of(), then);
+    }
   }
 
   private void promised(Owners owners, Ballot promised, Map<NodeInfo, PaxosReply> replies) {

@@ -1,9 +1,12 @@
 package io.quorate.simulation;
 
+import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.netty.buffer.ByteBuf;
 import io.quorate.environment.Callback;
+import io.quorate.environment.NodeAddress;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.paxos.ForwardedSteps;
@@ -14,23 +17,36 @@ import io.quorate.paxos.lock.LockTable;
 import io.quorate.paxos.lock.Participant;
 import io.quorate.paxos.lock.Step;
 import io.quorate.paxos.lock.StepReply;
+import io.quorate.simulation.RegionsCluster.Result;
+import io.quorate.simulation.cluster.MessageTap;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** If this fails, two proposers can preempt each other for ever, and their row stays blocked. */
+/** If this fails, the proposer of another data centre can block a row. */
 class RivalProposersTest {
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final String UPDATE = "UPDATE ks.t SET v = 1 WHERE k = 0 IF v != -1";
 
-  private final RegionsCluster regions = new RegionsCluster(3, 2).apart();
+  private final Set<String> proposers = new HashSet<>();
+
+  /** The nodes whose acceptors get no messages, although they count as healthy. */
+  private final Set<String> silent = new HashSet<>();
+
+  private final RegionsCluster regions =
+      new RegionsCluster(
+          3, 2, cluster -> cluster.filterMessaging((_, real) -> new MessageTap(real, this::loses)));
   private final List<StepReply> replies = new ArrayList<>();
 
   /** As in seed 68042 of SLOW_WORLD: both have steps that they may not send on. */
   @Test
   void bothAnswerWhateverTheTimeBetweenTheirRequests() {
+    regions.apart();
     for (int side = 0; side < 2; side++) {
       for (int millis = 0; millis < 800; millis += 25) {
         replies.clear();
@@ -43,6 +59,29 @@ class RivalProposersTest {
             .isTrue();
       }
     }
+  }
+
+  /** As in seed 1799171911000001 of SWARM, where the update waited a second and timed out. */
+  @Test
+  void anUpdateWaitsOnlyBrieflyForThePromiseOfASilentRival() {
+    regions.fill(1);
+    for (int node = 0; node < 2; node++) {
+      regions.execute(regions.host(1, node), UPDATE, QUORUM);
+    }
+    regions.runSeconds(10);
+    assertThat(proposers).hasSize(1);
+    silent.addAll(proposers);
+
+    Result result = regions.execute(regions.host(0, 0), UPDATE, QUORUM);
+    assertThat(result.isFailure()).as("%s", result).isFalse();
+    assertThat(result.millis()).isLessThan(200);
+  }
+
+  private boolean loses(NodeAddress to, ByteBuf message) {
+    if (MessageTap.isToProposer(message)) {
+      proposers.add(to.host());
+    }
+    return MessageTap.isToAcceptor(message) && silent.contains(to.host());
   }
 
   private void query(SimulatedHost host) {
