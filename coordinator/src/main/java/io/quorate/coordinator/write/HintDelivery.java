@@ -92,7 +92,7 @@ public final class HintDelivery {
   /** Of all nodes that this process has known. The metadata keep only the ID of a removed node. */
   private final Map<UUID, String> datacenters = new ConcurrentHashMap<>();
 
-  /** The nodes that were the only missing ones in their removal. The metadata do not keep that. */
+  /** Dead nodes that were removed while all others took part. The metadata do not keep that. */
   private final Set<UUID> deadAlone = ConcurrentHashMap.newKeySet();
 
   /** True while this node leaves the cluster. */
@@ -140,9 +140,9 @@ public final class HintDelivery {
 
   private void noteNodes(ClusterMetadata metadata) {
     metadata.members().forEach(node -> datacenters.put(node.hostId(), node.datacenter()));
-    deadAlone.removeIf(node -> !metadata.isRemoved(node)); // its removal may have been cancelled
     for (Transition transition : metadata.transitions()) {
-      if (transition.dead().size() == 1 && transition.absent().isEmpty()) {
+      boolean hasFetched = transition.step() == Transition.Step.READ_NEW; // it cannot be cancelled
+      if (hasFetched && transition.dead().size() == 1 && transition.absent().isEmpty()) {
         deadAlone.addAll(transition.dead());
       }
     }

@@ -7,7 +7,6 @@ import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.Replication;
 import java.io.IOException;
 import java.util.List;
@@ -112,14 +111,10 @@ class HintDeliveryTest {
     assertThat(List.of(row.second, row.coming)).allMatch(owner -> owner.has(KEY));
   }
 
-  /** The sender has missed the whole decommission, and catches up by a snapshot. */
+  /** The sender catches up by a snapshot. It cannot know whether a replica was left out. */
   @Test
-  void aCancelledRemovalIsForgottenAtOnce() {
+  void aHintOutlivesARemovalOfWhichItsSenderHasSeenOnlyTheBeginning() {
     row.itsRemovalIsAnnouncedToAll();
-    long removal = nodes.metadata().transitions().getFirst().number();
-    nodes.change(new MetadataChange.CancelTransition(removal, true));
-    row.adoptAll();
-    nodes.change(MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, row.leaving.info, false));
     row.endsUnseen();
     row.adoptAll();
     assertThat(deliver(row.leaving)).containsExactly(true);
