@@ -116,8 +116,8 @@ public final class TrainingRun {
   }
 
   /**
-   * Lets a node crash, and restarts it after some writes. It gets a copy of its data, because this
-   * process still has the lock of the directory.
+   * Lets a node crash, and restarts it after some writes. The restarted node gets a copy of the
+   * data, because this process still has the lock of the directory.
    */
   private void missWrites(int node) throws Exception {
     Path home = directory.resolve("node" + node);

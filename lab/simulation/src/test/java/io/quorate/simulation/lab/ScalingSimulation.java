@@ -54,7 +54,8 @@ final class ScalingSimulation {
 
   /**
    * A read has few tasks. With a single one in flight, a shard would be so far from its capacity
-   * that heartbeats were a fifth of the work of the Raft leader. These are counted separately.
+   * that heartbeats were a fifth of the work of the Raft leader. {@link Counts#idleTasks} shows
+   * their own cost.
    */
   private static final int READS_IN_FLIGHT = 2;
 
