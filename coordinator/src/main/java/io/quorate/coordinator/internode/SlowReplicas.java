@@ -128,6 +128,10 @@ public final class SlowReplicas {
     if (times.heardNanos - sentNanos <= 0) {
       times.isSilent = true;
       times.checkedNanos = now;
+    } else if (isOfScans) {
+      // It may answer reads and lose repairs. A scan would then wait in each of its pieces.
+      times.meanNanos = Math.max(times.meanNanos, now - sentNanos);
+      times.isSlow = true;
     }
   }
 

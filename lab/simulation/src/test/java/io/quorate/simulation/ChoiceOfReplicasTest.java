@@ -6,6 +6,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.cluster.KeyedTables;
+import io.quorate.simulation.cluster.MessageTap;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -116,6 +117,33 @@ class ChoiceOfReplicasTest {
     story.runFor(5);
     story.world.links().cutOneWay(story.last.name(), story.first.name());
     assertThat(millisOf(story, story.first, "SELECT v FROM k.t")).isLessThan(400);
+  }
+
+  /** Its answers to the other scans show that it is not silent (seed 1799171911000009). */
+  @Test
+  void aScanWaitsOnlyOnceForAReplicaThatAnswersReadsAndLosesRepairs() {
+    StoryCluster story =
+        new StoryCluster(
+                5,
+                nodes -> {
+                  nodes.hosts().getFirst().setShardCount(1);
+                  String last = nodes.hosts().getLast().name();
+                  nodes.filterMessaging((_, real) ->
+                      new MessageTap(
+                          real,
+                          (to, message) ->
+                              to.host().equals(last) && MessageTap.isMutation(message)));
+                })
+            .withTable(3, "");
+    story.run("CREATE TABLE k.other (k int PRIMARY KEY)");
+    story.insert(story.first, ConsistencyLevel.QUORUM, 0, 300);
+    for (int millis = 0; millis < 5_000; millis += 20) {
+      QueryParameters quorum = QueryParameters.of(ConsistencyLevel.QUORUM);
+      story.world.after(
+          TimeUnit.MILLISECONDS.toNanos(millis),
+          () -> story.client.send(story.first, "SELECT k FROM k.other", quorum, _ -> {}));
+    }
+    assertThat(millisOf(story, story.first, "SELECT v FROM k.t")).isBetween(200L, 400L);
   }
 
   /** The second node is the relay for some rows. The last one is alone in a third data centre. */
