@@ -54,7 +54,10 @@ import org.jspecify.annotations.Nullable;
  *                   Since 0.4.0 also an inventory, the auto snapshot of a column, a pattern of
  *                   Java, init scripts, a schedule that is off, a backdated table, and the hint
  *                   of a write at ANY. The third node has joined under its host ID, and was
- *                   stopped. The other nodes were killed
+ *                   stopped. The other nodes were killed.
+ *                   Since 0.5.0 also the cluster's version, the marks of other nodes, an index
+ *                   of stems, a confirmed restore, a cleared auto snapshot of a column, the
+ *                   snapshot of a table that purges by age, and a purge that waits for hints
  *   backups/        the plain backup "plain", the encrypted backup "encrypted", the archived logs.
  *                   Since 0.3.0, "plain" has the files of logged batches in progress
  *   keys            the encryption key
@@ -93,6 +96,9 @@ record GoldenFiles(
   /** A table with a pattern of Java, and with the dropped column {@code note}. */
   static final String CODES = "shop.codes";
 
+  /** A table whose dropped column has no auto snapshot any more. */
+  static final String ERASED = "shop.erased";
+
   static final String BALANCES = "SELECT k, balance FROM shop.accounts";
 
   /** Small files, and a snapshot of the metadata. */
@@ -100,6 +106,7 @@ record GoldenFiles(
 
   static final String ENCRYPTED = PLAIN + "encryption_key_file: ../keys\n";
 
+  private static final String STEMS = "SELECT k FROM shop.texts WHERE v LIKE 'runs'";
   private static final String EXPECTED = "expected.json";
 
   /** Unpacks the files of a release into an empty directory. */
@@ -115,6 +122,7 @@ record GoldenFiles(
     Files.writeString(directory.resolve("keys"), Base64.getEncoder().encodeToString(new byte[32]));
     List<String> searches = new ArrayList<>(EveryFeature.SEARCHES);
     searches.add("LIST ALL PERMISSIONS OF anna");
+    searches.add(STEMS);
     GoldenFiles golden =
         runEncrypted(directory, subnet, searches, runPlain(directory, subnet, searches));
     Files.writeString(directory.resolve(EXPECTED), Json.writeIndented(golden));
@@ -156,6 +164,7 @@ record GoldenFiles(
       cluster.node(4).tool(0, "decommission");
       cluster.stop(4).awaitSettled();
       writeWithDictionary(cluster, directory);
+      indexStems(cluster);
       backdateTable(cluster);
       leaveAutoSnapshots(cluster);
       backUpDuringBatches(cluster, directory);
@@ -169,6 +178,24 @@ record GoldenFiles(
     Clients.run(0, "init-scripts", "--profile=" + profile, script.toString());
     Files.delete(profile);
     Files.delete(script);
+  }
+
+  private static void indexStems(TestCluster cluster) {
+    String script =
+        """
+        CREATE TABLE shop.texts (k int PRIMARY KEY, v text);
+        CREATE CUSTOM INDEX ON shop.texts (v) USING 'org.apache.cassandra.index.sasi.SASIIndex'
+          WITH OPTIONS = {
+            'analyzer_class': 'org.apache.cassandra.index.sasi.analyzer.StandardAnalyzer',
+            'tokenization_locale': 'en', 'tokenization_enable_stemming': 'true',
+            'tokenization_skip_stop_words': 'true'};
+        INSERT INTO shop.texts (k, v) VALUES (1, 'the running shoes');
+        """;
+    EveryFeature.run(cluster.session(), EveryFeature.split(script), ALL);
+    cluster.atEachNode("flush", "shop", "texts");
+    TestTimeout.await()
+        .ignoreExceptions() // the index is being built
+        .until(() -> cluster.session().execute(STEMS).first() != null);
   }
 
   /** Writes an old timestamp until a repair round has named its table. Takes about a minute. */
@@ -185,20 +212,25 @@ record GoldenFiles(
   /** The metadata keep the restore of the first snapshot. The others are left for the test. */
   private static void leaveAutoSnapshots(TestCluster cluster) {
     Session session = cluster.session();
+    String byAge =
+        "'class': 'SizeTieredCompactionStrategy', 'only_purge_repaired_tombstones': 'false'";
     for (String table : List.of("shop.undone", DROPPED)) {
-      session.execute("CREATE TABLE " + table + " (k int PRIMARY KEY)");
+      session.execute(
+          "CREATE TABLE %s (k int PRIMARY KEY) WITH compaction = {%s}".formatted(table, byAge));
       session.execute(
           Statement.of("INSERT INTO " + table + " (k) VALUES (7)").withConsistency(ALL));
       session.execute("GRANT SELECT ON " + table + " TO reader");
       session.execute("DROP TABLE " + table);
     }
-    cluster.tool(0, "autosnapshot", "restore", "shop.undone");
+    cluster.tool(0, "autosnapshot", "restore", "shop.undone", "--yes");
     String script =
         """
         CREATE TABLE %1$s (code text CHECK REGEXP() = '\\p{Upper}+' PRIMARY KEY, note text);
         INSERT INTO %1$s (code, note) VALUES ('A', 'hidden');
         ALTER TABLE %1$s DROP note;
         """;
+    EveryFeature.run(session, EveryFeature.split(script.formatted(ERASED)), ALL);
+    cluster.tool(0, "autosnapshot", "clear", ERASED);
     EveryFeature.run(session, EveryFeature.split(script.formatted(CODES)), ALL);
   }
 
@@ -320,6 +352,9 @@ record GoldenFiles(
         TestTimeout.await().until(() -> first.tool(0, "status").contains("\n2 of "));
         session.execute(
             Statement.of("INSERT INTO " + CODES + " (code) VALUES ('B')").withConsistency(ANY));
+        first.tool(0, "settings", "set", "repair_interval", "1m");
+        TestTimeout.await().until(() -> first.tool(0, "repair", "status").contains("hints and"));
+        first.tool(0, "settings", "reset", "repair_interval");
         EveryFeature.write(session, 3, 7, QUORUM);
         transfer(session, 4, 5, QUORUM);
         session.execute("ALTER TYPE shop.phone ADD extension int");

@@ -11,6 +11,7 @@ import io.quorate.admin.api.NodeAnswers.InfoAnswer;
 import io.quorate.client.Session;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.node.TestTimeout;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.protocol.ConsistencyLevel;
@@ -58,6 +59,12 @@ class GoldenFilesTest {
     }
   }
 
+  /** Returns the releases whose data directories this build opens. */
+  static List<Path> supportedReleases() throws IOException {
+    List<Path> all = releases();
+    return all.subList(all.indexOf(GoldenFiles.FOLDER.resolve("0.4.0.zip")), all.size());
+  }
+
   @Test
   void theVersionIsThatOfThePomAndAReleaseHasGoldenFiles() throws IOException {
     assertThat(Path.of("../../pom.xml"))
@@ -92,9 +99,10 @@ class GoldenFilesTest {
     return hashes;
   }
 
-  @Test
-  void nodesStartOnTheFilesOfTheLastRelease() throws Exception {
-    unpack(GoldenFiles.FOLDER.resolve("0.4.0.zip"));
+  @ParameterizedTest
+  @MethodSource("supportedReleases")
+  void nodesStartOnTheFilesOfARelease(Path zip) throws Exception {
+    unpack(zip);
     Subnet subnet = Subnet.await(GoldenFiles.ADDRESSES);
     try (TestCluster cluster =
         new TestCluster(directory, subnet)
@@ -103,6 +111,11 @@ class GoldenFilesTest {
             .startNodes(2)) {
       assertHas(golden.atEnd(), cluster.session(), QUORUM);
       assertThat(pendingHints(cluster)).isPositive();
+      if (isSince("0.5.0")) {
+        ClusterMetadata metadata = cluster.node(1).metadata();
+        assertThat(metadata.repairRounds().waitsForHints()).isTrue();
+        assertThat(requireNonNull(metadata.restore()).request().isConfirmed()).isTrue();
+      }
       cluster.start(3).awaitSettled();
       TestTimeout.await().until(() -> pendingHints(cluster) == 0);
 
@@ -110,6 +123,7 @@ class GoldenFilesTest {
       assertThat(cluster.session().execute(GoldenFiles.PAGED.withPagingState(state)).first())
           .hasToString(golden.secondPage());
       assertThat(cluster.tool(0, "settings", "list")).containsPattern("slow_query_log_timeout +7s");
+      assertThat(cluster.tool(0, "autosnapshot", "list")).doesNotContain(GoldenFiles.ERASED);
       assertThat(cluster.tool(0, "listsnapshots")).contains("kept");
       assertThat(cluster.tool(0, "events", "shop.address"))
           .contains("type shop.address is created");
