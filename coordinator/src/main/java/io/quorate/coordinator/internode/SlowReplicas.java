@@ -128,11 +128,14 @@ public final class SlowReplicas {
     if (times.heardNanos - sentNanos <= 0) {
       times.isSilent = true;
       times.checkedNanos = now;
-    } else if (isOfScans) {
-      // It may answer reads and lose repairs. A scan would then wait in each of its pieces.
-      times.meanNanos = Math.max(times.meanNanos, now - sentNanos);
-      times.isSlow = true;
     }
+  }
+
+  /** Makes a replica slow at once. It may answer reads, but a scan would await it in each piece. */
+  public void repairOverdue(NodeInfo replica, long now, long sentNanos) {
+    Times times = times(replica, sentNanos);
+    times.meanNanos = Math.max(times.meanNanos, now - sentNanos);
+    times.isSlow = true;
   }
 
   private void endInterval(long now) {

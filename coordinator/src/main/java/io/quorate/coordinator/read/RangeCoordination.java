@@ -264,7 +264,6 @@ public final class RangeCoordination {
 
     @Override
     public void ask(NodeInfo replica) {
-
       if (reduces) {
         boolean wantsDigest = !quorum.isReachedBy(List.of(replica));
         ScanRequest scan =

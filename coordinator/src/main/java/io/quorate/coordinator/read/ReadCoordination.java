@@ -239,7 +239,6 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
 
   @Override
   public void succeed() {
-
     complete(merged == null ? rows.getFirst().result : merged.result());
   }
 }

@@ -342,6 +342,9 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
       for (NodeInfo replica : late.values()) {
         if (!replicas.isLocal(replica) && (asksAnother || waitNanos >= usualNanos)) {
           slowReplicas().overdue(replica, now, beganNanos);
+          if (isScan && hasRepairs) {
+            slowReplicas().repairOverdue(replica, now, beganNanos);
+          }
         }
       }
       if (asksAnother) {

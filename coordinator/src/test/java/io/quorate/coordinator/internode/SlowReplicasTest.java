@@ -49,6 +49,19 @@ class SlowReplicasTest {
     assertThat(isSlow(first)).isTrue();
   }
 
+  /** A large piece of a healthy replica is late too, but the next one need not be. */
+  @Test
+  void scansAvoidAReplicaThatAnswersOthersOnlyIfItsRepairIsOverdue() {
+    SlowReplicas scanners = new SlowReplicas(true);
+    long sentNanos = now - TimeUnit.MILLISECONDS.toNanos(200);
+    scanners.answered(first, now - 1, 1);
+
+    scanners.overdue(first, now, sentNanos);
+    assertThat(scanners.contains(first, now)).isFalse();
+    scanners.repairOverdue(first, now, sentNanos);
+    assertThat(scanners.contains(first, now)).isTrue();
+  }
+
   @Test
   void aLateReplicaIsSlowWithinASecond() {
     answers(100, 1, 1);
