@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  *                   Java, init scripts, a schedule that is off, a backdated table, and the hint
  *                   of a write at ANY. The third node has joined under its host ID, and was
  *                   stopped. The other nodes were killed.
- *                   Since 0.5.0 also the cluster's version, the marks of other nodes, an index
+ *                   Since 0.5.0 also the cluster's version, the file MARKS, an index
  *                   of stems, a confirmed restore, a cleared auto snapshot of a column, the
  *                   snapshot of a table that purges by age, and a purge that waits for hints
  *   backups/        the plain backup "plain", the encrypted backup "encrypted", the archived logs.

@@ -61,8 +61,9 @@ class GoldenFilesTest {
 
   /** Returns the releases whose data directories this build opens. */
   static List<Path> supportedReleases() throws IOException {
-    List<Path> all = releases();
-    return all.subList(all.indexOf(GoldenFiles.FOLDER.resolve("0.4.0.zip")), all.size());
+    return releases().stream()
+        .filter(zip -> isAtLeast(zip.toFile().getName().replace(".zip", ""), "0.4.0"))
+        .toList();
   }
 
   @Test
@@ -210,7 +211,11 @@ class GoldenFilesTest {
   }
 
   private boolean isSince(String release) {
-    return Version.parse(golden.version()).compareTo(Version.parse(release)) >= 0;
+    return isAtLeast(golden.version(), release);
+  }
+
+  private static boolean isAtLeast(String version, String release) {
+    return Version.parse(version).compareTo(Version.parse(release)) >= 0;
   }
 
   private InProcessNode start(String settings) throws Exception {
