@@ -52,8 +52,8 @@ import java.util.stream.Stream;
  *   <li>If the target no longer owns the range or has left the cluster, the mutation goes to all
  *       owners that may have taken its place. A write at ANY may exist only as a hint, and goes to
  *       all owners.
- *   <li>The other hints for a dead node end with its removal or replacement, if all other nodes
- *       took part in it. Its successors have then fetched the acknowledged writes from them.
+ *   <li>The other hints for a dead node end with its removal or replacement, if this node has seen
+ *       the successors fetch from all other replicas. One of these has each acknowledged write.
  *   <li>When this node leaves the cluster, it hands the hints for nodes that are down over to
  *       another node, which stores them from then on.
  *   <li>A hint that could bring deleted rows back is not sent: see {@link WriteCopies}.
@@ -141,7 +141,8 @@ public final class HintDelivery {
   private void noteNodes(ClusterMetadata metadata) {
     metadata.members().forEach(node -> datacenters.put(node.hostId(), node.datacenter()));
     for (Transition transition : metadata.transitions()) {
-      boolean hasFetched = transition.step() == Transition.Step.READ_NEW; // it cannot be cancelled
+      // From this step on, the change cannot be cancelled.
+      boolean hasFetched = transition.step() == Transition.Step.READ_NEW;
       if (hasFetched && transition.dead().size() == 1 && transition.absent().isEmpty()) {
         deadAlone.addAll(transition.dead());
       }
