@@ -53,6 +53,37 @@ class ExcusesTest {
         .allMatch(each -> each.startsWith("K8, a request is late"));
   }
 
+  /**
+   * As in seed 1799676055000004 of WRITERS with many shards. A restarted node hears only a node
+   * whose clock is ahead. The checker counted the clocks that it had heard before its restart.
+   */
+  @Test
+  void aRestartedNodeHasForgottenTheClocksThatAgreedWithIt() {
+    SimulatedCluster cluster = new SimulatedCluster(new SimulatedWorld(1), 5);
+    var checker = new AvailabilityChecker(cluster, _ -> false, _ -> false, _ -> false, () -> false);
+    TransactionClients clients = clientsOfFirstNode(cluster);
+    cluster.startAll();
+    clients.execute("CREATE KEYSPACE ks" + RaceCluster.replication(5), ConsistencyLevel.ONE);
+    clients.execute("CREATE TABLE ks.t (k int PRIMARY KEY)", ConsistencyLevel.ONE);
+    checker.start();
+    cluster.world().afterEachStep(checker::afterStep);
+    cluster.hosts().get(1).jumpClock(SECONDS.toMicros(9));
+    cluster.world().runFor(SECONDS.toNanos(1));
+    cluster.hosts().subList(2, 5).forEach(SimulatedHost::crash);
+    cluster.hosts().getFirst().crash();
+    cluster.world().runFor(SECONDS.toNanos(1));
+    cluster.start(cluster.hosts().getFirst());
+    cluster.world().runFor(SECONDS.toNanos(10));
+
+    String insert = "INSERT INTO ks.t (k) VALUES (1) USING TTL 60";
+    clients.send(insert, ConsistencyLevel.ONE, _ -> {});
+    cluster.world().runFor(SECONDS.toNanos(1));
+    checker.report();
+
+    assertThat(cluster.story().violations()).isEmpty();
+    assertThat(cluster.story().counted("exempt_for_clock")).isOne();
+  }
+
   @Test
   void aTableThatIsDroppedExcusesOnlyTheErrorThatItIsMissing() {
     SimulatedCluster cluster = new SimulatedCluster(new SimulatedWorld(1), 1);

@@ -48,7 +48,7 @@ public enum Exemption {
           + " update again"),
   CLOCK(
       "A node whose clock is seconds apart from what half of the nodes have told it in the last"
-          + " minute may refuse to give timestamps",
+          + " minute, and since its start, may refuse to give timestamps",
       "It cannot tell which clock is right, and a timestamp from the future hides later writes");
 
   private final String rule;

@@ -221,6 +221,9 @@ final class TrueHealth {
     if (apart > 0 && apart >= reached) {
       state.clockApartAtNanos = now;
     }
+    if (!host.isUp()) {
+      state.readings.clear(); // a node keeps them only in memory
+    }
   }
 
   private HostState state(SimulatedHost host) {
