@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cql.request.ExecutedStatement;
+import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
@@ -14,6 +16,7 @@ import io.quorate.simulation.PlantedMistake.Trial;
 import io.quorate.simulation.availability.AvailabilityChecker;
 import io.quorate.simulation.cluster.MessageTap;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,6 +85,21 @@ class ExcusesTest {
 
     assertThat(cluster.story().violations()).isEmpty();
     assertThat(cluster.story().counted("exempt_for_clock")).isOne();
+
+    // Its clock excuses no other refusal of a statement.
+    ResponseReceiver receiver = checker.receiver(cluster.hosts().getFirst(), _ -> {});
+    receiver.executes(statementAboutRows());
+    receiver.accept(new Response.Failure(ErrorCode.OVERLOADED, "a bug"));
+    cluster.world().runFor(SECONDS.toNanos(1));
+    checker.report();
+    assertThat(cluster.story().violations()).singleElement().asString().contains("K8", "a bug");
+  }
+
+  private static ExecutedStatement statementAboutRows() {
+    Class<?>[] types = {ExecutedStatement.class};
+    return (ExecutedStatement)
+        Proxy.newProxyInstance(
+            types[0].getClassLoader(), types, (_, _, _) -> ExecutedStatement.Subject.ROWS);
   }
 
   @Test

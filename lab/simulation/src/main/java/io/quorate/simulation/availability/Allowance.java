@@ -92,10 +92,16 @@ final class Allowance {
     }
     if (request.kind == Kind.LOGGED_BATCH) {
       needBatchLog();
-    } else if ((request.kind == Kind.STATEMENT || request.kind == Kind.TRANSACTION)
-        && health.isClockApart(coordinator, sinceNanos)) {
+    } else if (dependsOnItsClock(request) && health.isClockApart(coordinator, sinceNanos)) {
       need(NEVER, Exemption.CLOCK);
     }
+  }
+
+  /** A statement is watched only when it has failed, and then its error must name the clock. */
+  private static boolean dependsOnItsClock(WatchedRequest request) {
+    return request.kind == Kind.STATEMENT
+        ? request.failure != null && request.failure.message().contains("clock")
+        : request.kind == Kind.TRANSACTION;
   }
 
   /** Returns whether the request has all that it needs, and so must succeed. */

@@ -47,8 +47,8 @@ public enum Exemption {
       "The voters of a consensus must agree on who votes. An outdated vote would apply an old"
           + " update again"),
   CLOCK(
-      "A node whose clock is seconds apart from what half of the nodes have told it in the last"
-          + " minute, and since its start, may refuse to give timestamps",
+      "A node whose clock is seconds apart from half of the other clocks that it has heard in the"
+          + " last minute, and since its start, may refuse to give timestamps",
       "It cannot tell which clock is right, and a timestamp from the future hides later writes");
 
   private final String rule;
