@@ -110,21 +110,26 @@ final class AddressMistakes {
 
   /** Tries seeds of the swarm that have the fault, registers, and few other ingredients. */
   private static Trial swarm(String symptom, long... seeds) {
-    return new Trial(
-        LongStream.of(seeds).boxed().toList(),
-        seed -> RunWithMistake.violations(Scenario.SWARM.recipe(seed)),
-        symptom,
-        List.of());
+    return swarm(symptom, LongStream.of(seeds).boxed().toList());
   }
 
-  /** Tries the seeds of the swarm that have a fault and registers, from one seed on. */
+  private static Trial swarm(String symptom, Iterable<Long> seeds) {
+    return new Trial(
+        seeds, seed -> RunWithMistake.violations(Scenario.SWARM.recipe(seed)), symptom, List.of());
+  }
+
+  /**
+   * Tries the seeds of the swarm that have a fault and registers, from one seed on. The search for
+   * them takes seconds, so it begins only with the trial.
+   */
   private static Trial swarmWith(Fault fault, long firstSeed, String symptom) {
     return swarm(
         symptom,
-        LongStream.iterate(firstSeed, seed -> seed + 1)
-            .filter(seed -> Scenario.SWARM.recipe(seed).has(fault))
-            .filter(seed -> Scenario.SWARM.recipe(seed).has(Workload.REGISTERS))
-            .limit(40)
-            .toArray());
+        () ->
+            LongStream.iterate(firstSeed, seed -> seed + 1)
+                .filter(seed -> Scenario.SWARM.recipe(seed).has(fault))
+                .filter(seed -> Scenario.SWARM.recipe(seed).has(Workload.REGISTERS))
+                .limit(40)
+                .iterator());
   }
 }

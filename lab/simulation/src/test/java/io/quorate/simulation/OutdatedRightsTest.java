@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import at.favre.lib.crypto.bcrypt.BCrypt;
 import io.quorate.admin.AdminFeature;
 import io.quorate.backup.feature.BackupFeature;
 import io.quorate.backup.restore.ImportAdmission;
@@ -147,8 +148,8 @@ class OutdatedRightsTest {
     healthy = leaderFirst.getFirst();
     victim = leaderFirst.getLast();
     Stream.of(
-            "CREATE ROLE op WITH LOGIN = true AND SUPERUSER = true AND PASSWORD = 'op'",
-            "CREATE ROLE keeper WITH LOGIN = true AND SUPERUSER = true AND PASSWORD = 'keeper'",
+            createSuperuser("op"),
+            createSuperuser("keeper"),
             "CREATE ROLE reader WITH LOGIN = true",
             "GRANT SELECT ON KEYSPACE k TO reader",
             "CREATE TYPE k.first (x int)",
@@ -164,6 +165,12 @@ class OutdatedRightsTest {
         .change(new MetadataChange.ChangeSetting("auto_snapshot_ttl", "48h"));
     story.runFor(1);
     assertThat(admin("op", "GET /v1/info")).startsWith("200");
+  }
+
+  /** The password is the name. With the usual cost, bcrypt would take most of each test's time. */
+  private static String createSuperuser(String name) {
+    return "CREATE ROLE %s WITH LOGIN = true AND SUPERUSER = true AND HASHED PASSWORD = '%s'"
+        .formatted(name, BCrypt.withDefaults().hashToString(BCrypt.MIN_COST, name.toCharArray()));
   }
 
   /** Starts a cluster in which the victim no longer uses new metadata, and says so. */

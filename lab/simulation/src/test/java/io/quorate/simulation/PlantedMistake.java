@@ -27,7 +27,10 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
    * @param limits the changes of the server that are no mistakes
    */
   record Trial(
-      List<Long> seeds, LongFunction<List<String>> violations, String symptom, List<Edit> limits) {
+      Iterable<Long> seeds,
+      LongFunction<List<String>> violations,
+      String symptom,
+      List<Edit> limits) {
     /** A fixed story, which returns its violations. */
     static Trial of(Supplier<List<String>> story) {
       return new Trial(List.of(0L), seed -> story.get(), "", List.of());

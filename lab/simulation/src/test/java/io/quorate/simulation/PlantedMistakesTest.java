@@ -77,7 +77,8 @@ class PlantedMistakesTest {
   /** A run detects a mistake only if the same run passes without the mistake. */
   private static boolean isDetected(PlantedMistake mistake, Mutant mutant) {
     String name = mistake.name();
-    List<Long> seeds = mistake.trial().seeds();
+    List<Long> seeds = new ArrayList<>();
+    mistake.trial().seeds().forEach(seeds::add);
     for (long seed : seeds) {
       List<String> violations = mutant.run(name, seed, name);
       if (!violations.isEmpty()
