@@ -8,11 +8,13 @@ import io.quorate.metadata.RepairRound;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, one node that is down can stop the repair rounds of all others. */
 class AbandonedRoundTest {
   @Test
+  @Tag("ci")
   void theNodesThatWereLeftOutGoOnWhenTheLastNodeOfARoundFails() {
     RoundsCluster nodes = new RoundsCluster(3, 2, 6);
     SimulatedHost last = nodes.cluster.hosts().getLast();

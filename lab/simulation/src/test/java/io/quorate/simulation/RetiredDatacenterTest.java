@@ -122,6 +122,7 @@ class RetiredDatacenterTest {
 
   /** The pauses make a statement meet each step of the change before it. */
   @Test
+  @Tag("ci")
   void statementsInARowSucceed() {
     create("'datacenter1': 3");
     story.run("INSERT INTO k.t (k, v) VALUES (1, 1)");

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -70,6 +71,7 @@ class SecondClusterTest {
 
   /** The second half follows "When a data centre has lost its disks" in the guide. */
   @Test
+  @Tag("ci")
   void emptySeedsWaitForTheOtherDatacenterAndGetItsRows() {
     StoryCluster nodes = twoDatacenters();
     SimulatedHost survivor = nodes.cluster.hosts().getLast();
@@ -104,6 +106,7 @@ class SecondClusterTest {
 
   /** Follows the guide for Kubernetes, where the empty pods keep running and keep their seeds. */
   @Test
+  @Tag("ci")
   void theFirstPodsWaitForTheOthersAndJoinThem() {
     StoryCluster nodes =
         new StoryCluster(
@@ -153,6 +156,7 @@ class SecondClusterTest {
 
   /** The link is back after the seeds have decided, and before their cluster has an ID. */
   @Test
+  @Tag("ci")
   void theFirstLeaderOfASecondClusterDoesNotLeadTheRealOne() {
     for (int syncMillis = 100; syncMillis <= 400; syncMillis += 100) {
       letSecondClusterForm(syncMillis);

@@ -133,6 +133,7 @@ class UndoOwnersTest {
   }
 
   @Test
+  @Tag("ci")
   void moreReplicasAllGetTheRows() {
     start(1);
     fill();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -203,6 +204,7 @@ class AuditLogTest {
     "access.log, DATA, '', DATA, ''",
     "changes.log, SCHEMA, anna, SCHEMA, 'anna\",\"from\":'"
   })
+  @Tag("ci")
   void aFloodPushesOutOnlyItsOwnEvents(
       String file, Kind kind, String role, Kind floodKind, String floodRole) throws IOException {
     for (int round = 0; round < 3; round++) {

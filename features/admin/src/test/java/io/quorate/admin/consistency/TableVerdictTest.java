@@ -36,6 +36,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -100,6 +101,10 @@ class TableVerdictTest {
     return IntStream.rangeClosed(1, 5)
         .boxed()
         .flatMap(inA -> IntStream.rangeClosed(0, 5).mapToObj(inB -> new Factors(inA, inB)));
+  }
+
+  static Stream<Factors> smallFactors() {
+    return factors().filter(factors -> factors.inA + factors.inB <= 4);
   }
 
   private void change(MetadataChange change) {
@@ -171,6 +176,13 @@ class TableVerdictTest {
 
   @ParameterizedTest
   @MethodSource("factors")
+  @Tag("ci")
+  void theSearchAgreesForUpToTenReplicas(Factors factors) {
+    eachPairOfLevelsAgreesWithASearchForTwoDisjointSets(factors);
+  }
+
+  @ParameterizedTest
+  @MethodSource("smallFactors")
   void eachPairOfLevelsAgreesWithASearchForTwoDisjointSets(Factors factors) {
     start(factors);
     List<LevelInUse> levels = possibleLevels(factors);
