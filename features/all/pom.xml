@@ -13,6 +13,11 @@
   <name>Quorate :: all</name>
   <description>The server with all its features</description>
 
+  <!-- The tests run in parallel in one JVM; see junit-platform.properties. -->
+  <properties>
+    <test.jvms>1</test.jvms>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-node</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-admin</artifactId></dependency>

@@ -18,12 +18,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,14 +38,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  * answers, in the format of {@link Transcript}. The ones in {@code stored} are about rows that must
  * survive a change of the schema. They and four files about indexes and views are also run with a
  * flush, a compaction or a power loss after each statement. Each SELECT and DESCRIBE is also read
- * in small pages. To write the answers anew, start Cassandra and run the tests of this class with
- * {@code -Dcassandra=HOST}. With {@code -Dtranscripts=REGEX}, only the files whose names match are
- * run or written.
+ * in small pages. To write the answers anew, start Cassandra and run {@link #record} with {@code
+ * -Dcassandra=HOST}. With {@code -Dtranscripts=REGEX}, only the files whose names match are run or
+ * written.
  */
 class CassandraAnswersTest {
   private static final Path TRANSCRIPTS = Path.of("../../cql/src/test/resources/answers");
 
-  private static int compared;
+  private static final AtomicInteger COMPARED = new AtomicInteger();
 
   /**
    * The segments are small, because each of many hundred starts fills a new one. Cassandra warns of
@@ -59,7 +62,7 @@ class CassandraAnswersTest {
 
   @AfterAll
   static void printWork() {
-    System.out.println(compared + " answers were compared with those of Cassandra");
+    System.out.println(COMPARED + " answers were compared with those of Cassandra");
   }
 
   static List<Arguments> transcriptsAndDisturbances() throws IOException {
@@ -90,6 +93,7 @@ class CassandraAnswersTest {
 
   @ParameterizedTest
   @MethodSource("transcripts")
+  @Execution(ExecutionMode.CONCURRENT)
   void aNodeAnswersAsCassandraDoes(String transcript) throws IOException {
     compare(transcript, Between.NOTHING);
   }
@@ -97,6 +101,7 @@ class CassandraAnswersTest {
   @ParameterizedTest
   @MethodSource("transcriptsAndDisturbances")
   @Tag("soak")
+  @Execution(ExecutionMode.CONCURRENT)
   void aDisturbedNodeGivesTheSameAnswers(String transcript, Between between) throws IOException {
     compare(transcript, between);
   }
@@ -109,7 +114,7 @@ class CassandraAnswersTest {
     assertThat(steps).as("statements").anyMatch(step -> !step.isRemark());
     for (Step step : steps) {
       if (!step.isRemark()) {
-        compared++;
+        COMPARED.incrementAndGet();
         List<String> answer = Transcript.answer(step, node::ask);
         if (!answer.equals(step.expected())) {
           expected.add(step.answering(step.expected()));
