@@ -119,7 +119,8 @@
     <test.files/>
     <!-- The JVM option for huge pages. "./test" sets it where the kernel offers them. -->
     <test.pages/>
-    <!-- The number of JVMs that run test classes side by side. -->
+    <!-- The number of JVMs that run test classes side by side. Each one costs seconds of CPU to
+         start. So a module has one if its tests are few, or run beside those of a longer module. -->
     <test.jvms>2</test.jvms>
     <!-- In this order most of the long test classes come first. So no JVM runs one alone at the end. -->
     <test.order>reversealphabetical</test.order>

@@ -63,7 +63,6 @@
     </plugins>
   </build>
 
-
   <profiles>
     <profile>
       <!-- The basic tests are too short for C2. -->

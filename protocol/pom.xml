@@ -12,6 +12,7 @@
   <name>Quorate :: protocol</name>
   <description>The CQL native protocol: messages, codecs, types and their byte-comparable form</description>
   <properties>
+    <test.jvms>1</test.jvms>
     <maven.compiler.release>17</maven.compiler.release>
     <module.internal>false</module.internal>
   </properties>

@@ -12,6 +12,10 @@
   <name>Quorate :: tools</name>
   <description>The commands for users and operators: up, init, shell, nodetool, migrate</description>
 
+  <properties>
+    <test.jvms>1</test.jvms>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-migrate</artifactId></dependency>

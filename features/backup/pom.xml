@@ -13,6 +13,10 @@
   <name>Quorate :: backup</name>
   <description>Backups, the archive of the commit log, restores and undos</description>
 
+  <properties>
+    <test.jvms>1</test.jvms>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-paxos</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-feed</artifactId></dependency>

@@ -13,6 +13,10 @@
   <name>Quorate :: feed</name>
   <description>The change feed: the keys that each node writes, and the pages of its consumers</description>
 
+  <properties>
+    <test.jvms>1</test.jvms>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-admin</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-coordinator</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -14,6 +14,7 @@
   <description>A source connector for Kafka Connect, which publishes change feeds</description>
 
   <properties>
+    <test.jvms>1</test.jvms>
     <maven.compiler.release>17</maven.compiler.release>
     <kafka.version>4.4.0</kafka.version>
   </properties>

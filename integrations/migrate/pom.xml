@@ -13,6 +13,10 @@
   <name>Quorate :: migrate</name>
   <description>Moves schema, roles and rows between two clusters</description>
 
+  <properties>
+    <test.jvms>1</test.jvms>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-driver</artifactId></dependency>
     <dependency><groupId>at.favre.lib</groupId><artifactId>bcrypt</artifactId></dependency>

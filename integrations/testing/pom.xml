@@ -14,6 +14,7 @@
   <description>A node for the tests of applications: in a process of its own, or in a container</description>
 
   <properties>
+    <test.jvms>1</test.jvms>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <module.internal>false</module.internal>

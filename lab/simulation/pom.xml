@@ -48,5 +48,14 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- The basic tests are too short for C2. Their code does not fit into C1's usual cache. -->
+      <id>basic</id>
+      <properties>
+        <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Xms1g -Xmx2g -Xmn700m</test.jit>
+      </properties>
+    </profile>
+  </profiles>
 
 </project>

@@ -65,6 +65,7 @@
               <executable>${java.command}</executable>
               <workingDirectory>${project.parent.basedir}</workingDirectory>
               <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>tests/report/TestReport.java</argument>
                 <argument>${test.group}</argument>
                 <argument>${maven.build.timestamp}</argument>

@@ -41,7 +41,7 @@ final class GroupBuild {
     }
     String pages = offersHugePages() ? "-XX:+UseTransparentHugePages" : "";
     command.command().add("-Dtest.pages=" + pages);
-    command.environment().putIfAbsent("MAVEN_OPTS", "-XX:+UseSerialGC -Xmn400m " + pages);
+    command.environment().putIfAbsent("MAVEN_OPTS", "-XX:+UseSerialGC -Xmn800m " + pages);
     command.command().addAll(options);
     Process maven = command.redirectErrorStream(true).start();
     try (PrintWriter out = new PrintWriter(Files.newBufferedWriter(log), true)) {

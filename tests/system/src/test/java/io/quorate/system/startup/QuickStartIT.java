@@ -25,6 +25,9 @@ class QuickStartIT {
       """;
   private static final String SELECT = "SELECT item FROM shop.orders WHERE customer = 'anna'";
 
+  /** For nodes that live for seconds, the optimizing compiler only costs time. */
+  private static final String SHORT_LIFE = "-XX:TieredStopAtLevel=1";
+
   @Test
   void aRowFromTheShellIsReadThroughTheOtherNodes(@TempDir Path parent) throws Exception {
     Path home = Files.createDirectory(parent.resolve("My Projects"));
@@ -35,7 +38,8 @@ class QuickStartIT {
     String first = subnet.address(1);
     try {
       String up = "up --heap 256m --set write_request_timeout_ms=10000";
-      assertThat(quorate.run("", (up + " --address " + first).split(" "))).contains("3 nodes");
+      assertThat(quorate.run(SHORT_LIFE, (up + " --address " + first).split(" ")))
+          .contains("3 nodes");
       quorate.run("", "shell", first, "--consistency", "ALL", "-e", FIRST_ROWS);
 
       try (Session own = Clients.connect(subnet.address(2));
