@@ -105,6 +105,10 @@ final class PaxosRound extends TimeoutWheel.Entry {
 
   private long deadlineNanos;
   private long beganNanos;
+
+  /** When the silent replicas were last probed, or else when the round began. */
+  private long probedNanos;
+
   private boolean ended;
 
   /**
@@ -137,6 +141,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
 
   void start() {
     beganNanos = replicas.nowNanos();
+    probedNanos = beganNanos;
     prolong();
     last = request.isStaggered() ? confirming : List.of();
     Fanout distant = null;
@@ -426,10 +431,12 @@ final class PaxosRound extends TimeoutWheel.Entry {
       fail();
       return;
     }
+    // The usual time of a round falls when an outage ends, so it is looked up each second.
+    replicas.internode().timeouts().enter(this, now + Math.min(PROBE_NANOS, deadlineNanos - now));
     long overdueNanos = Math.max(PROBE_NANOS, 2 * replicas.roundNanos(quorum));
-    replicas.internode().timeouts().enter(this, now + Math.min(overdueNanos, deadlineNanos - now));
     Ballot ballot = ballot();
-    if (ballot != null && now - beganNanos >= overdueNanos) {
+    if (ballot != null && now - probedNanos >= overdueNanos) {
+      probedNanos = now;
       var check = new PaxosRequest.Check(request.partition(), ballot, ProposalNumber.NONE, null);
       List.copyOf(unanswered).forEach(each -> each.probe(check));
     }

@@ -234,6 +234,17 @@ class PastFailuresTest {
     assertThat(Simulation.run(Scenario.SWARM.recipe(1799157000000008L)).violations()).isEmpty();
   }
 
+  /**
+   * A Paxos round began while a replica's syncs took seconds, and its request was lost. It planned
+   * its first probe by these times, and held up its partition for 12 s after the outage.
+   */
+  @Test
+  void aRoundIsProbedSoonAfterItsReplicaIsQuickAgain() {
+    Recipe recipe = Scenario.CHANGES.recipe(1799686425000002L).with(Setting.MANY_SHARDS);
+
+    assertThat(Simulation.run(recipe).violations()).isEmpty();
+  }
+
   private static Recipe recipe(Ingredient... ingredients) {
     return new Recipe(1, 4, 0, 1, List.of(ingredients), FaultSelection.ALL);
   }
