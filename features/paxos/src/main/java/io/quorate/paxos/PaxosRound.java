@@ -185,10 +185,9 @@ final class PaxosRound extends TimeoutWheel.Entry {
 
   /** Gives a further message its time, and returns the end of that time. */
   private long prolong() {
-    long now = replicas.nowNanos();
-    deadlineNanos = now + timeoutNanos;
+    deadlineNanos = replicas.nowNanos() + timeoutNanos;
     if (!ended) {
-      replicas.internode().timeouts().enter(this, now + Math.min(timeoutNanos, PROBE_NANOS));
+      planCheck();
     }
     return deadlineNanos;
   }
@@ -389,7 +388,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
       long endNanos = replicas.nowNanos() + Math.max(GRACE_NANOS, 2 * replicas.roundNanos(quorum));
       if (endNanos - deadlineNanos < 0) {
         deadlineNanos = endNanos;
-        replicas.internode().timeouts().enter(this, endNanos);
+        planCheck();
       }
     }
   }
@@ -424,6 +423,12 @@ final class PaxosRound extends TimeoutWheel.Entry {
     }
   }
 
+  /** The usual time of a round falls when an outage ends, so it is looked up each second. */
+  private void planCheck() {
+    long now = replicas.nowNanos();
+    replicas.internode().timeouts().enter(this, now + Math.min(PROBE_NANOS, deadlineNanos - now));
+  }
+
   @Override
   public void timedOut() {
     long now = replicas.nowNanos();
@@ -431,8 +436,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
       fail();
       return;
     }
-    // The usual time of a round falls when an outage ends, so it is looked up each second.
-    replicas.internode().timeouts().enter(this, now + Math.min(PROBE_NANOS, deadlineNanos - now));
+    planCheck();
     long overdueNanos = Math.max(PROBE_NANOS, 2 * replicas.roundNanos(quorum));
     Ballot ballot = ballot();
     if (ballot != null && now - probedNanos >= overdueNanos) {
