@@ -56,7 +56,6 @@ public final class BatchLog {
   /** The candidates for a copy, in other racks and in this rack. No batch has time to ask more. */
   static final int MAX_CANDIDATES = 10;
 
-  private final UUID hostId;
   private final Environment environment;
   private final MetadataRing ring;
   private final Internode internode;
@@ -82,7 +81,6 @@ public final class BatchLog {
    */
   public BatchLog(
       Environment environment, Replicas replicas, OnlyCopies onlyCopies, long timeoutNanos) {
-    this.hostId = replicas.localHostId();
     this.environment = environment;
     this.replicas = replicas;
     this.ring = replicas.ring();
@@ -109,14 +107,6 @@ public final class BatchLog {
     retention = ofFeature;
   }
 
-  UUID hostId() {
-    return hostId;
-  }
-
-  long nowNanos() {
-    return environment.clock().nanos();
-  }
-
   /**
    * Logs a batch, sends it, and removes it from the log when it has succeeded.
    *
@@ -138,7 +128,7 @@ public final class BatchLog {
       return;
     }
     ClusterMetadata metadata = ring.metadata();
-    NodeInfo self = metadata.node(hostId);
+    NodeInfo self = metadata.node(replicas.localHostId());
     List<NodeInfo> candidates = self == null ? List.of() : candidates(metadata, self);
     if (candidates.isEmpty()
         && self != null
@@ -154,7 +144,7 @@ public final class BatchLog {
             environment.random().nextUuid(), micros, epoch, encoded, false, partner, micros);
     Consumer<Callback<Done, RequestFailure>> sender =
         level == ConsistencyLevel.ANY ? remove -> send.accept(unlessHinted(remove, answer)) : send;
-    new LoggedBatch(this, internode, entry, candidates, deadlineNanos, answer, sender).start();
+    new LoggedBatch(this, replicas, entry, candidates, deadlineNanos, answer, sender).start();
   }
 
   /**

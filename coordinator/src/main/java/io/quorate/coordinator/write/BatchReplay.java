@@ -36,7 +36,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
@@ -78,7 +77,6 @@ public final class BatchReplay {
   private final ReplayNeed need;
   private final Backoff backoff;
   private final LogLimit logLimit;
-  private final LongAdder resent = new LongAdder();
 
   /** The replayed batches that are still in the log. Others are replayed as for the first time. */
   private final Map<UUID, Progress> replays = new ConcurrentHashMap<>();
@@ -166,11 +164,6 @@ public final class BatchReplay {
         .anyMatch(each -> snapshots().includes(Mutation.of(each), entry.epoch()));
   }
 
-  /** Returns the number of mutations that replays have sent since the start. */
-  long resentMutations() {
-    return resent.sum();
-  }
-
   /** Returns whether a replay since the start has found no node for a second copy. */
   public boolean hasReplayedAlone() {
     return hasReplayedAlone;
@@ -188,7 +181,7 @@ public final class BatchReplay {
           shard.schedule(REPLAY_INTERVAL_NANOS, () -> start(shard));
         };
     if (need.beginsPass()) {
-      new Pass(false, Long.MAX_VALUE, pass -> planNext.accept(pass.found)).readPage();
+      new Pass(false, 0, Long.MAX_VALUE, pass -> planNext.accept(pass.found)).readPage();
     } else {
       planNext.accept(0);
     }
@@ -221,7 +214,16 @@ public final class BatchReplay {
           }
           done.run();
         };
-    new Pass(true, deadlineNanos, pass -> shard.execute(() -> ended.accept(pass))).readPage();
+    new Pass(true, 0, deadlineNanos, pass -> shard.execute(() -> ended.accept(pass))).readPage();
+  }
+
+  /**
+   * Replays the batches that were planned before an epoch, even if they are too young for that.
+   *
+   * @param ended called on the current shard, after one pass over the log or at the deadline
+   */
+  public void replayBefore(long epoch, long deadlineNanos, Runnable ended) {
+    new Pass(false, epoch, deadlineNanos, _ -> ended.run()).readPage();
   }
 
   /** Returns whether a replay has left a batch in hints, because it has reached no quorum. */
@@ -309,7 +311,6 @@ public final class BatchReplay {
       ConsistencyLevel level,
       boolean keepsHints,
       Callback<Done, RequestFailure> answer) {
-    resent.increment();
     if (ring.metadata().epoch() < epoch) {
       // This node has restarted, or keeps the batch for another one. It may not know the table yet.
       answer.failed(RequestFailure.metadataRefused("this node does not know epoch " + epoch));
@@ -372,6 +373,7 @@ public final class BatchReplay {
    */
   private final class Pass implements Callback<RangeRows, ReplicaRefusal> {
     private final boolean isLeaving;
+    private final long epoch;
     private final long deadlineNanos;
     private final Consumer<Pass> ended;
     private @Nullable RangePosition next = RangePosition.startOf(Long.MIN_VALUE);
@@ -387,9 +389,11 @@ public final class BatchReplay {
 
     /**
      * @param isLeaving true to replay all entries, because this node leaves the cluster
+     * @param epoch the batches that were planned before it are replayed regardless of their age
      */
-    Pass(boolean isLeaving, long deadlineNanos, Consumer<Pass> ended) {
+    Pass(boolean isLeaving, long epoch, long deadlineNanos, Consumer<Pass> ended) {
       this.isLeaving = isLeaving;
+      this.epoch = epoch;
       this.deadlineNanos = deadlineNanos;
       this.ended = ended;
     }
@@ -424,7 +428,8 @@ public final class BatchReplay {
     }
 
     private void replayIfDue(BatchEntry entry) {
-      if (!(isLeaving || isDue(entry)) || batches.isRetained(entry.id())) {
+      boolean isUrgent = isLeaving || (entry.epoch() < epoch && !entry.isLateWrite());
+      if (!(isUrgent || isDue(entry)) || batches.isRetained(entry.id())) {
         return;
       } else if (entry.isLateWrite()) {
         removeUnlessForUndo(entry);
@@ -505,7 +510,7 @@ public final class BatchReplay {
       LoggedBatch logging =
           new LoggedBatch(
               batches,
-              internode,
+              replicas,
               entry,
               candidates,
               nowNanos() + timeoutNanos,

@@ -4,6 +4,7 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
@@ -37,6 +38,7 @@ final class LoggedBatch extends TimeoutWheel.Entry {
   private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final BatchLog log;
+  private final Replicas replicas;
   private final Internode internode;
   private final BatchEntry entry;
   private final long deadlineNanos;
@@ -64,14 +66,15 @@ final class LoggedBatch extends TimeoutWheel.Entry {
    */
   LoggedBatch(
       BatchLog log,
-      Internode internode,
+      Replicas replicas,
       BatchEntry entry,
       List<NodeInfo> candidates,
       long deadlineNanos,
       Callback<Done, RequestFailure> answer,
       Consumer<Callback<Done, RequestFailure>> send) {
     this.log = log;
-    this.internode = internode;
+    this.replicas = replicas;
+    this.internode = replicas.internode();
     this.entry = entry;
     this.candidates = new ArrayDeque<>(candidates);
     this.required = candidates.isEmpty() ? 1 : 2;
@@ -96,7 +99,8 @@ final class LoggedBatch extends TimeoutWheel.Entry {
     long next =
         spare == null
             ? deadlineNanos
-            : log.nowNanos() + Math.max(SILENCE_NANOS, 2 * internode.peers().writeNanos(spare));
+            : replicas.nowNanos()
+                + Math.max(SILENCE_NANOS, 2 * internode.peers().writeNanos(spare));
     internode.timeouts().enter(this, Math.min(next, deadlineNanos));
   }
 
@@ -108,7 +112,7 @@ final class LoggedBatch extends TimeoutWheel.Entry {
       internode.ask(
           node.address(),
           Verb.BATCH_STORE,
-          out -> entry.writeCopy(out, log.hostId()),
+          out -> entry.writeCopy(out, replicas.localHostId()),
           internode.epoch(),
           deadlineNanos,
           Internode.EMPTY,
@@ -121,7 +125,7 @@ final class LoggedBatch extends TimeoutWheel.Entry {
     if (isLogging && stored == required) {
       isLogging = false;
       leaveWheel();
-      if (log.nowNanos() >= deadlineNanos) {
+      if (replicas.nowNanos() >= deadlineNanos) {
         answer.failed(timeout()); // this node was paused: another one may be replaying the batch
       } else {
         // After a failure, a replay will complete the batch.
@@ -163,7 +167,7 @@ final class LoggedBatch extends TimeoutWheel.Entry {
 
   @Override
   public void timedOut() {
-    if (log.nowNanos() >= deadlineNanos) {
+    if (replicas.nowNanos() >= deadlineNanos) {
       isLogging = false;
       answer.failed(timeout());
     } else {

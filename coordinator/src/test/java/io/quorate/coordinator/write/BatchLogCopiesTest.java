@@ -78,11 +78,14 @@ class BatchLogCopiesTest {
     loseForGood(nodes, first);
     assertThat(nodes.peer(3).has(third)).isFalse();
 
-    BatchLog log = BatchLogTest.startReplay(nodes.peer(2));
+    long messages = nodes.messages;
+    BatchLogTest.startReplay(nodes.peer(2));
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
     assertThat(nodes.peer(3).has(third)).isTrue();
     assertThat(copies()).isZero();
-    assertThat(log.replay().resentMutations()).isEqualTo(2);
+    assertThat(nodes.messages - messages)
+        .as("one write, one copy, and its removal")
+        .isEqualTo(2 + 2 + 1);
   }
 
   /** Each run writes batches through a node that dies, while others lose power. */
@@ -148,9 +151,9 @@ class BatchLogCopiesTest {
     long messages = nodes.messages;
     assertThat(messages).as("two writes, one copy, and its removal").isEqualTo(2 * 2 + 2 + 1);
     assertThat(copies() + first.loggedBatches()).isZero();
-    List<BatchLog> logs = nodes.peers.stream().map(BatchLogTest::startReplay).toList();
+    nodes.peers.forEach(BatchLogTest::startReplay);
     nodes.run(4 * SimulatedReplicas.BATCH_AGE_NANOS);
-    assertThat(logs).allMatch(log -> log.replay().resentMutations() == 0);
+    assertThat(nodes.messages).isEqualTo(messages);
   }
 
   @Test

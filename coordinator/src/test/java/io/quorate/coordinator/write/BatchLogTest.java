@@ -49,10 +49,9 @@ public class BatchLogTest {
     return coordinator.writeBatch(ConsistencyLevel.ONE, second, third);
   }
 
-  /** Replays the batch log as a node does, and counts the mutations that are sent again. */
-  public static BatchLog startReplay(Peer peer) {
+  /** Replays the batch log as a node does. */
+  public static void startReplay(Peer peer) {
     peer.onShard(() -> peer.batchLog.replay().start(peer.firstShard()));
-    return peer.batchLog;
   }
 
   @Test
@@ -65,16 +64,16 @@ public class BatchLogTest {
     nodes.world.links().heal();
     assertThat(nodes.peer(3).has(third)).as("half of it is missing").isFalse();
 
-    BatchLog log = startReplay(restarted);
+    startReplay(restarted);
     nodes.run(SimulatedReplicas.BATCH_AGE_NANOS / 2);
-    assertThat(log.replay().resentMutations()).as("it might still be under way").isEqualTo(0);
+    assertThat(nodes.peer(3).has(third)).as("it might still be under way").isFalse();
     nodes.run(2 * SimulatedReplicas.BATCH_AGE_NANOS);
     assertThat(nodes.peer(2).has(second)).isTrue();
     assertThat(nodes.peer(3).has(third)).isTrue();
     assertThat(restarted.loggedBatches()).as("and it is done with").isZero();
-    long once = log.replay().resentMutations();
+    long messages = nodes.messages;
     nodes.run(5 * SimulatedReplicas.BATCH_AGE_NANOS);
-    assertThat(log.replay().resentMutations()).isEqualTo(once);
+    assertThat(nodes.messages).isEqualTo(messages);
   }
 
   @Test
@@ -116,7 +115,7 @@ public class BatchLogTest {
   /** The log is no longer read by then. */
   @Test
   void aBatchThatFailsLongAfterTheStartIsCompleted() {
-    BatchLog log = startReplay(nodes.peer(1));
+    startReplay(nodes.peer(1));
     nodes.run(TimeUnit.MINUTES.toNanos(3));
     nodes.world.links().cutOneWay("n1", "n3");
     write(nodes.peer(1));
@@ -124,7 +123,7 @@ public class BatchLogTest {
     nodes.world.links().heal();
     assertThat(nodes.peer(1).loggedBatches()).isEqualTo(1);
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
-    assertThat(log.replay().resentMutations()).isPositive();
+    assertThat(nodes.peer(3).has(third)).isTrue();
     assertThat(nodes.peer(1).loggedBatches()).isZero();
   }
 
@@ -134,9 +133,10 @@ public class BatchLogTest {
     nodes.run(MOMENT_NANOS);
     batch.value();
     Peer restarted = nodes.peer(1).crashAndStart();
-    BatchLog log = startReplay(restarted);
+    long messages = nodes.messages;
+    startReplay(restarted);
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
-    assertThat(log.replay().resentMutations()).isEqualTo(0);
+    assertThat(nodes.messages).isEqualTo(messages);
   }
 
   /** The node does not return, so nothing could complete batches that are only on its disk. */
@@ -278,14 +278,17 @@ public class BatchLogTest {
     write(peer);
     nodes.run(MOMENT_NANOS);
     nodes.dead.add(nodes.peer(3).info.hostId());
-    BatchLog log = startReplay(peer);
+    long messages = nodes.messages;
+    startReplay(peer);
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
     peer.hints.clear();
     nodes.dead.clear();
     nodes.run(TimeUnit.MINUTES.toNanos(15));
     assertThat(peer.loggedBatches()).isOne();
     assertThat(peer.hints).isEmpty();
-    assertThat(log.replay().resentMutations()).isLessThan(20);
+    assertThat(nodes.messages - messages)
+        .as("one copy, and fewer than ten replays")
+        .isLessThan(2 + 2 * 10);
 
     nodes.world.links().heal();
     nodes.run(TimeUnit.MINUTES.toNanos(21));

@@ -225,6 +225,30 @@ class OnlyCopiesTest {
     assertThat(rowsAfterDelivery()).isEqualTo(2);
   }
 
+  /** The rounds follow each other faster than a batch becomes due for its replay. */
+  @Test
+  void aRoundReplaysABatchBeforeThePurgePassesIt() {
+    begin(
+        3,
+        "",
+        cluster -> {
+          cluster.setRepairInterval(1_000);
+          cluster.setHintGrace(0);
+        });
+    String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
+    pauseHints(true);
+    messages.lose((_, to, message) ->
+        to.equals(story.last.name()) && LostMessages.asks(message, Verb.MUTATION));
+    story.ask(
+        holder, QueryParameters.of(ALL), "BEGIN BATCH USING TIMESTAMP 1 " + both + "; APPLY BATCH");
+    story.runFor(1);
+    story.cluster.node(holder).parts().data().hints().truncate(null, _ -> {});
+    pauseHints(false);
+    messages.heal();
+
+    assertThat(rowsAfterDelivery()).isEqualTo(2);
+  }
+
   /** The holder is no replica of the rows, and one of them is deleted while it is away. */
   @Test
   @Tag("soak")

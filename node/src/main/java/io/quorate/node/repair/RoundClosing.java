@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>It plans all new requests with the new metadata.
- *   <li>It waits until earlier writes have ended, and their hints and batches have been delivered.
- *       Hints for absent and joining nodes are kept. It reports if any are left, so that the purge
- *       waits for them.
+ *   <li>It waits until earlier writes have ended, and replays their incomplete batches.
+ *   <li>It waits until their hints and batches have been delivered. Hints for absent and joining
+ *       nodes are kept. It reports if any are left, so that the purge waits for them.
  *   <li>It waits until the rows of damaged SSTables have been restored.
  *   <li>It runs the {@link RoundCheck} of each feature. These may keep the horizon of its ranges.
  *   <li>It flushes all memtables, so that no crash can lose a tombstone that other nodes purge.
@@ -110,10 +110,11 @@ final class RoundClosing {
         && newest.awaits(node.hostId());
   }
 
-  /** Waits for the end of the writes that were planned before the round, and notes their hints. */
+  /** Ends the writes that were planned before the round, and notes the hints that they leave. */
   private Procedure awaitEarlierWrites() {
     return steps()
         .sleep(node.settings().writeEndNanos())
+        .await(this::replayBatches)
         .await(noted ->
             data.hints()
                 .mark(
@@ -122,6 +123,11 @@ final class RoundClosing {
                       hintFiles = files;
                       noted.run();
                     }));
+  }
+
+  /** A batch cannot wait until it is due, because this round may let the purge pass it. */
+  private void replayBatches(Runnable ended) {
+    data.batches().replay().replayBefore(round, node.clock().nanos() + rounds.graceNanos(), ended);
   }
 
   private Procedure awaitHintsAndRefills() {
