@@ -157,7 +157,10 @@ public final class HintStore {
     } catch (DamagedHints e) {
       lost.accept(target);
       log.error(
-          "a damaged hint file for node {} is renamed to *.damaged: {}", target, e.getMessage());
+          "a damaged hint file for node {} is renamed to *.damaged: {}. A repair round"
+              + " restores the writes that a replica has. Check the disk, and delete the file",
+          target,
+          e.getMessage());
       setAsideBytes += environment.files().size(directory.resolve(name));
       environment.files().rename(directory.resolve(name), directory.resolve(name + ".damaged"));
       environment.files().syncDirectory(directory);
@@ -174,7 +177,10 @@ public final class HintStore {
         try {
           hints.close();
         } catch (IOException e) {
-          log.error("hints could not be synced at shutdown: {}", e.toString());
+          log.error(
+              "hints could not be synced at shutdown: {}. Check the disk, and run 'nodetool"
+                  + " repair' after the next start",
+              e.toString());
         }
       }
       shard.execute(done);
@@ -303,7 +309,11 @@ public final class HintStore {
     } catch (IOException e) {
       cause.addSuppressed(e);
     }
-    log.error("hints for node {} could not be written: {}", target, cause.toString());
+    log.error(
+        "hints for node {} could not be written: {}. A repair round restores the writes that"
+            + " a replica has. Check the space and the permissions of the data directory",
+        target,
+        cause.toString());
   }
 
   private void syncSoon() {
@@ -468,7 +478,11 @@ public final class HintStore {
           try {
             hints.remove(gone);
           } catch (IOException e) {
-            log.error("{} cannot be removed: {}", file, e.toString());
+            log.error(
+                "the hint file {} cannot be removed: {}. Check the permissions of its"
+                    + " directory",
+                file,
+                e.toString());
           }
         }
       });
@@ -482,7 +496,11 @@ public final class HintStore {
       try {
         result = isClosed ? null : task.run();
       } catch (IOException e) {
-        log.error("hints for node {} cannot be read: {}", target, e.toString());
+        log.error(
+            "hints for node {} cannot be read: {}. Their delivery is tried again later. Check"
+                + " the disk of this node",
+            target,
+            e.toString());
       }
       then.accept(result);
     });

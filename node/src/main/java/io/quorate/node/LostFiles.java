@@ -137,7 +137,10 @@ final class LostFiles {
   private void rewrite(Path table, Set<Path> sstables) {
     if (rewriting.add(table)) {
       log.error(
-          "{} SSTables in {} were deleted or replaced; writing them again", sstables.size(), table);
+          "{} SSTables in {} were deleted or replaced; writing them again. Stop the"
+              + " program that changes these files, and see 'Files are missing' in the guide",
+          sstables.size(),
+          table);
       node.engine()
           .maintenance()
           .rewrite(
@@ -152,7 +155,10 @@ final class LostFiles {
     Runnable end =
         () -> node.life().abort(describe(losses) + "; see 'Files are missing' in the guide");
     if (losses.stream().allMatch(loss -> loss.part() == Part.COMMIT_LOG)) {
-      log.error("{}; flushing the memtables", describe(losses));
+      log.error(
+          "{}; flushing the memtables, and then this node stops. See 'Files are missing' in"
+              + " the guide",
+          describe(losses));
       node.engine()
           .giveUpLog(
               describe(losses),
@@ -172,7 +178,11 @@ final class LostFiles {
     try {
       inventory.noteReplaced(loss.file());
     } catch (IOException e) {
-      log.error("the next start will not know that {}: {}", loss, FileFailure.describe(e));
+      log.error(
+          "the next start will not know that {}: {}. Read 'Files are missing' in the guide"
+              + " before you start this node",
+          loss,
+          FileFailure.describe(e));
     }
   }
 }

@@ -314,7 +314,11 @@ public final class RaftNode {
     if (cause instanceof RingSuperseded) {
       log.error("raft member {} stops: {}", config.self(), cause.getMessage());
     } else {
-      log.error("raft member {} stops: {}", config.self(), cause.toString(), cause);
+      log.error(
+          "raft member {} stops: {}. Fix the cause, and restart this node",
+          config.self(),
+          cause.toString(),
+          cause);
     }
     end();
     listener.failed(cause);

@@ -71,7 +71,8 @@ final class StateReports {
     differsAt = index;
     for (PeerId peer : wrong) {
       log.error(
-          "the metadata state of raft member {} differs from that of {} after entry {}",
+          "the metadata state of raft member {} differs from that of {} after entry {};"
+              + " restart that member, and replace it if this happens again",
           peer,
           verdict.isCertain() ? "the majority" : "the leader",
           index);

@@ -210,7 +210,7 @@ public final class BatchReplay {
             return;
           }
           if (pass.hasOnlyCopy) {
-            log.error("logged batches could not be handed over, so they may stay incomplete");
+            log.error("this node leaves with logged batches that may stay incomplete; repeat them");
           }
           done.run();
         };

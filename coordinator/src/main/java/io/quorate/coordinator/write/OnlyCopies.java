@@ -48,7 +48,7 @@ public final class OnlyCopies {
     if (givenUp.merge(table, 1L, Long::sum) == 1 || logLimit.permits()) {
       log.error(
           "a write to {} is given up, and may be lost: it has waited in a hint or a logged batch for"
-              + " longer than hint_grace_period, so it could bring deleted rows back",
+              + " longer than hint_grace_period, so it could bring deleted rows back; repeat it",
           table);
     }
   }

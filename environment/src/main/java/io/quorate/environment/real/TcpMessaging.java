@@ -445,7 +445,9 @@ final class TcpMessaging implements Messaging {
           context.pipeline().remove(this);
         } else {
           ((ByteBuf) bytes).release();
-          refuse("it does not use TLS, and internode_tls is required here");
+          refuse(
+              "it does not use TLS, and internode_tls is required here. Give all nodes the"
+                  + " same value");
         }
       }
     }
@@ -454,7 +456,9 @@ final class TcpMessaging implements Messaging {
     public void channelActive(ChannelHandlerContext context) {
       if (siblings.size() >= maxInbound) {
         Inbound replaced = leastUseful();
-        replaced.refuse("too many connections from other nodes");
+        replaced.refuse(
+            "too many connections from other nodes. A node reconnects by itself. If this"
+                + " repeats, block other programs from the internode port");
         if (replaced == this) {
           return;
         }
@@ -500,7 +504,10 @@ final class TcpMessaging implements Messaging {
 
     private void checkHello() {
       if (decoder.from() == null) {
-        refuse("no hello within " + HELLO_TIMEOUT_SECONDS + " s");
+        refuse(
+            "it has not introduced itself as a node within "
+                + HELLO_TIMEOUT_SECONDS
+                + " s. Check that no client or health check uses the internode port");
       } else {
         timer = schedule(this::check, StallCheck.EVERY_SECONDS);
       }

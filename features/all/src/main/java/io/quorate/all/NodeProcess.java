@@ -103,7 +103,7 @@ public final class NodeProcess {
       warnOfMachine(config);
       run(config);
     } catch (RuntimeException | Error e) {
-      log.error("the start failed", e);
+      log.error("the start failed with an unexpected exception; report it as a bug", e);
       halt("this node cannot start: " + e);
     }
   }
@@ -420,11 +420,14 @@ public final class NodeProcess {
    */
   private static void taskFailed(Throwable failure) {
     if (!(failure instanceof Invariant.Broken || failure instanceof Error)) {
-      log.error("a task failed", failure);
+      log.error(
+          "a task failed with an unexpected exception, and the node goes on; report it as a"
+              + " bug, and see whether 'nodetool info' names work that is set aside",
+          failure);
       return;
     }
     try {
-      log.error("a task failed", failure);
+      log.error("a task failed, so the node stops; restart it, and report this bug", failure);
       halt(
           "this node stops because its state may be inconsistent: "
               + failure

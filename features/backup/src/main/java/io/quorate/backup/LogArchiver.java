@@ -345,7 +345,9 @@ public final class LogArchiver implements NodeService {
   }
 
   private void reportGap(String what) {
-    log.error("{}", what);
+    log.error(
+        "{}. No restore can reach a time between the gap and the next backup, so make a backup",
+        what);
     gaps.incrementAndGet();
     lastGap = new Gap(node.clock().nanos(), what);
   }

@@ -50,7 +50,10 @@ public record FeedSeries(List<Start> starts) {
         all.add(new Start(in.getLong(), in.getLong()));
       }
     } catch (CorruptFileException e) {
-      log.error("{}; consumers of change feeds will rely on other replicas", e.getMessage());
+      log.error(
+          "{}; consumers of change feeds will rely on other replicas. Check the disk of this"
+              + " node",
+          e.getMessage());
     }
     all.add(new Start(environment.random().nextLong() | 1, stamp)); // 0 stands for no series
     List<Start> kept = List.copyOf(all.subList(Math.max(0, all.size() - MOST_STARTS), all.size()));

@@ -137,7 +137,10 @@ public record FeedState(
       }
       return new FeedState(stamps[0], stamps[1], stamps[2], stamps[3], lanes, FeedSeries.NONE);
     } catch (CorruptFileException e) {
-      log.error("{}; consumers of change feeds will rely on other replicas", e.getMessage());
+      log.error(
+          "{}; consumers of change feeds will rely on other replicas. Check the disk of this"
+              + " node",
+          e.getMessage());
       return null;
     }
   }

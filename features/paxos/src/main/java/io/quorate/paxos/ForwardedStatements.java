@@ -80,7 +80,9 @@ public final class ForwardedStatements {
     if (limits != null) {
       TableMetadata table = ring.metadata().table(request.table());
       if (table == null) {
-        answer.failed(RequestFailure.invalid("The table does not exist any more"));
+        answer.failed(
+            RequestFailure.invalid(
+                "The table does not exist any more: it was dropped during this statement"));
         return;
       }
       PartitionRead read = new PartitionRead(table, request.token(), request.key(), limits);

@@ -409,7 +409,9 @@ final class PaxosQueue {
     ClusterMetadata metadata = node.ring().metadata();
     TableMetadata table = metadata.table(partition.table());
     if (table == null) {
-      failAll(RequestFailure.invalid("The table does not exist any more"));
+      failAll(
+          RequestFailure.invalid(
+              "The table does not exist any more: it was dropped during this statement"));
       return;
     }
     Owners owners = new Owners(metadata, table);

@@ -266,7 +266,11 @@ final class StatementBatch {
     try {
       return statement.evaluate(found, micros, rows.nowSeconds());
     } catch (RuntimeException e) {
-      log.error("cannot evaluate a conditional update of table {}", statement.table().name(), e);
+      log.error(
+          "cannot evaluate a conditional update of table {}, so it is refused; report this"
+              + " exception as a bug",
+          statement.table().name(),
+          e);
       return new SerialStatement.Refused(NOT_EVALUATED);
     }
   }

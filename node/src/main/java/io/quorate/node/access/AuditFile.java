@@ -140,7 +140,10 @@ final class AuditFile {
     } catch (IOException e) {
       dropped.addAndGet(events);
       if (logLimit.permits()) {
-        log.error("cannot write the audit log, so events are lost: {}", FileFailure.describe(e));
+        log.error(
+            "cannot write the audit log, so events are lost: {}. Check the space and the"
+                + " permissions of its directory",
+            FileFailure.describe(e));
       }
       closeFile();
     }

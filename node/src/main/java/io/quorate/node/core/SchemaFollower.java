@@ -269,7 +269,11 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
    * it, but publishes new metadata: other tables are not affected.
    */
   private void createLater(UUID id, IOException failure) {
-    log.error("cannot create table {}; retrying: {}", id, failure.getMessage());
+    log.error(
+        "cannot create table {}; retrying: {}. Check the space and the permissions of the"
+            + " data directory",
+        id,
+        failure.getMessage());
     shard.schedule(backoff.nextNanos(), () -> createAgain(id));
   }
 
@@ -329,7 +333,11 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
                 done.run();
                 return;
               }
-              log.error("cannot truncate table {}; retrying: {}", id, failure.getMessage());
+              log.error(
+                  "cannot truncate table {}; retrying: {}. Check the space and the"
+                      + " permissions of the data directory",
+                  id,
+                  failure.getMessage());
               shard.schedule(backoff.nextNanos(), () -> truncate(id, epoch, done));
             }));
   }
@@ -340,7 +348,11 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
         done -> then.run(),
         failure -> {
           log.error(
-              "{} table {} in the storage engine failed: {}", what, table, failure.getMessage());
+              "{} table {} in the storage engine failed: {}. Check the space and the"
+                  + " permissions of the data directory, and restart this node",
+              what,
+              table,
+              failure.getMessage());
           then.run();
         });
   }

@@ -183,7 +183,10 @@ public final class HintedHandoff implements Hints {
   private void reportLeft(Runnable done) {
     long left = store.stats().pending();
     if (left > 0) {
-      log.error("{} hints could not be handed over, so writes at ANY may be lost", left);
+      log.error(
+          "{} hints could not be handed over, so writes at ANY may be lost; let the"
+              + " application repeat its recent writes at ANY",
+          left);
     }
     done.run();
   }

@@ -54,7 +54,9 @@ public final class MarkFile {
       }
     } catch (CorruptFileException | NoSuchFileException e) {
       log.error(
-          "this node cannot check that its disk is the newest one: {}", FileFailure.describe(e));
+          "this node cannot check that its disk is the newest one: {}. It starts all the"
+              + " same. If its data directory comes from an old copy, replace the node",
+          FileFailure.describe(e));
       opened.histories.put(hostId, DiskHistory.unknownUpTo(generation));
     }
     if (files.exists(directory.resolve(StoredRefusal.ALL_BACK_FILE))) {

@@ -102,7 +102,11 @@ public final class StoredRefusal {
         .on(
             node.environment().background().serial("refusal"),
             () -> node.environment().files().replace(file, text))
-        .ifFailed(failure -> log.error("do not start this node again: {}", failure))
+        .ifFailed(failure ->
+            log.error(
+                "the cluster has refused this node, but that cannot be recorded on its disk: {}."
+                    + " Do not start it again with this data directory",
+                failure))
         .run(late::cancel)
         .run(() -> stop.accept(why))
         .start(node.shard());

@@ -56,8 +56,9 @@ public final class RingEvents implements RaftListener {
   @Override
   public void stateDiffers(PeerId other, long index, boolean isCertain) {
     log.error(
-        "the metadata of {} differ from this node's after log entry {}, {}; one of them leaves"
-            + " the metadata ring",
+        "the metadata of {} differ from this node's after log entry {}, {}; one of them"
+            + " leaves the metadata ring. Restart that one, and replace it if this happens"
+            + " again",
         other,
         index,
         isCertain ? "and a majority agrees with this node" : "and it is unknown which are right");

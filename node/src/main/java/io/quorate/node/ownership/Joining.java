@@ -172,7 +172,10 @@ public final class Joining {
    */
   private void refuse(String why) {
     if (isJoined) {
-      log.error("the cluster rejects this node's current configuration: {}", why);
+      log.error(
+          "the cluster rejects this node's current configuration: {}. Correct quorate.yaml,"
+              + " and restart this node",
+          why);
     } else {
       listener.refused(why);
     }

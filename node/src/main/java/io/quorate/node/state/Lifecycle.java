@@ -100,7 +100,7 @@ public final class Lifecycle {
 
   /** Reports an unexpected exception. Otherwise the process would hang without serving. */
   public void failUnexpectedly(RuntimeException failure) {
-    log.error("the start failed", failure);
+    log.error("the start failed with an unexpected exception; report it as a bug", failure);
     fail("this node cannot start: " + failure);
   }
 

@@ -224,8 +224,10 @@ public final class Canaries implements ServiceGroup {
               .sorted()
               .toList();
       log.error(
-          "canary {} is {}: version {} was acknowledged by a quorum of {}, but a read at QUORUM"
-              + " through {} has found {}",
+          "canary {} is {}: version {} was acknowledged by a quorum of {}, but a read at"
+              + " QUORUM through {} has found {}. This is a test row, but your rows may be"
+              + " affected too. Replace the replica whose disk has lost writes, or was restored"
+              + " from an old copy",
           number,
           loss == Result.LOST ? "lost" : "stale",
           expected.version(),
