@@ -245,6 +245,12 @@ class PastFailuresTest {
     assertThat(Simulation.run(recipe).violations()).isEmpty();
   }
 
+  /** The checker counted from the write, although its coordinator had been cut off for long. */
+  @Test
+  void aNodeThatWasCutOffGivesUpABackdatedBatch() {
+    assertThat(Simulation.run(Scenario.LONG_LIFE.recipe(1799217682000016L)).violations()).isEmpty();
+  }
+
   private static Recipe recipe(Ingredient... ingredients) {
     return new Recipe(1, 4, 0, 1, List.of(ingredients), FaultSelection.ALL);
   }

@@ -80,6 +80,15 @@ public final class Outages {
     return Objects.requireNonNull(cluster.process(host)).core().hostId();
   }
 
+  /** Returns since when some node has had metadata after an epoch; the present if none has. */
+  long outdatedNanos(long epoch) {
+    return moments.reversed().stream()
+        .takeWhile(moment -> moment.owners.epoch() > epoch)
+        .mapToLong(Moment::elapsedNanos)
+        .min()
+        .orElse(cluster.world().elapsedNanos());
+  }
+
   /** Returns for how long one of the holders of a write could not reach a replica of its token. */
   long millisSince(long elapsedNanos, List<UUID> holders, long token) {
     return STEP_MILLIS
