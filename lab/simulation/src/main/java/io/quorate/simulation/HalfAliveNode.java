@@ -8,12 +8,16 @@ import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupRequest;
 import io.quorate.metadata.BackupState;
+import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.RandomQuery;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +41,9 @@ final class HalfAliveNode {
     Workload.BULK
   };
 
+  /** The time for which a backup waits for a node without which it would fail, by the guide. */
+  private static final int NEEDED_NODE_SECONDS = 600;
+
   private final Simulation run;
   private final SimulatedCluster cluster;
 
@@ -44,6 +51,7 @@ final class HalfAliveNode {
   private @Nullable Randomness random;
 
   private @Nullable SimulatedHost victim;
+  private @Nullable UUID victimId;
   private boolean hangs;
   private boolean isHarmed;
 
@@ -91,6 +99,7 @@ final class HalfAliveNode {
             "the disk of " + host.name() + (hangs ? " hangs" : " is full") + " for good");
       }
       isHarmed = true;
+      victimId = cluster.node(host).core().hostId();
       if (hangs) {
         host.hangDisk(TimeUnit.DAYS.toNanos(1));
       } else {
@@ -122,6 +131,7 @@ final class HalfAliveNode {
     SimulatedHost host = Objects.requireNonNull(victim);
     run.await(1, () -> isHarmed, () -> host.name() + " does not serve");
     working().forEach(run.liveness::resumePausedWork);
+    awaitBackupThatNeeds(Objects.requireNonNull(victimId));
     long rounds = cluster.metadata().repairRounds().compared();
     long backup = cluster.metadata().backups().lastNumber();
     int nodes = cluster.metadata().nodes().size();
@@ -136,6 +146,28 @@ final class HalfAliveNode {
     mend(host);
     if (!host.isUp()) {
       cluster.start(host);
+    }
+  }
+
+  /**
+   * A backup that has left out other nodes may be incomplete without this one. It then waits for
+   * this node as for a dead one, and must fail when that time is over.
+   */
+  private void awaitBackupThatNeeds(UUID node) {
+    RunningBackup earlier = cluster.metadata().backups().running();
+    if (earlier == null || earlier.leftOut().isEmpty()) {
+      return;
+    }
+    Set<UUID> absent = new HashSet<>(earlier.leftOut().keySet());
+    absent.add(node);
+    if (!cluster.metadata().backupGaps(earlier.request(), absent).isEmpty()) {
+      run.await(
+          NEEDED_NODE_SECONDS + Simulation.PROGRESS_SECONDS,
+          () -> {
+            RunningBackup now = cluster.metadata().backups().running();
+            return now == null || now.createdMillis() != earlier.createdMillis();
+          },
+          () -> "a backup waits for a half-alive node without end: " + earlier);
     }
   }
 
