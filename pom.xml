@@ -47,9 +47,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <jdk.versions>[25,)</jdk.versions>
+    <oldest.jdk>25</oldest.jdk>
     <javadoc.fonts>--no-fonts</javadoc.fonts>
-    <java.command>java</java.command>
     <!-- Without "path": a module that has only tests has no target/classes. -->
     <compiler.lint>-Xlint:all,-path,-processing,-serial,-options,-classfile,-requires-automatic,-exports,-this-escape</compiler.lint>
     <compiler.warnings>-Werror</compiler.warnings>
@@ -281,27 +280,31 @@
             <printSummary>${test.progress}</printSummary>
           </configuration>
         </plugin>
-        <!-- It starts the "java" of the toolchain. Newer versions need Maven 3.9. -->
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Modules are built in parallel (.mvn/maven.config). This plugin is not marked as thread-safe,
-           and .mvn/jvm.config silences that warning. It writes its list of JDKs for this parent,
-           which is built alone. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
         <executions>
           <execution>
-            <goals><goal>select-jdk-toolchain</goal></goals>
+            <goals><goal>enforce</goal></goals>
           </execution>
         </executions>
         <configuration>
-          <version>${jdk.versions}</version>
-          <!-- On JDK 25, Maven compiles all modules in its own JVM, which is much faster. -->
-          <useJdk>IfMatch</useJdk>
+          <rules>
+            <requireMavenVersion>
+              <version>3.10</version>
+              <message>Quorate needs Maven 3.10 or later. Run ./mvnw, which downloads it.</message>
+            </requireMavenVersion>
+            <requireJavaVersion>
+              <version>${oldest.jdk}</version>
+              <message>This build needs JDK ${oldest.jdk} or later. Run: export JAVA_HOME=$(./quorate --java-home)</message>
+            </requireJavaVersion>
+          </rules>
         </configuration>
       </plugin>
       <plugin>
@@ -338,18 +341,11 @@
       <activation><property><name>driver</name></property></activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <jdk.versions>[17,)</jdk.versions>
+        <oldest.jdk>17</oldest.jdk>
         <!-- The tools of JDK 17 refuse the usual values of these two. -->
         <compiler.lint>-Xlint:none</compiler.lint>
         <javadoc.fonts>-quiet</javadoc.fonts>
       </properties>
-    </profile>
-
-    <profile>
-      <!-- Maven itself runs on JDK 25 or later, so there is no toolchain whose "java" could be started. -->
-      <id>maven-on-jdk-25</id>
-      <activation><jdk>[25,)</jdk></activation>
-      <properties><java.command>${java.home}/bin/java</java.command></properties>
     </profile>
 
     <profile>

@@ -7,10 +7,6 @@ updates:
     groups:
       minor:
         update-types: [minor, patch]
-    ignore:
-      # Newer versions need Maven 3.9, and Debian 12 has 3.8.
-      - dependency-name: org.codehaus.mojo:exec-maven-plugin
-        versions: ["[3.7,)"]
   - package-ecosystem: npm
     directory: /tests/applications/express-cassandra
     schedule:

@@ -10,7 +10,7 @@ ARG IS_BUILT
 WORKDIR /source
 COPY . .
 RUN [ -n "$IS_BUILT" ] || { rm -rf lab/commands/target docker/target \
-    && mvn -B -ntp -Dquick -pl lab/commands -am package && release/runtime docker/target/jre; }
+    && .mvn/maven -B -ntp -Dquick -pl lab/commands -am package && release/runtime docker/target/jre; }
 RUN mkdir -p docker/target/doc && cp LICENSE docker/target/doc
 
 FROM ${BASE}

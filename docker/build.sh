@@ -4,7 +4,7 @@
 set -eu
 cd "$(dirname "$0")/.."
 tag=${1:-quorate:latest}
-[ -f lab/commands/target/quorate.jar ] || { echo "build first: mvn -Dquick package" >&2; exit 1; }
+[ -f lab/commands/target/quorate.jar ] || { echo "build first: ./mvnw -Dquick package" >&2; exit 1; }
 rm -rf docker/target
 release/runtime docker/target/jre
 mkdir docker/target/doc

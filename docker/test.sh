@@ -3,6 +3,6 @@
 set -eu
 cd "$(dirname "$0")/.."
 export QUORATE_IMAGE=quorate:test
-mvn -B -ntp -Dquick package
+.mvn/maven -B -ntp -Dquick package
 docker/build.sh "$QUORATE_IMAGE"
-exec mvn -B -ntp package -Dgroups=docker -Dtest.excluded=manual -Dtest.progress=true
+exec .mvn/maven -B -ntp package -Dgroups=docker -Dtest.excluded=manual -Dtest.progress=true

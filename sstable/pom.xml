@@ -66,7 +66,7 @@
                 <phase>integration-test</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
-                  <executable>${java.command}</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
                   <commandlineArgs>-cp %classpath org.openjdk.jmh.Main ${benchmarks} ${benchmark.arguments}</commandlineArgs>
                 </configuration>

@@ -32,7 +32,7 @@ jobs:
           java-version: 25
           cache: maven
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl procps
-      # Installs SeaweedFS, Helm and actionlint.
+      # Installs SeaweedFS, Helm, Node.js and actionlint.
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
       - run: .ci/run
       - if: ${{ !cancelled() }}

@@ -27,7 +27,7 @@ jobs:
           cache: maven
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
       - run: micromamba create -y -q -p "$RUNNER_TEMP/scanner" --override-channels -c conda-forge osv-scanner=2.2.2
-      - run: mvn -B -ntp -Dquick -Prelease package
+      - run: .mvn/maven -B -ntp -Dquick -Prelease package
       - name: Scan the SBOM of each archive
         run: >
           "$RUNNER_TEMP/scanner/bin/osv-scanner" scan source --config .github/osv-scanner.toml

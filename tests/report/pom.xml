@@ -62,7 +62,7 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <skip>${skipTests}</skip>
-              <executable>${java.command}</executable>
+              <executable>${java.home}/bin/java</executable>
               <workingDirectory>${project.parent.basedir}</workingDirectory>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
@@ -109,7 +109,7 @@
                 <phase>verify</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
-                  <executable>${java.command}</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <workingDirectory>${project.parent.basedir}</workingDirectory>
                   <commandlineArgs>-cp %classpath tests/report/CoverageReport.java</commandlineArgs>
                 </configuration>

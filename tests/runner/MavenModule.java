@@ -108,7 +108,7 @@ record MavenModule(String name) {
   }
 
   static ProcessBuilder maven(String... arguments) {
-    ProcessBuilder maven = new ProcessBuilder(System.getProperty("maven"), "-B", "-ntp");
+    ProcessBuilder maven = new ProcessBuilder(".mvn/maven", "-B", "-ntp");
     maven.command().addAll(List.of(arguments));
     return maven;
   }

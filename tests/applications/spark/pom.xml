@@ -11,6 +11,7 @@
   <artifactId>spark</artifactId>
 
   <properties>
+    <maven.compiler.release>17</maven.compiler.release>
     <!-- spark-submit sets these options, too. -->
     <test.jvm.arguments>
       --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.lang.invoke=ALL-UNNAMED
