@@ -57,15 +57,16 @@
     <!-- The version in Spring Boot 3.0.0. The driver must work with it. -->
     <older-netty.version>4.1.85.Final</older-netty.version>
     <tcnative.version>2.0.86.Final</tcnative.version>
-    <aws-sdk.version>2.61.5</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
     <big-math.version>2.3.2</big-math.version>
     <pcollections.version>5.0.0</pcollections.version>
+    <!-- Lucene 10 stems some words differently from Cassandra, and from the indexes on disk. -->
     <lucene.version>9.12.3</lucene.version>
     <re2j.version>1.9</re2j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <lz4.version>1.16.0</lz4.version>
+    <lz4.version>1.17.1</lz4.version>
     <zstd.version>1.6.0-3</zstd.version>
     <jctools.version>4.0.7</jctools.version>
     <micrometer.version>1.18.1</micrometer.version>
@@ -94,7 +95,7 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <java-driver.version>4.19.3</java-driver.version>
     <spring-data-cassandra.version>5.2.1</spring-data-cassandra.version>
-    <kubernetes-model.version>7.9.1</kubernetes-model.version>
+    <kubernetes-model.version>8.0.0</kubernetes-model.version>
 
     <jacoco.version>0.8.16</jacoco.version>
     <errorprone.version>2.54.0</errorprone.version>
@@ -246,11 +247,11 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version></plugin>
         <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version></plugin>
         <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>${jacoco.version}</version></plugin>
@@ -258,7 +259,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm.arguments} ${test.jit} ${test.pages} ${test.files} @{test.coverage}</argLine>
             <excludedGroups>${test.excluded}</excludedGroups>
@@ -272,7 +273,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm.arguments} ${test.jit} ${test.files}</argLine>
             <skipITs>${skipTests}</skipITs>
@@ -280,7 +281,7 @@
             <printSummary>${test.progress}</printSummary>
           </configuration>
         </plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>

@@ -7,6 +7,10 @@ updates:
     groups:
       minor:
         update-types: [minor, patch]
+    ignore:
+      # Lucene 10 has other stemmers; see pom.xml.
+      - dependency-name: org.apache.lucene:lucene-analysis-common
+        versions: ["[10,)"]
   - package-ecosystem: npm
     directory: /tests/applications/express-cassandra
     schedule:

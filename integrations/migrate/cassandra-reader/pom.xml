@@ -13,8 +13,7 @@
   <name>Quorate :: cassandra-reader</name>
   <description>Reads SSTables of Apache Cassandra, in a process of its own</description>
 
-  <!-- Cassandra depends on about 100 libraries. Its code for SSTables loads only those below. The
-       versions are Cassandra's, or the parent's where Quorate has the library too. -->
+  <!-- Cassandra depends on about 100 libraries. Its code for SSTables loads only those below. -->
   <dependencies>
     <dependency>
       <groupId>org.apache.cassandra</groupId><artifactId>cassandra-all</artifactId><version>5.0.9</version>
@@ -26,25 +25,25 @@
     </dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>failureaccess</artifactId><version>1.0.3</version></dependency>
     <dependency>
-      <groupId>com.clearspring.analytics</groupId><artifactId>stream</artifactId><version>2.5.2</version>
+      <groupId>com.clearspring.analytics</groupId><artifactId>stream</artifactId><version>2.9.8</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>com.boundary</groupId><artifactId>high-scale-lib</artifactId><version>1.0.6</version></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>com.github.jbellis</groupId><artifactId>jamm</artifactId><version>0.4.0</version></dependency>
-    <dependency><groupId>com.googlecode.concurrent-trees</groupId><artifactId>concurrent-trees</artifactId><version>2.4.0</version></dependency>
+    <dependency><groupId>com.googlecode.concurrent-trees</groupId><artifactId>concurrent-trees</artifactId><version>2.6.1</version></dependency>
     <dependency><groupId>com.vdurmont</groupId><artifactId>semver4j</artifactId><version>3.1.0</version></dependency>
-    <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>4.2.28</version></dependency>
+    <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>4.2.40</version></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>
     <dependency><groupId>javax.inject</groupId><artifactId>javax.inject</artifactId><version>1</version></dependency>
-    <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>5.13.0</version></dependency>
-    <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.18.0</version></dependency>
+    <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>5.19.1</version></dependency>
+    <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.22.0</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
 
     <!-- The compressors. -->
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
-    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.12</version></dependency>
+    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.13</version></dependency>
   </dependencies>
 
   <build>

@@ -13,12 +13,12 @@
   <!-- Spring Boot would choose one version of Jackson for Spring AI and for the driver. -->
   <dependencyManagement>
     <dependencies>
-      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>2.19.2</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>2.23.1</version><type>pom</type><scope>import</scope></dependency>
     </dependencies>
   </dependencyManagement>
 
   <dependencies>
-    <dependency><groupId>org.springframework.ai</groupId><artifactId>spring-ai-cassandra-store</artifactId><version>1.1.0</version></dependency>
+    <dependency><groupId>org.springframework.ai</groupId><artifactId>spring-ai-cassandra-store</artifactId><version>1.1.3</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.20</version></dependency>
   </dependencies>
 </project>

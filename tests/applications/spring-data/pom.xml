@@ -11,6 +11,6 @@
   <artifactId>spring-data</artifactId>
 
   <dependencies>
-    <dependency><groupId>org.springframework.data</groupId><artifactId>spring-data-cassandra</artifactId><version>5.2.0</version></dependency>
+    <dependency><groupId>org.springframework.data</groupId><artifactId>spring-data-cassandra</artifactId><version>5.2.1</version></dependency>
   </dependencies>
 </project>
