@@ -70,4 +70,8 @@ jobs:
           java-version: 25
           cache: maven
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends python3-cassandra
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+      - run: |
+          micromamba create -y -q -p "$RUNNER_TEMP/node" --override-channels -c conda-forge nodejs=26
+          echo "$RUNNER_TEMP/node/bin" >> "$GITHUB_PATH"
       - run: docker/test.sh

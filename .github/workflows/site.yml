@@ -22,7 +22,11 @@ jobs:
           persist-credentials: false
       - run: |
           apt-get update
-          apt-get install -y --no-install-recommends mkdocs mkdocs-material python3-markdown-it nodejs
+          apt-get install -y --no-install-recommends bzip2 ca-certificates mkdocs mkdocs-material python3-markdown-it
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+      - run: |
+          micromamba create -y -q -p "$RUNNER_TEMP/node" --override-channels -c conda-forge nodejs=26
+          echo "$RUNNER_TEMP/node/bin" >> "$GITHUB_PATH"
       - run: docs/site/make
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:

@@ -58,13 +58,14 @@ class IncrementalCompilerTest {
     Files.writeString(root.resolve(file), text);
   }
 
-  /** The class paths are written above, so the program "true" stands for Maven. */
+  /** The class paths are written above, so an empty script stands for Maven. */
   private String compile() throws IOException {
+    write(".mvn/maven", "#!/bin/sh\n");
+    assertThat(root.resolve(".mvn/maven").toFile().setExecutable(true)).isTrue();
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String command = Path.of("../tests/runner/TestCommand.java").toAbsolutePath().toString();
     Process process =
-        new ProcessBuilder(
-                java, "-XX:TieredStopAtLevel=1", "-Dmaven=true", command, "--compile", "high")
+        new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", command, "--compile", "high")
             .directory(root.toFile())
             .redirectErrorStream(true)
             .start();
