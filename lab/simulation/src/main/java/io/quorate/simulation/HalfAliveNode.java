@@ -151,7 +151,7 @@ final class HalfAliveNode {
 
   /**
    * A backup that has left out other nodes may be incomplete without this one. It then waits for
-   * this node as for a dead one, and must fail when that time is over.
+   * this node as for a dead one, and must end within that time.
    */
   private void awaitBackupThatNeeds(UUID node) {
     RunningBackup earlier = cluster.metadata().backups().running();

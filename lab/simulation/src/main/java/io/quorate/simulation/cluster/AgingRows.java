@@ -101,7 +101,7 @@ public final class AgingRows {
      */
     long beginOfGraceNanos(Outages outages) {
       long stampedNanos = TimeUnit.MICROSECONDS.toNanos(micros - SimulatedWorld.EPOCH_MICROS);
-      return Math.min(sentNanos, Math.max(stampedNanos, outages.outdatedNanos(epoch)));
+      return Math.min(sentNanos, Math.max(stampedNanos, outages.nextRoundNanos(epoch)));
     }
   }
 

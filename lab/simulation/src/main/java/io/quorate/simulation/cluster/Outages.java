@@ -80,10 +80,10 @@ public final class Outages {
     return Objects.requireNonNull(cluster.process(host)).core().hostId();
   }
 
-  /** Returns since when some node has had metadata after an epoch; the present if none has. */
-  long outdatedNanos(long epoch) {
+  /** Returns when the first repair round after an epoch has begun; the present if none has. */
+  long nextRoundNanos(long epoch) {
     return moments.reversed().stream()
-        .takeWhile(moment -> moment.owners.epoch() > epoch)
+        .takeWhile(moment -> moment.owners.repairRounds().newest().number() > epoch)
         .mapToLong(Moment::elapsedNanos)
         .min()
         .orElse(cluster.world().elapsedNanos());
