@@ -288,7 +288,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.8.0</version>
+        <!-- This version still runs on Maven 3.8, so it can tell those users what to do. -->
+        <version>3.6.3</version>
         <inherited>false</inherited>
         <executions>
           <execution>

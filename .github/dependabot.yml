@@ -11,6 +11,8 @@ updates:
       # Lucene 10 has other stemmers; see pom.xml.
       - dependency-name: org.apache.lucene:lucene-analysis-common
         versions: ["[10,)"]
+      # It has to run on the old versions of Maven that it refuses.
+      - dependency-name: org.apache.maven.plugins:maven-enforcer-plugin
   - package-ecosystem: npm
     directory: /tests/applications/express-cassandra
     schedule:
