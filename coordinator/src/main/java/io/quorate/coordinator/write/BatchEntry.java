@@ -110,7 +110,7 @@ public record BatchEntry(
   }
 
   /** Decodes an entry; returns null if it was removed and only its tombstone is left. */
-  static @Nullable BatchEntry of(PartitionRows partition) {
+  public static @Nullable BatchEntry of(PartitionRows partition) {
     FragmentReader entries = new FragmentReader().reset(partition.fragment());
     RowReader row = new RowReader();
     while (entries.nextRow()) {
@@ -192,7 +192,7 @@ public record BatchEntry(
     return out.array();
   }
 
-  List<byte[]> decoded() {
+  public List<byte[]> decoded() {
     return decode(mutations);
   }
 

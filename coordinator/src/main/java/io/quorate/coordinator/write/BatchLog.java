@@ -26,10 +26,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -278,41 +276,8 @@ public final class BatchLog {
             }));
   }
 
-  /**
-   * Some batches of the log.
-   *
-   * @param next the start of the next page; null after the last one
-   */
-  public record Page(List<Stored> batches, @Nullable RangePosition next) {}
-
-  /**
-   * Reads the entries, also those of late writes.
-   *
-   * @param isWanted tests a mutation, with the epoch at which it was planned
-   * @param answer called on the current shard
-   */
-  public void read(
-      RangePosition from,
-      BiPredicate<Mutation, Long> isWanted,
-      Callback<Page, ReplicaRefusal> answer) {
-    readEntries(
-        from,
-        answer.from(rows -> {
-          List<Stored> batches = new ArrayList<>();
-          visit(
-              rows,
-              entry -> {
-                Stream<Mutation> all = entry.decoded().stream().map(Mutation::of);
-                batches.add(
-                    new Stored(
-                        entry.epoch(),
-                        all.filter(each -> isWanted.test(each, entry.epoch())).toList()));
-              });
-          return new Page(batches, rows.next());
-        }));
-  }
-
-  void visit(RangeRows page, Consumer<BatchEntry> visitor) {
+  /** Decodes the entries of a page. A bug on one of them is reported, and skips only that one. */
+  public void visit(RangeRows page, Consumer<BatchEntry> visitor) {
     for (PartitionRows partition : page.partitions()) {
       try {
         BatchEntry entry = BatchEntry.of(partition);
@@ -330,22 +295,8 @@ public final class BatchLog {
     local.engine().reportBug("a logged batch cannot be replayed, and is kept", bug);
   }
 
-  void readEntries(RangePosition from, Callback<RangeRows, ReplicaRefusal> answer) {
+  /** Reads a page of the log, with the late writes. Answers on the current shard. */
+  public void readEntries(RangePosition from, Callback<RangeRows, ReplicaRefusal> answer) {
     local.readInternal(InternalTable.BATCH_LOG, from, PAGE_ENTRIES, answer);
   }
-
-  /**
-   * Returns the batch that a mutation of the batch log stores; null if the mutation removes it.
-   * Both have the same token.
-   */
-  public static @Nullable Stored stored(Mutation entry) {
-    BatchEntry batch =
-        BatchEntry.of(new PartitionRows(entry.token(), entry.key(), entry.fragment()));
-    return batch == null
-        ? null
-        : new Stored(batch.epoch(), batch.decoded().stream().map(Mutation::parse).toList());
-  }
-
-  /** The mutations of a batch, and the epoch with which they were planned. */
-  public record Stored(long epoch, List<Mutation> mutations) {}
 }

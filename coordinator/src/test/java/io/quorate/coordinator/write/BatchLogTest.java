@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
-import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
@@ -19,7 +18,6 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.RangePosition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +26,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -258,15 +255,11 @@ public class BatchLogTest {
             .finish();
     byte[] both = BatchEntry.encode(List.of(nodes.mutation(second), recent));
     BatchEntry entry = new BatchEntry(new UUID(1, 1), micros, 1, both, false, null, micros);
-    peer.onShard(() -> peer.batchLog.store(entry, Callback.ended(() -> {})));
     nodes.run(TimeUnit.SECONDS.toNanos(ageSeconds));
 
-    RecordingCallback<BatchLog.Page, ReplicaRefusal> page = new RecordingCallback<>();
-    BiPredicate<Mutation, Long> isSent =
-        (each, epoch) -> peer.batchLog.replay().fate(each, epoch) == WriteCopies.Fate.APPLY;
-    peer.onShard(() -> peer.batchLog.read(RangePosition.startOf(Long.MIN_VALUE), isSent, page));
-    nodes.run(MOMENT_NANOS);
-    assertThat(page.value().batches().getFirst().mutations())
+    assertThat(entry.decoded().stream().map(Mutation::of))
+        .filteredOn(
+            each -> peer.batchLog.replay().fate(each, entry.epoch()) == WriteCopies.Fate.APPLY)
         .extracting(Mutation::token)
         .containsExactly(SimulatedReplicas.token(third));
   }

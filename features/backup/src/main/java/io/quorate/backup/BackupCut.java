@@ -5,7 +5,6 @@ import static io.quorate.environment.Procedure.fail;
 import static io.quorate.environment.Procedure.steps;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Procedure;
@@ -224,7 +223,7 @@ final class BackupCut implements RaftMetadataRing.Cut {
       return NOTHING;
     }
     return steps()
-        .<BatchLog.Page, ReplicaRefusal>ask(
+        .<StoredBatch.Page, ReplicaRefusal>ask(
             answer -> batches.read(from, answer),
             refusal -> "cannot read the batch log: " + refusal.why(),
             page ->
@@ -233,9 +232,9 @@ final class BackupCut implements RaftMetadataRing.Cut {
                     .then(() -> addBatches(page.next())));
   }
 
-  private List<Mutation> writes(BatchLog.Page page) {
+  private List<Mutation> writes(StoredBatch.Page page) {
     List<Mutation> writes = new ArrayList<>();
-    for (BatchLog.Stored batch : page.batches()) {
+    for (StoredBatch batch : page.batches()) {
       for (Mutation write : batch.mutations()) {
         TableMetadata table = at.table(write.tableId());
         if (table != null && batch.epoch() >= at.truncatedAt(table) && batch.epoch() < at.epoch()) {

@@ -76,7 +76,8 @@ final class KeptBatches implements BatchLog.Retention {
   }
 
   /** Reads the mutations that a replay would send. Answers on the current shard. */
-  void read(RangePosition from, Callback<BatchLog.Page, ReplicaRefusal> answer) {
-    log.read(from, (mutation, epoch) -> log.replay().fate(mutation, epoch) == Fate.APPLY, answer);
+  void read(RangePosition from, Callback<StoredBatch.Page, ReplicaRefusal> answer) {
+    StoredBatch.read(
+        log, from, (mutation, epoch) -> log.replay().fate(mutation, epoch) == Fate.APPLY, answer);
   }
 }

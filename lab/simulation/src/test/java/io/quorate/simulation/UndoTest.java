@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.backup.StoredBatch;
 import io.quorate.backup.feature.BackupFeature;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.write.BatchLog;
@@ -405,14 +406,15 @@ class UndoTest {
   }
 
   private int loggedWrites() {
-    List<BatchLog.Page> pages = new ArrayList<>();
+    List<StoredBatch.Page> pages = new ArrayList<>();
     for (SimulatedHost host : story.cluster.hosts()) {
       BatchLog log = story.cluster.node(host).parts().data().batches();
       story
           .cluster
           .shard(host, 0)
           .execute(() ->
-              log.read(
+              StoredBatch.read(
+                  log,
                   RangePosition.startOf(Long.MIN_VALUE),
                   (_, _) -> true,
                   Callback.of(pages::add, _ -> {})));

@@ -1,6 +1,6 @@
 package io.quorate.backup.restore;
 
-import io.quorate.coordinator.write.BatchLog;
+import io.quorate.backup.StoredBatch;
 import io.quorate.sstable.row.Mutation;
 import java.util.Collection;
 import java.util.HashMap;
@@ -31,10 +31,10 @@ import java.util.UUID;
 final class ArchivedBatches {
 
   private final long lastMicros;
-  private final Map<Entry, BatchLog.Stored> begun = new LinkedHashMap<>();
+  private final Map<Entry, StoredBatch> begun = new LinkedHashMap<>();
 
   /** The batches that were stored after the restored time, by their possible traces. */
-  private final Map<Trace, Map<Entry, BatchLog.Stored>> later = new HashMap<>();
+  private final Map<Trace, Map<Entry, StoredBatch>> later = new HashMap<>();
 
   /** An entry in the batch log of a node. */
   private record Entry(UUID host, long token) {}
@@ -51,7 +51,7 @@ final class ArchivedBatches {
   /** Adds a mutation of the batch log. Those of one node must come in their order. */
   void add(UUID host, long micros, Mutation mutation) {
     Entry entry = new Entry(host, mutation.token());
-    BatchLog.Stored batch = BatchLog.stored(mutation);
+    StoredBatch batch = StoredBatch.of(mutation);
     if (batch == null) {
       // A transaction can move the end of a log back by a second such span.
       if (micros <= lastMicros - 2 * RestoreSource.SKEW_MICROS) {
@@ -92,7 +92,7 @@ final class ArchivedBatches {
   /** Looks for traces in a restored mutation, once all entries are added. */
   void trace(Mutation mutation) {
     for (Trace trace : traces(mutation)) {
-      Map<Entry, BatchLog.Stored> batches = later.remove(trace);
+      Map<Entry, StoredBatch> batches = later.remove(trace);
       if (batches != null) {
         begun.putAll(batches);
       }
@@ -100,7 +100,7 @@ final class ArchivedBatches {
   }
 
   /** Returns the batches of which the restored logs may have only a part. */
-  Collection<BatchLog.Stored> inProgress() {
+  Collection<StoredBatch> inProgress() {
     return begun.values();
   }
 }

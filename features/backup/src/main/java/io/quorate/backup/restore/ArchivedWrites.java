@@ -1,7 +1,7 @@
 package io.quorate.backup.restore;
 
 import io.quorate.backup.ArchivedLogs.Part;
-import io.quorate.coordinator.write.BatchLog;
+import io.quorate.backup.StoredBatch;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.MissingKeyException;
 import io.quorate.metadata.schema.InternalTable;
@@ -105,7 +105,7 @@ final class ArchivedWrites implements LaterWrites {
         readEnd(certainMicros);
       }
       findLastBatches(certainMicros);
-      for (BatchLog.Stored batch : batches.inProgress()) {
+      for (StoredBatch batch : batches.inProgress()) {
         for (Mutation mutation : batch.mutations()) {
           complete(mutation, batch.epoch());
         }

@@ -4,6 +4,7 @@ import static io.quorate.environment.Procedure.NOTHING;
 import static io.quorate.environment.Procedure.fail;
 import static io.quorate.environment.Procedure.steps;
 
+import io.quorate.backup.StoredBatch;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Backoff;
@@ -81,8 +82,8 @@ public final class ImportAdmission {
       return NOTHING;
     }
     return steps()
-        .<BatchLog.Page, ReplicaRefusal>ask(
-            answer -> log.read(from, node.engine().autoSnapshots()::includes, answer),
+        .<StoredBatch.Page, ReplicaRefusal>ask(
+            answer -> StoredBatch.read(log, from, node.engine().autoSnapshots()::includes, answer),
             ReplicaRefusal::why,
             page -> {
               page.batches()

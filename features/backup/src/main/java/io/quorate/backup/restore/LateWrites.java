@@ -4,6 +4,7 @@ import static io.quorate.environment.Procedure.NOTHING;
 import static io.quorate.environment.Procedure.fail;
 import static io.quorate.environment.Procedure.steps;
 
+import io.quorate.backup.StoredBatch;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
@@ -126,8 +127,8 @@ final class LateWrites {
       return NOTHING;
     }
     return steps()
-        .<BatchLog.Page, ReplicaRefusal>ask(
-            answer -> data.batches().read(from, source.removed()::includes, answer),
+        .<StoredBatch.Page, ReplicaRefusal>ask(
+            answer -> StoredBatch.read(data.batches(), from, source.removed()::includes, answer),
             refusal -> "cannot read the batch log: " + refusal.why(),
             page ->
                 steps()
