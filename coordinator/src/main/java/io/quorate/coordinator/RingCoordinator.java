@@ -372,9 +372,9 @@ public final class RingCoordinator implements Coordinator {
   }
 
   private Optional<RequestFailure> unavailable(TableMutation mutation, RequestContext context) {
-    long token = Mutation.of(mutation.mutation()).token();
+    Mutation part = Mutation.of(mutation.mutation());
     return WriteCoordination.unavailable(
-        replicas, quorum(ring.metadata(), mutation.table(), token, context));
+        replicas, quorum(ring.metadata(), mutation.table(), part.token(), context), part);
   }
 
   /**

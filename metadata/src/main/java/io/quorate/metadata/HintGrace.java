@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.sstable.row.PlanTime;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -14,8 +15,9 @@ import java.util.TreeMap;
  * that it has undelivered writes. After the grace period, it follows the common horizon at that
  * distance, in steps of a sixteenth of the period.
  *
- * <p>A client can give its write any timestamp, so only the epoch of a write shows its age. The
- * wait therefore remembers the fence at each of its steps.
+ * <p>A client can give its write any timestamp, so only the {@link PlanTime} of a write shows its
+ * age. The wait therefore remembers the fence at each of its steps, with the start of the newest
+ * round.
  *
  * @param periodSeconds the least time for which a write can wait
  * @param roundsLeft the number of further rounds that must be closed without a reason to wait
@@ -25,7 +27,7 @@ import java.util.TreeMap;
  *     present step, the coming ones, and the earlier ones at which some range still stands
  */
 public record HintGrace(
-    long periodSeconds, int roundsLeft, long horizonSeconds, NavigableMap<Long, Long> fences) {
+    long periodSeconds, int roundsLeft, long horizonSeconds, NavigableMap<Long, PlanTime> fences) {
   public static final HintGrace NONE = idle(0);
 
   /** One round delivers the writes and compares their replicas. The next one is their fence. */
@@ -42,12 +44,19 @@ public record HintGrace(
   }
 
   /**
-   * Returns an epoch such that a horizon has passed no write that was planned since then; {@link
-   * Long#MAX_VALUE} if the wait knows none.
+   * Returns a time such that a horizon has passed no write that was planned since then.
+   *
+   * @param presentFence the epoch of the present fence, which holds if the wait knows no earlier
+   *     one
    */
-  long fenceAt(long seconds) {
-    Map.Entry<Long, Long> step = fences.ceilingEntry(seconds);
-    return step == null ? Long.MAX_VALUE : step.getValue();
+  PlanTime fenceAt(long seconds, long presentFence) {
+    Map.Entry<Long, PlanTime> step = fences.ceilingEntry(seconds);
+    return step == null ? new PlanTime(presentFence, Long.MAX_VALUE) : step.getValue();
+  }
+
+  /** Returns the distance between two steps of the horizon, which is the precision of the wait. */
+  public long stepSeconds() {
+    return periodSeconds / STEPS_IN_PERIOD;
   }
 
   HintGrace withPeriod(long seconds) {
@@ -55,7 +64,7 @@ public record HintGrace(
   }
 
   /** Begins the wait at the present fence and horizon, or prolongs it. */
-  HintGrace waiting(long fence, long commonSeconds) {
+  HintGrace waiting(PlanTime fence, long commonSeconds) {
     return fences.isEmpty()
         ? new HintGrace(
             periodSeconds, ROUNDS, commonSeconds, new TreeMap<>(Map.of(commonSeconds, fence)))
@@ -68,17 +77,17 @@ public record HintGrace(
    * @param commonSeconds the horizon without this wait
    * @param standing the horizons of the absent nodes and of the held ranges
    */
-  HintGrace afterRound(long fence, long commonSeconds, SortedSet<Long> standing) {
+  HintGrace afterRound(PlanTime fence, long commonSeconds, SortedSet<Long> standing) {
     if (roundsLeft == 0) {
       return idle(periodSeconds);
     }
-    NavigableMap<Long, Long> steps = new TreeMap<>(fences);
-    if (commonSeconds - steps.lastKey() > periodSeconds / STEPS_IN_PERIOD) {
+    NavigableMap<Long, PlanTime> steps = new TreeMap<>(fences);
+    if (commonSeconds - steps.lastKey() > stepSeconds()) {
       steps.put(commonSeconds, fence);
     }
     long due = Objects.requireNonNullElse(steps.floorKey(commonSeconds - periodSeconds), 0L);
     long horizon = Math.max(horizonSeconds, due);
-    NavigableMap<Long, Long> needed = new TreeMap<>(steps.tailMap(horizon));
+    NavigableMap<Long, PlanTime> needed = new TreeMap<>(steps.tailMap(horizon));
     for (long seconds : standing.headSet(horizon)) {
       needed.put(steps.ceilingKey(seconds), steps.ceilingEntry(seconds).getValue());
     }
@@ -91,8 +100,8 @@ public record HintGrace(
       return this;
     }
     long horizon = Math.min(horizonSeconds, seconds);
-    NavigableMap<Long, Long> steps = new TreeMap<>(fences.headMap(seconds));
-    steps.put(horizon, fenceAt(horizonSeconds));
+    NavigableMap<Long, PlanTime> steps = new TreeMap<>(fences.headMap(seconds));
+    steps.put(horizon, fenceAt(horizonSeconds, Long.MAX_VALUE));
     return new HintGrace(periodSeconds, roundsLeft, horizon, steps);
   }
 }

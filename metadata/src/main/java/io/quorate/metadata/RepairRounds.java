@@ -2,6 +2,7 @@ package io.quorate.metadata;
 
 import io.quorate.metadata.HeldRanges.Hold;
 import io.quorate.metadata.schema.Persistent;
+import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -174,12 +175,12 @@ public record RepairRounds(
   }
 
   /**
-   * Returns the epoch from which on a horizon has passed no write, whatever its timestamp.
+   * Returns the time from which on a horizon has passed no write, whatever its timestamp.
    *
    * @param seconds the common horizon, or that of a row
    */
-  public long horizonEpoch(long seconds) {
-    return Math.min(fence, hintGrace.fenceAt(seconds));
+  public PlanTime fenceAt(long seconds) {
+    return hintGrace.fenceAt(seconds, fence);
   }
 
   /** Returns the ranges of a keyspace that have a horizon of their own. */

@@ -12,6 +12,7 @@ import io.quorate.metadata.RepairRound.Step;
 import io.quorate.metadata.RepairRounds.Absence;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Persistent;
+import io.quorate.sstable.row.PlanTime;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -239,8 +240,16 @@ final class RoundRules {
 
   private void waitForHints() {
     if (metadata.has(ClusterVersion.HINT_GRACE)) {
-      hintGrace = hintGrace.waiting(fence, horizonSeconds);
+      hintGrace = hintGrace.waiting(fenceTime(), horizonSeconds);
     }
+  }
+
+  /**
+   * Returns the fence with the start of the newest round. One slow clock can lower that start. It
+   * must not fall below the horizon, or a write from before a purged deletion would count as young.
+   */
+  private PlanTime fenceTime() {
+    return new PlanTime(fence, latestSeconds());
   }
 
   /** Ends the present step if it awaits no further node. */
@@ -285,7 +294,7 @@ final class RoundRules {
     // The margin grows with the interval of the rounds, which can change.
     horizonSeconds = Math.max(horizonSeconds, equalSeconds - newest.marginSeconds());
     SortedSet<Long> standing = standingHorizons();
-    hintGrace = hintGrace.afterRound(fence, horizonSeconds, standing);
+    hintGrace = hintGrace.afterRound(fenceTime(), horizonSeconds, standing);
     endImports(standing.isEmpty() ? horizonSeconds : Math.min(horizonSeconds, standing.first()));
     leastBeforeMicros = newest.leastMicros();
     unreported = Math.max(0, unreported - 1);

@@ -10,6 +10,7 @@ import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
 import io.quorate.metadata.MetadataChange.RegisterNode;
 import io.quorate.metadata.RepairRound.Step;
 import io.quorate.metadata.codec.MetadataCodec;
+import io.quorate.sstable.row.PlanTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -167,12 +168,29 @@ class RepairRoundsTest {
       close(B, 500);
       end(A, B);
 
-      long passed = rounds().horizonEpoch(purgeable(A, B));
+      PlanTime fence = rounds().fenceAt(purgeable(A, B));
+      assertThat(fence.seconds())
+          .isBetween(purgeable(A, B) + HOUR, Math.max(3, hour - periodHours) * HOUR);
+      long passed = fence.epoch();
       assertThat(passed).isLessThanOrEqualTo(epochsByHour.get(Math.max(2, hour - periodHours)));
       assertThat(passed).isGreaterThan(epochsByHour.get(Math.max(0, hour - periodHours - 7)));
-      assertThat(rounds().horizonEpoch(purgeable(A, C))).isLessThan(epochsByHour.get(2));
+      assertThat(rounds().fenceAt(purgeable(A, C)).epoch()).isLessThan(epochsByHour.get(2));
       assertThat(rounds().hintGrace().fences()).hasSizeLessThan(20);
     }
+  }
+
+  /** Otherwise a write from before a purged deletion would count as young. */
+  @Test
+  void aSlowClockDoesNotPutTheFenceBeforeTheHorizon() {
+    hintGraceSeconds = 0;
+    completeRound(10 * HOUR);
+    completeRound(11 * HOUR);
+    begin(HOUR, C);
+    close(A, 500);
+    close(B, 500);
+
+    assertThat(purgeable(A, B)).isEqualTo(11 * HOUR - MARGIN);
+    assertThat(rounds().fenceAt(purgeable(A, B)).seconds()).isEqualTo(11 * HOUR);
   }
 
   @Test

@@ -12,7 +12,6 @@ import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.coordinator.write.WriteCoordination;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.NodeInfo;
@@ -70,7 +69,7 @@ final class CounterCoordination extends TimeoutWheel.Entry
   }
 
   void start() {
-    Optional<RequestFailure> unavailable = WriteCoordination.unavailable(replicas, quorum);
+    Optional<RequestFailure> unavailable = replicas.unavailable(quorum);
     if (unavailable.isPresent()) {
       end().failed(unavailable.get());
       return;

@@ -190,7 +190,7 @@ final class CounterQueue {
         return Replicas.STALE.why();
       } else if (engine.writePacer().refusesClient(tableId, false)) {
         return LocalReplica.FAR_BEHIND.why();
-      } else if (WriteCoordination.unavailable(replicas, quorum(metadata, token)).isPresent()) {
+      } else if (replicas.unavailable(quorum(metadata, token)).isPresent()) {
         return "the leader reaches too few replicas";
       }
       return engine.status().writeRefusal();

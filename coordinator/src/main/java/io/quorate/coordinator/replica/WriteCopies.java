@@ -1,11 +1,13 @@
 package io.quorate.coordinator.replica;
 
+import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.RemovedWrites;
 import io.quorate.sstable.snapshot.RemovedWrites.Horizon;
@@ -67,18 +69,16 @@ public final class WriteCopies {
    * <p>In a table that purges by age, a copy is too old after {@code gc_grace_seconds}. That period
    * may be 0. So a hint also gets the time until a round is closed, and an only copy as much time
    * as in other tables: such a table trades deletions for space, but not acknowledged writes.
-   *
-   * @param plannedEpoch the epoch of the metadata with which the write was planned
    */
   public static Fate fate(
       ClusterMetadata metadata,
       TableMetadata table,
       Mutation mutation,
-      long plannedEpoch,
+      PlanTime planned,
       Kind kind,
       Clock clock) {
     Fate ifTooOld = kind == Kind.ONLY_COPY ? Fate.GIVE_UP : Fate.DROP;
-    boolean isPassed = isBelowHorizon(metadata, table, mutation, plannedEpoch);
+    boolean isPassed = isBelowHorizon(metadata, table, mutation, planned);
     if (!CompactionSettings.purgesByAge(table.options().compaction())) {
       return isPassed ? ifTooOld : Fate.APPLY;
     }
@@ -86,7 +86,7 @@ public final class WriteCopies {
         TimeUnit.MICROSECONDS.toSeconds(mutation.oldestMicros()) + table.options().gcGraceSeconds();
     boolean isJudgedByAge =
         switch (kind) {
-          case HINT -> isLate(metadata, plannedEpoch);
+          case HINT -> isLate(metadata, planned.epoch());
           case ONLY_COPY -> isPassed;
           case REGISTER -> true;
         };
@@ -97,16 +97,32 @@ public final class WriteCopies {
   }
 
   /**
+   * Returns whether a new write would get its grace period as an only copy. Its epoch, its
+   * timestamp or the confirmed time must show that it is young. All three fail for a backdated
+   * write on a node that has started without contact to any other node, long after its last round.
+   */
+  public static boolean canWait(ClusterMetadata metadata, Mutation mutation, CheckedClock clock) {
+    RepairRounds rounds = metadata.repairRounds();
+    if (clock.agreedSeconds().isPresent() || rounds.hintGrace().periodSeconds() == 0) {
+      return true;
+    }
+    long provenSeconds = Math.max(clock.confirmedSeconds(), rounds.newest().startSeconds());
+    long stampSeconds = TimeUnit.MICROSECONDS.toSeconds(mutation.oldestMicros());
+    long slackSeconds = Math.max(rounds.newest().marginSeconds(), rounds.hintGrace().stepSeconds());
+    return Math.max(provenSeconds, stampSeconds) >= clock.wallSeconds() - slackSeconds;
+  }
+
+  /**
    * Returns whether the purge horizon of a row has passed a write. If a replica has applied the
    * write, the repair rounds have then brought it to all holders of the row.
    */
   public static boolean isBelowHorizon(
-      ClusterMetadata metadata, TableMetadata table, Mutation mutation, long plannedEpoch) {
+      ClusterMetadata metadata, TableMetadata table, Mutation mutation, PlanTime planned) {
     RepairRounds rounds = metadata.repairRounds();
-    if (plannedEpoch >= rounds.horizonEpoch(rounds.commonHorizonSeconds())) {
+    if (!planned.isBefore(rounds.fenceAt(rounds.commonHorizonSeconds()))) {
       return false; // most copies are recent
     }
-    return horizon(metadata, table.keyspace(), mutation.token()).hasPassed(mutation, plannedEpoch);
+    return horizon(metadata, table.keyspace(), mutation.token()).hasPassed(mutation, planned);
   }
 
   private static Horizon horizon(ClusterMetadata owners, String keyspace, long token) {
@@ -116,7 +132,7 @@ public final class WriteCopies {
   }
 
   private static Horizon horizon(RepairRounds rounds, long seconds) {
-    return new Horizon(rounds.horizonEpoch(seconds), TimeUnit.SECONDS.toMicros(seconds));
+    return new Horizon(rounds.fenceAt(seconds), TimeUnit.SECONDS.toMicros(seconds));
   }
 
   /**

@@ -27,6 +27,7 @@ import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
+import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.snapshot.AutoSnapshots;
 import java.util.ArrayList;
@@ -161,7 +162,7 @@ public final class BatchReplay {
 
   private boolean isForUndo(BatchEntry entry) {
     return entry.decoded().stream()
-        .anyMatch(each -> snapshots().includes(Mutation.of(each), entry.epoch()));
+        .anyMatch(each -> snapshots().includes(Mutation.of(each), entry.planned()));
   }
 
   /** Returns whether a replay since the start has found no node for a second copy. */
@@ -261,7 +262,10 @@ public final class BatchReplay {
   private boolean mayBeBefore(long epoch, PartitionRows partition) {
     try {
       BatchEntry entry = BatchEntry.of(partition);
-      return entry != null && entry.epoch() < epoch && !isHinted(entry) && !entry.isLateWrite();
+      return entry != null
+          && entry.planned().epoch() < epoch
+          && !isHinted(entry)
+          && !entry.isLateWrite();
     } catch (RuntimeException bug) {
       batches.report(bug);
       return true;
@@ -302,15 +306,14 @@ public final class BatchReplay {
   /**
    * Sends a mutation of an incomplete batch again, with the lowest epoch that replicas accept. So
    * they refuse it once another repair round is closed, which may not have awaited this entry.
-   *
-   * @param epoch epoch of the metadata with which the batch was planned
    */
   void resend(
       byte[] bytes,
-      long epoch,
+      PlanTime ofBatch,
       ConsistencyLevel level,
       boolean keepsHints,
       Callback<Done, RequestFailure> answer) {
+    long epoch = ofBatch.epoch();
     if (ring.metadata().epoch() < epoch) {
       // This node has restarted, or keeps the batch for another one. It may not know the table yet.
       answer.failed(RequestFailure.metadataRefused("this node does not know epoch " + epoch));
@@ -329,8 +332,7 @@ public final class BatchReplay {
             return;
           }
           // A new plan passes the new fence, so it must also respect the new horizon.
-          if (WriteCopies.fate(metadata, table, mutation, epoch, Kind.ONLY_COPY, replicas.clock())
-              != Fate.APPLY) {
+          if (fate(metadata, mutation, ofBatch) != Fate.APPLY) {
             planned.failed(
                 RequestFailure.metadataRefused("the purge horizon has passed the batch"));
             return;
@@ -348,21 +350,21 @@ public final class BatchReplay {
                   WriteType.BATCH,
                   new RequestContext(ConsistencyLevel.ALL, deadlineNanos),
                   planned)
-              .keepingHints(keepsHints)
+              .asReplay(ofBatch, keepsHints)
               .start();
         });
   }
 
-  /**
-   * Decides about a mutation that was planned at an epoch. If its table was dropped or truncated,
-   * its replay sends nothing.
-   */
-  public Fate fate(Mutation mutation, long epoch) {
-    ClusterMetadata metadata = ring.metadata();
+  /** Decides about a mutation. If its table was dropped or truncated, its replay sends nothing. */
+  public Fate fate(Mutation mutation, PlanTime planned) {
+    return fate(ring.metadata(), mutation, planned);
+  }
+
+  private Fate fate(ClusterMetadata metadata, Mutation mutation, PlanTime planned) {
     TableMetadata table = metadata.table(mutation.tableId());
-    return table == null || epoch < metadata.truncatedAt(table)
+    return table == null || planned.epoch() < metadata.truncatedAt(table)
         ? Fate.APPLY
-        : WriteCopies.fate(metadata, table, mutation, epoch, Kind.ONLY_COPY, replicas.clock());
+        : WriteCopies.fate(metadata, table, mutation, planned, Kind.ONLY_COPY, replicas.clock());
   }
 
   /**
@@ -428,7 +430,7 @@ public final class BatchReplay {
     }
 
     private void replayIfDue(BatchEntry entry) {
-      boolean isUrgent = isLeaving || (entry.epoch() < epoch && !entry.isLateWrite());
+      boolean isUrgent = isLeaving || (entry.planned().epoch() < epoch && !entry.isLateWrite());
       if (!(isUrgent || isDue(entry)) || batches.isRetained(entry.id())) {
         return;
       } else if (entry.isLateWrite()) {
@@ -553,7 +555,7 @@ public final class BatchReplay {
       } else {
         resend(
             mutation,
-            entry.epoch(),
+            entry.planned(),
             ConsistencyLevel.QUORUM,
             !progress.isHinted,
             Callback.of(this::succeeded, _ -> hint(mutation)));
@@ -565,19 +567,19 @@ public final class BatchReplay {
       if (progress.isHinted) {
         answered();
       } else if (maySend(mutation)) { // the horizon may have moved during the attempt at QUORUM
-        resend(mutation, entry.epoch(), ConsistencyLevel.ANY, true, this);
+        resend(mutation, entry.planned(), ConsistencyLevel.ANY, true, this);
       }
     }
 
     /** Returns false after it has ended the replay of a mutation that is too old. */
     private boolean maySend(byte[] bytes) {
       Mutation mutation = Mutation.of(bytes);
-      switch (fate(mutation, entry.epoch())) {
+      switch (fate(mutation, entry.planned())) {
         case APPLY -> {
           if (!progress.isComplete) {
             onlyCopies.sends(mutation);
           }
-          giveUp(bytes, snapshots().leavingOut(mutation, entry.epoch()));
+          giveUp(bytes, snapshots().leavingOut(mutation, entry.planned()));
           return true;
         }
         case KEEP -> keep();

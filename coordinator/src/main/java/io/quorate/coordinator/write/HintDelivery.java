@@ -242,14 +242,15 @@ public final class HintDelivery {
       discardIfDropped(hint, answer);
       return;
     }
-    if (hint.epoch() < metadata.truncatedAt(table)) {
+    if (hint.planned().epoch() < metadata.truncatedAt(table)) {
       discard(hint, answer);
       return;
     }
     if (isUnknown(metadata, target)) {
       // The join of the target was cancelled, and the write has also needed the old replicas. But
       // with older metadata than the hint, this node may just not know the target yet.
-      answer.accept(metadata.epoch() >= hint.epoch() ? Outcome.DISCARDED : Outcome.FAILED);
+      answer.accept(
+          metadata.epoch() >= hint.planned().epoch() ? Outcome.DISCARDED : Outcome.FAILED);
       return;
     }
     boolean isOnlyCopy = hint.isAcknowledgement();
@@ -264,7 +265,7 @@ public final class HintDelivery {
       return;
     }
     Kind kind = isOnlyCopy ? Kind.ONLY_COPY : Kind.HINT;
-    Fate fate = WriteCopies.fate(metadata, table, mutation, hint.epoch(), kind, clock);
+    Fate fate = WriteCopies.fate(metadata, table, mutation, hint.planned(), kind, clock);
     if (fate == Fate.GIVE_UP) {
       onlyCopies.giveUp(table.toString(), mutation);
     }
@@ -283,7 +284,7 @@ public final class HintDelivery {
       byte[] bytes,
       Consumer<Outcome> answer) {
     Mutation mutation = hint.mutation();
-    long epoch = WriteCopies.epochOfReplay(metadata, hint.epoch());
+    long epoch = WriteCopies.epochOfReplay(metadata, hint.planned().epoch());
     boolean isDown = metadata.member(target) != null && !alive.test(target);
     if (isLeaving && (isDown || silent.contains(target))) {
       handOver(metadata, table, target, hint, answer);
@@ -292,7 +293,7 @@ public final class HintDelivery {
     List<NodeInfo> recipients = recipients(metadata, target, table.keyspace(), hint);
     if (hint.isAcknowledgement()) {
       onlyCopies.sends(mutation);
-      if (WriteCopies.isLate(metadata, hint.epoch())) {
+      if (WriteCopies.isLate(metadata, hint.planned().epoch())) {
         // The rounds that compared the other replicas are over, and did not find the write.
         recipients.forEach(recipient -> compare.accept(recipient.hostId()));
       }
@@ -398,14 +399,15 @@ public final class HintDelivery {
    */
   private void discard(HintedMutation hint, Consumer<Outcome> answer) {
     if (hint.isAcknowledgement()
-        && local.engine().autoSnapshots().includes(hint.mutation(), hint.epoch())) {
-      BatchEntry late = BatchEntry.ofLateWrite(environment, hint.mutation().bytes(), hint.epoch());
+        && local.engine().autoSnapshots().includes(hint.mutation(), hint.planned())) {
+      BatchEntry late =
+          BatchEntry.ofLateWrite(environment, hint.mutation().bytes(), hint.planned());
       local.apply(
           late.mutation(),
           Callback.of(_ -> answer.accept(Outcome.DISCARDED), _ -> answer.accept(Outcome.FAILED)));
       return;
     }
-    String table = local.engine().autoSnapshots().leavingOut(hint.mutation(), hint.epoch());
+    String table = local.engine().autoSnapshots().leavingOut(hint.mutation(), hint.planned());
     if (hint.isAcknowledgement() && table != null) {
       onlyCopies.giveUp(table, hint.mutation());
     }

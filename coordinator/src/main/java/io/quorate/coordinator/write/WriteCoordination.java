@@ -10,6 +10,7 @@ import io.quorate.coordinator.quorum.ReplicaWaits;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.WriteClass;
+import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.coordinator.replica.WriteRequest;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
@@ -19,6 +20,7 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.table.WriteThrottle;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +46,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteCoordination extends TimeoutWheel.Entry {
   private static final long BACKLOG_NANOS = 500_000_000;
+  private static final String NO_HINT =
+      "Cannot achieve consistency level ANY: no replica is alive, and a hint with such an old"
+          + " timestamp could be lost, because no other node has confirmed this node's clock."
+          + " Send the write to another node, or without the timestamp";
 
   private final Replicas replicas;
   private final CoordinationTrace trace;
@@ -70,6 +76,9 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   private boolean keepsHints = true;
 
+  /** The time for the hints. Null if the epoch of the quorum is enough, as for most writes. */
+  private @Nullable PlanTime planned;
+
   private @Nullable Callback<Done, RequestFailure> waiting;
 
   public WriteCoordination(
@@ -87,18 +96,24 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     this.deadlineNanos = context.deadlineNanos();
     this.trace = CoordinationTrace.of(context);
     this.isNewAtAny = context.level() == ConsistencyLevel.ANY;
+    this.planned = isNewAtAny ? replicas.planTime(quorum.epoch()) : null;
     this.waiting = answer;
   }
 
-  /** A write needs no hints if an earlier attempt has left them. */
-  WriteCoordination keepingHints(boolean keeps) {
+  /**
+   * Makes this the replay of a batch. Its hints are as old as the batch.
+   *
+   * @param keeps false if an earlier attempt has left the hints
+   */
+  WriteCoordination asReplay(PlanTime ofBatch, boolean keeps) {
+    planned = ofBatch;
     keepsHints = keeps;
     return this;
   }
 
   /** Sends the write, unless too few replicas are alive. */
   public void start() {
-    Optional<RequestFailure> unavailable = unavailable(replicas, quorum);
+    Optional<RequestFailure> unavailable = unavailable(replicas, quorum, mutation);
     if (unavailable.isPresent()) {
       fail(unavailable.get());
     } else {
@@ -115,9 +130,16 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   }
 
   /** Returns the reason why a write would not be tried; empty if enough replicas are alive. */
-  public static Optional<RequestFailure> unavailable(Replicas replicas, RequestQuorum quorum) {
-    boolean hintSuffices = quorum.level() == ConsistencyLevel.ANY;
-    return hintSuffices ? quorum.unavailable(_ -> true) : replicas.unavailable(quorum);
+  public static Optional<RequestFailure> unavailable(
+      Replicas replicas, RequestQuorum quorum, Mutation mutation) {
+    if (quorum.level() != ConsistencyLevel.ANY) {
+      return replicas.unavailable(quorum);
+    }
+    Optional<RequestFailure> evenWithHints = quorum.unavailable(_ -> true);
+    return evenWithHints.isPresent()
+            || WriteCopies.canWait(replicas.ring().metadata(), mutation, replicas.clock())
+        ? evenWithHints
+        : replicas.unavailable(quorum).map(failure -> failure.withMessage(NO_HINT));
   }
 
   private void send(boolean hasOwnCopy) {
@@ -182,11 +204,9 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     trace.add("keeping a hint for %s", replica);
     // A truncation discards older hints. So a hint that replaces a refusal is planned after it.
     long refusedAt = counts && isNewAtAny ? replicas.internode().newestRefusalEpoch() : 0;
-    replicas.hint(
-        replica,
-        mutation,
-        Math.max(quorum.epoch(), refusedAt),
-        counts ? () -> acknowledged(replica) : null);
+    PlanTime time =
+        planned == null ? PlanTime.of(quorum.epoch()) : planned.latest(PlanTime.of(refusedAt));
+    replicas.hint(replica, mutation, time, counts ? () -> acknowledged(replica) : null);
   }
 
   /** Records that the write exists: replicas that refuse, now or later, get a hint. */

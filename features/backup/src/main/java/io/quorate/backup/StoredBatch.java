@@ -6,6 +6,7 @@ import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
+import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.RangePosition;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,13 +30,13 @@ public record StoredBatch(long epoch, List<Mutation> mutations) {
   /**
    * Reads the entries of a log, also those of late writes.
    *
-   * @param isWanted tests a mutation, with the epoch at which it was planned
+   * @param isWanted tests a mutation, with the time at which it was planned
    * @param answer called on the current shard
    */
   public static void read(
       BatchLog log,
       RangePosition from,
-      BiPredicate<Mutation, Long> isWanted,
+      BiPredicate<Mutation, PlanTime> isWanted,
       Callback<Page, ReplicaRefusal> answer) {
     log.readEntries(
         from,
@@ -46,12 +47,12 @@ public record StoredBatch(long epoch, List<Mutation> mutations) {
         }));
   }
 
-  private static StoredBatch wantedOf(BatchEntry entry, BiPredicate<Mutation, Long> isWanted) {
+  private static StoredBatch wantedOf(BatchEntry entry, BiPredicate<Mutation, PlanTime> isWanted) {
     return new StoredBatch(
-        entry.epoch(),
+        entry.planned().epoch(),
         entry.decoded().stream()
             .map(Mutation::of)
-            .filter(each -> isWanted.test(each, entry.epoch()))
+            .filter(each -> isWanted.test(each, entry.planned()))
             .toList());
   }
 
@@ -64,6 +65,7 @@ public record StoredBatch(long epoch, List<Mutation> mutations) {
         BatchEntry.of(new PartitionRows(entry.token(), entry.key(), entry.fragment()));
     return batch == null
         ? null
-        : new StoredBatch(batch.epoch(), batch.decoded().stream().map(Mutation::parse).toList());
+        : new StoredBatch(
+            batch.planned().epoch(), batch.decoded().stream().map(Mutation::parse).toList());
   }
 }

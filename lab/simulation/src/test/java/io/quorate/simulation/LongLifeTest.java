@@ -20,7 +20,10 @@ class LongLifeTest {
             "THE_COMMON_HORIZON_ENDS_ALL_COPIES",
             1,
             "a write at ANY is lost|half of a batch",
-            new Edit("metadata.RepairRounds", "hintGrace.fenceAt(seconds)", "fence"),
+            new Edit(
+                "metadata.RepairRounds",
+                "hintGrace.fenceAt(seconds, fence)",
+                "new PlanTime(fence, Long.MAX_VALUE)"),
             new Edit(
                 copies,
                 "rounds.purgeableBeforeSeconds(keyspace, token, owners.holders(keyspace, token))",

@@ -29,6 +29,7 @@ import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import java.util.ArrayList;
 import java.util.List;
@@ -169,6 +170,162 @@ class OnlyCopiesTest {
     story.start(story.cluster.hosts().get(2));
 
     assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
+  }
+
+  /** The epoch and the timestamp of the writes are both older than the grace period. */
+  @Test
+  void aNodeThatWasCutOffForLongDeliversItsLastBackdatedWrites() {
+    cutOffForLongerThanThePeriod();
+    insertBackdatedRows();
+    story.world.links().heal();
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
+    assertThat(givenUp()).isEmpty();
+  }
+
+  private void cutOffForLongerThanThePeriod() {
+    begin(
+        3,
+        "",
+        cluster -> {
+          cluster.setHintGrace(60_000);
+          cluster.setBackups(SimulatedBackups.config(0));
+        });
+    cutOff(holder);
+    story.runFor(150);
+  }
+
+  private void insertBackdatedRows() {
+    keys.forEach(key -> story.run(holder, ANY, insertion(key) + " USING TIMESTAMP 1"));
+  }
+
+  private void restartTheHolder() {
+    holder.kill();
+    story.start(holder);
+  }
+
+  @Test
+  @Tag("soak")
+  void theTimeOfAWriteOutlastsARestart() {
+    cutOffForLongerThanThePeriod();
+    insertBackdatedRows();
+    restartTheHolder();
+    story.world.links().heal();
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
+    assertThat(givenUp()).isEmpty();
+  }
+
+  /** Only its own clock could date a backdated write, and that clock may be wrong. */
+  @Test
+  @Tag("soak")
+  void aNodeThatStartsAloneAcknowledgesOnlyTheWritesThatItCanDate() {
+    cutOffForLongerThanThePeriod();
+    restartTheHolder();
+    story.runFor(10);
+    String own = insertion(keysOf(holder).getFirst());
+    String far = insertion(keys.getFirst());
+    for (String backdated :
+        List.of(
+            far + " USING TIMESTAMP 1",
+            "BEGIN BATCH USING TIMESTAMP 1 " + own + "; " + far + "; APPLY BATCH")) {
+      assertThat(story.ask(holder, QueryParameters.of(ANY), backdated))
+          .isInstanceOfSatisfying(
+              Response.Failure.class,
+              failure -> assertThat(failure.message()).contains("confirmed this node's clock"));
+    }
+    story.run(holder, ANY, own + " USING TIMESTAMP 1");
+    story.run(holder, ANY, insertion(keys.getLast()));
+    story.world.links().heal();
+
+    assertThat(rowsAfterDelivery()).isEqualTo(2);
+    assertThat(givenUp()).isEmpty();
+  }
+
+  @Test
+  @Tag("soak")
+  void aNodeThatStartsAloneSoonAfterARoundTakesBackdatedWrites() {
+    begin(3, "", _ -> {});
+    cutOff(holder);
+    restartTheHolder();
+    story.runFor(60);
+    insertBackdatedRows();
+    story.world.links().heal();
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
+  }
+
+  @Test
+  @Tag("soak")
+  void aNodeThatWasCutOffForLongCompletesItsLastBackdatedBatch() {
+    cutOffForLongerThanThePeriod();
+    String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(holder).getFirst());
+    story.run(holder, ANY, "BEGIN BATCH USING TIMESTAMP 1 " + both + "; APPLY BATCH");
+    story.cluster.node(holder).parts().data().hints().truncate(null, _ -> {});
+    story.world.links().heal();
+
+    assertThat(rowsAfterDelivery()).isEqualTo(2);
+    assertThat(givenUp()).isEmpty();
+  }
+
+  @Test
+  @Tag("soak")
+  void anUndoHasTheLastBackdatedWritesOfANodeThatWasCutOffForLong() {
+    cutOffForLongerThanThePeriod();
+    story.run(insertion(keysOf(story.first).getFirst()));
+    insertBackdatedRows();
+    story.run("DROP TABLE k.t");
+    pauseHints(true);
+    story.world.links().heal();
+    story.await(story.cluster::hasOneEpoch);
+    pauseHints(false);
+
+    assertThat(rowsAfterUndo()).isEqualTo(ROWS + 1);
+    assertThat(givenUp()).isEmpty();
+  }
+
+  /** The writes are older than the grace period, but not by the wall clock of their coordinator. */
+  @Test
+  @Tag("soak")
+  void aClockThatIsAheadDuringTheCutBringsNoDeletedRowBack() {
+    cutOffForLongerThanThePeriod();
+    holder.jumpClock(TimeUnit.SECONDS.toMicros(140));
+    for (int key : keys) { // the node may refuse these writes
+      story.ask(holder, QueryParameters.of(ANY), insertion(key) + " USING TIMESTAMP 1");
+    }
+    keys.forEach(key -> story.run("DELETE FROM k.t WHERE k = " + key));
+    story.runFor(150);
+    story.compact(story.last);
+    story.world.links().heal();
+
+    assertThat(rowsAfterDelivery()).isZero();
+  }
+
+  /** The holder returns for a moment within the grace period, and its replay leaves a hint. */
+  @Test
+  @Tag("soak")
+  void theHintOfAReplayIsAsOldAsItsBatch() {
+    begin(5, "", cluster -> cluster.setHintGrace(240_000));
+    keys = keys.subList(0, 2);
+    String both = insertion(keys.getFirst()) + "; " + insertion(keys.getLast());
+    cutOff(holder);
+    story.runFor(10);
+    story.run(holder, ANY, "BEGIN BATCH " + both + "; APPLY BATCH");
+    holder.kill();
+    story.world.links().heal();
+    keys.forEach(key -> story.run("DELETE FROM k.t WHERE k = " + key));
+    story.runFor(180);
+    messages.lose((_, to, message) ->
+        LostMessages.asks(message, Verb.MUTATION) || LostMessages.asks(message, Verb.BATCH_STORE));
+    story.start(holder);
+    story.runFor(40);
+    holder.kill();
+    messages.heal();
+    story.runFor(120);
+    story.compact(story.last);
+    story.start(holder);
+
+    assertThat(rowsAfterDelivery()).isZero();
   }
 
   /** The hints are older than the last round that their replica has closed. */
@@ -606,7 +763,7 @@ class OnlyCopiesTest {
                     story.cluster.node(holder).coordinator().nextTimestampMicros(),
                     story.cluster.wallSeconds(holder))
                 .finish());
-    byte[] hint = new HintedMutation(metadata().epoch(), deletion, true).encode();
+    byte[] hint = new HintedMutation(PlanTime.of(metadata().epoch()), deletion, true).encode();
     DataParts data = story.cluster.node(holder).parts().data();
     story.cluster.shard(holder, 0).execute(() -> data.hints().keep(target, hint, () -> {}));
     return data;
@@ -778,6 +935,8 @@ class OnlyCopiesTest {
   }
 
   static List<PlantedMistake> mistakes() {
+    Edit acceptsAll =
+        new Edit("coordinator.replica.WriteCopies", "clock.agreedSeconds().isPresent()", "true");
     return List.of(
         new PlantedMistake(
             "repair.PURGE_IGNORES_HINTS_OF_ABSENT_NODES",
@@ -786,10 +945,36 @@ class OnlyCopiesTest {
         new PlantedMistake(
             "repair.OLD_TIMESTAMPS_GET_NO_GRACE",
             Trial.ofTest(() -> new OnlyCopiesTest().aWriteWithAnOldTimestampGetsTheWholePeriod()),
-            new Edit("metadata.RepairRounds", "hintGrace.fenceAt(seconds)", "fence")),
+            new Edit(
+                "metadata.RepairRounds",
+                "hintGrace.fenceAt(seconds, fence)",
+                "new PlanTime(fence, Long.MAX_VALUE)")),
+        mistake(
+            "ONLY_THE_EPOCH_DATES_A_WRITE",
+            OnlyCopiesTest::aNodeThatWasCutOffForLongDeliversItsLastBackdatedWrites,
+            new Edit("coordinator.quorum.Replicas", "clock.confirmedSeconds()", "0")),
+        mistake(
+            "THE_WALL_CLOCK_DATES_A_WRITE",
+            OnlyCopiesTest::aClockThatIsAheadDuringTheCutBringsNoDeletedRowBack,
+            new Edit(
+                "coordinator.quorum.Replicas", "clock.confirmedSeconds()", "clock.wallSeconds()"),
+            acceptsAll),
+        mistake(
+            "ACKNOWLEDGES_A_WRITE_WITHOUT_A_DATE",
+            OnlyCopiesTest::aNodeThatStartsAloneAcknowledgesOnlyTheWritesThatItCanDate,
+            acceptsAll),
+        mistake(
+            "A_REPLAY_MAKES_A_WRITE_YOUNG",
+            OnlyCopiesTest::theHintOfAReplayIsAsOldAsItsBatch,
+            new Edit("coordinator.write.WriteCoordination", "planned = ofBatch;", "")),
         new PlantedMistake(
             "repair.PURGE_IGNORES_UNDELIVERED_HINTS",
             Trial.ofTest(() -> new OnlyCopiesTest().theDeliveryIsPausedForManyRounds()),
             new Edit("metadata.RoundRules", "by.hasUndelivered()", "false")));
+  }
+
+  private static PlantedMistake mistake(String name, Consumer<OnlyCopiesTest> test, Edit... edits) {
+    return new PlantedMistake(
+        "repair." + name, Trial.ofTest(() -> test.accept(new OnlyCopiesTest())), edits);
   }
 }

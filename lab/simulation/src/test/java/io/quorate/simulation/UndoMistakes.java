@@ -128,7 +128,7 @@ final class UndoMistakes {
               test -> test.aWriteThatOnlyAHintHasIsRestored("DROP TABLE k.t"),
               new Edit(
                   "coordinator.write.HintDelivery",
-                  "local.engine().autoSnapshots().includes(hint.mutation(), hint.epoch())",
+                  "local.engine().autoSnapshots().includes(hint.mutation(), hint.planned())",
                   "false")),
           story(
               "READS_SEE_TRUNCATED_FILES",

@@ -26,6 +26,7 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -419,7 +420,7 @@ class UndoOwnersTest {
     fill();
     ClusterMetadata metadata = story.cluster.metadata();
     Mutation write = Mutation.of(metadata.table("k", "t").id(), 0, new byte[4], new byte[1]);
-    byte[] hint = new HintedMutation(metadata.epoch(), write, false).encode();
+    byte[] hint = new HintedMutation(PlanTime.of(metadata.epoch()), write, false).encode();
     HintedHandoff hints = story.cluster.node(story.first).parts().data().hints();
     story.cluster.shard(story.first, 0).execute(() -> hints.keep(new UUID(9, 9), hint, null));
     mistake("TRUNCATE k.t");

@@ -8,6 +8,7 @@ import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
+import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -67,9 +68,18 @@ final class RoundsCodec {
       out.writeLong(grace.periodSeconds());
       out.writeInt(grace.roundsLeft());
       out.writeLong(grace.horizonSeconds());
-      out.writeMap(grace.fences(), MetadataOutput::writeLong, MetadataOutput::writeLong);
+      out.writeMap(grace.fences(), MetadataOutput::writeLong, RoundsCodec::writeFence);
     }
     out.endRecord();
+  }
+
+  private static void writeFence(MetadataOutput out, PlanTime fence) throws IOException {
+    out.writeLong(fence.epoch());
+    out.writeLong(fence.seconds());
+  }
+
+  private static PlanTime readFence(MetadataInput in) throws IOException {
+    return new PlanTime(in.readLong(), in.readLong());
   }
 
   static void writeBeginning(MetadataOutput out, BeginRound begin) throws IOException {
@@ -189,7 +199,7 @@ final class RoundsCodec {
         in.readLong(),
         in.readInt(),
         in.readLong(),
-        new TreeMap<>(in.readMap(MetadataInput::readLong, MetadataInput::readLong)));
+        new TreeMap<>(in.readMap(MetadataInput::readLong, RoundsCodec::readFence)));
   }
 
   private static RepairRound readRound(MetadataInput in) throws IOException {

@@ -6,6 +6,7 @@ import io.quorate.environment.Messaging;
 import io.quorate.environment.NodeAddress;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.row.Mutation;
+import io.quorate.sstable.row.PlanTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -23,8 +24,8 @@ public final class BatchCopies {
   private static final int BATCH_STORE = 6;
   private static final int REQUEST_ID_OFFSET = 2;
 
-  /** The bytes of a payload before the length of its first mutation. */
-  private static final int ENTRY_HEAD_BYTES = 52;
+  /** The bytes of a payload before its plan time. */
+  private static final int ENTRY_HEAD_BYTES = 40;
 
   /** A partition whose key is one {@code int}. */
   private record Row(UUID table, int key) {}
@@ -56,8 +57,10 @@ public final class BatchCopies {
     if (message.getByte(start) != MessageTap.REQUEST || message.getByte(start + 1) != BATCH_STORE) {
       return null;
     }
-    Mutation first =
-        Mutation.of(Wire.readBytes32(MessageTap.payload(message).skipBytes(ENTRY_HEAD_BYTES)));
+    ByteBuf payload = MessageTap.payload(message).skipBytes(ENTRY_HEAD_BYTES);
+    PlanTime.read(payload::readLong);
+    payload.skipBytes(Integer.BYTES); // the number of mutations
+    Mutation first = Mutation.of(Wire.readBytes32(payload));
     return first.keyLength() == Integer.BYTES
         ? new Row(first.tableId(), ByteBuffer.wrap(first.key()).getInt())
         : null;
