@@ -245,9 +245,9 @@ class PastFailuresTest {
     assertThat(Simulation.run(recipe).violations()).isEmpty();
   }
 
-  /** The checker counted from the write, although its coordinator had been cut off for long. */
+  /** A node that had been cut off for long gave up a batch that it had just taken. */
   @Test
-  void aNodeThatWasCutOffGivesUpABackdatedBatch() {
+  void aNodeThatWasCutOffCompletesABackdatedBatch() {
     assertThat(Simulation.run(Scenario.LONG_LIFE.recipe(1799217682000016L)).violations()).isEmpty();
   }
 

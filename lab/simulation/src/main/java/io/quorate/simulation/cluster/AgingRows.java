@@ -82,7 +82,6 @@ public final class AgingRows {
   /**
    * A statement that was sent.
    *
-   * @param epoch of the coordinator, when the statement was sent
    * @param micros no timestamp of this request is lower, and those of earlier ones on its rows are
    */
   private record Request(
@@ -91,19 +90,7 @@ public final class AgingRows {
       UUID via,
       UUID table,
       long sentNanos,
-      long epoch,
-      long micros) {
-
-    /**
-     * Returns when the grace period of the write has begun (rule A19). Only its epoch or its
-     * timestamp can prove that a write is young. Both are old if a client has backdated the write,
-     * and its coordinator was cut off before.
-     */
-    long beginOfGraceNanos(Outages outages) {
-      long stampedNanos = TimeUnit.MICROSECONDS.toNanos(micros - SimulatedWorld.EPOCH_MICROS);
-      return Math.min(sentNanos, Math.max(stampedNanos, outages.nextRoundNanos(epoch)));
-    }
-  }
+      long micros) {}
 
   public AgingRows(SimulatedCluster cluster, BatchCopies batchCopies, Randomness random) {
     this.cluster = cluster;
@@ -168,7 +155,6 @@ public final class AgingRows {
             cluster.node(via).core().hostId(),
             Objects.requireNonNull(cluster.metadata(via).table(KEYSPACE, "t")).id(),
             world.elapsedNanos(),
-            cluster.metadata(via).epoch(),
             micros));
     unanswered++;
     client.send(
@@ -235,7 +221,7 @@ public final class AgingRows {
           // A node that leaves hands its hints over to another one.
           List<UUID> holders = List.of(holder, request.via);
           operation.giveUp(
-              outages.millisSince(request.beginOfGraceNanos(outages), holders, mutation.token()),
+              outages.millisSince(request.sentNanos, holders, mutation.token()),
               cluster.hintGraceMillis());
           story.count("given_up_writes");
           return;

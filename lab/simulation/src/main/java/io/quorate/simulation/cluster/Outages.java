@@ -80,15 +80,6 @@ public final class Outages {
     return Objects.requireNonNull(cluster.process(host)).core().hostId();
   }
 
-  /** Returns when the first repair round after an epoch has begun; the present if none has. */
-  long nextRoundNanos(long epoch) {
-    return moments.reversed().stream()
-        .takeWhile(moment -> moment.owners.repairRounds().newest().number() > epoch)
-        .mapToLong(Moment::elapsedNanos)
-        .min()
-        .orElse(cluster.world().elapsedNanos());
-  }
-
   /** Returns for how long one of the holders of a write could not reach a replica of its token. */
   long millisSince(long elapsedNanos, List<UUID> holders, long token) {
     return STEP_MILLIS
