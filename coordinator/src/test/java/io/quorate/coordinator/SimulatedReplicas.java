@@ -191,6 +191,10 @@ public class SimulatedReplicas {
     public final RepairService repairs;
     public final LocalReplica local;
     final HintDelivery hintDelivery;
+
+    /** The nodes that the delivery of hints has reported for a comparison. */
+    public final List<UUID> toCompare = new ArrayList<>();
+
     public final BatchLog batchLog;
     public final Internode internode;
 
@@ -248,7 +252,7 @@ public class SimulatedReplicas {
               local,
               node -> true,
               onlyCopies,
-              _ -> {});
+              toCompare::add);
       requests = new ReplicaService(info.hostId(), ring, internode, local);
       CheckedClock checked = TrustedClock.of(environment.clock());
       clock =

@@ -239,7 +239,7 @@ public final class HintDelivery {
     Mutation mutation = hint.mutation();
     TableMetadata table = metadata.table(mutation.tableId());
     if (table == null) {
-      discardIfDropped(hint, answer);
+      ifStill(now -> now.table(mutation.tableId()) == null, () -> discard(hint, answer), answer);
       return;
     }
     if (hint.planned().epoch() < metadata.truncatedAt(table)) {
@@ -247,10 +247,8 @@ public final class HintDelivery {
       return;
     }
     if (isUnknown(metadata, target)) {
-      // The join of the target was cancelled, and the write has also needed the old replicas. But
-      // with older metadata than the hint, this node may just not know the target yet.
-      answer.accept(
-          metadata.epoch() >= hint.planned().epoch() ? Outcome.DISCARDED : Outcome.FAILED);
+      // The join of the target was cancelled, and the write has also needed the old replicas.
+      ifStill(now -> isUnknown(now, target), () -> answer.accept(Outcome.DISCARDED), answer);
       return;
     }
     boolean isOnlyCopy = hint.isAcknowledgement();
@@ -268,6 +266,8 @@ public final class HintDelivery {
     Fate fate = WriteCopies.fate(metadata, table, mutation, hint.planned(), kind, clock);
     if (fate == Fate.GIVE_UP) {
       onlyCopies.giveUp(table.toString(), mutation);
+    } else if (fate == Fate.DROP) {
+      compare.accept(target); // a replay may have sent the write after the last comparison
     }
     if (fate == Fate.APPLY) {
       deliver(metadata, table, target, hint, bytes, answer);
@@ -377,20 +377,15 @@ public final class HintDelivery {
   }
 
   /**
-   * Decides after catching up with the metadata: a node that has just started may not know the
-   * table yet.
+   * Runs a task if a condition holds after catching up with the metadata, and else keeps the hint.
+   * A node that has just started may not know the table or the target yet.
    */
-  private void discardIfDropped(HintedMutation hint, Consumer<Outcome> answer) {
+  private void ifStill(Predicate<ClusterMetadata> holds, Runnable task, Consumer<Outcome> answer) {
+    Runnable keep = () -> answer.accept(Outcome.FAILED);
     ring.catchUp(
         clock.nanos() + TIMEOUT_NANOS,
-        () -> {
-          if (ring.metadata().table(hint.mutation().tableId()) == null) {
-            discard(hint, answer);
-          } else {
-            answer.accept(Outcome.FAILED);
-          }
-        },
-        failure -> answer.accept(Outcome.FAILED));
+        () -> (holds.test(ring.metadata()) ? task : keep).run(),
+        _ -> keep.run());
   }
 
   /**

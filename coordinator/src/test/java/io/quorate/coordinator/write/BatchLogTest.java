@@ -237,6 +237,21 @@ public class BatchLogTest {
     hosts.forEach(host -> nodes.change(new MetadataChange.EndComparison(step, host)));
   }
 
+  /** A replay may have brought the write to the other replicas after their last comparison. */
+  @Test
+  void theTargetOfADroppedHintIsCompared() {
+    Peer peer = nodes.peer(1);
+    byte[] hint = peer.hint(second);
+    runRound(peer.environment.clock().wallSeconds() - 60);
+    runRound(peer.environment.clock().wallSeconds());
+    peer.ring.adopt(nodes.metadata());
+    peer.deliver(hint, nodes.peer(2));
+    nodes.run(MOMENT_NANOS);
+
+    assertThat(nodes.peer(2).has(second)).isFalse();
+    assertThat(peer.toCompare).containsExactly(nodes.peer(2).info.hostId());
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 20})
   void aBackupLacksOnlyTheMutationsThatMayUndoDeletions(int ageSeconds) {

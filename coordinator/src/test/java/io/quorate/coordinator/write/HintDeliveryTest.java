@@ -157,6 +157,16 @@ class HintDeliveryTest {
     assertThat(deliver(row.third)).containsExactly(false);
   }
 
+  /** The hint of a replay has the epoch of its batch, which can be older than its target. */
+  @Test
+  void aNodeThatMayBeBehindKeepsTheHintsOfAnUnknownTarget() throws IOException {
+    Peer stranger = new SimulatedReplicas(5, new Replication.Simple(3)).peer(5);
+    row.second.ring.hasMajority = false;
+    assertThat(deliver(stranger)).containsExactly(false);
+    row.second.ring.hasMajority = true;
+    assertThat(deliver(stranger)).containsExactly(true);
+  }
+
   @Test
   void hintsOfADroppedTableDoNotBlockOthers() {
     nodes.change(new MetadataChange.DropTable("ks", "t", false));
