@@ -4,7 +4,6 @@ import io.quorate.sstable.row.PlanTime;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
@@ -46,17 +45,11 @@ public record HintGrace(
   /**
    * Returns a time such that a horizon has passed no write that was planned since then.
    *
-   * @param presentFence the epoch of the present fence, which holds if the wait knows no earlier
-   *     one
+   * @param presentFence the epoch to use if no step is at or after {@code seconds}
    */
   PlanTime fenceAt(long seconds, long presentFence) {
     Map.Entry<Long, PlanTime> step = fences.ceilingEntry(seconds);
     return step == null ? new PlanTime(presentFence, Long.MAX_VALUE) : step.getValue();
-  }
-
-  /** Returns the distance between two steps of the horizon, which is the precision of the wait. */
-  public long stepSeconds() {
-    return periodSeconds / STEPS_IN_PERIOD;
   }
 
   HintGrace withPeriod(long seconds) {
@@ -82,11 +75,17 @@ public record HintGrace(
       return idle(periodSeconds);
     }
     NavigableMap<Long, PlanTime> steps = new TreeMap<>(fences);
-    if (commonSeconds - steps.lastKey() > stepSeconds()) {
+    if (commonSeconds - steps.lastKey() > periodSeconds / STEPS_IN_PERIOD) {
       steps.put(commonSeconds, fence);
     }
-    long due = Objects.requireNonNullElse(steps.floorKey(commonSeconds - periodSeconds), 0L);
-    long horizon = Math.max(horizonSeconds, due);
+    long horizon = horizonSeconds;
+    for (Map.Entry<Long, PlanTime> step : steps.entrySet()) {
+      // The first round after a long pause has an old horizon, but its fence covers recent writes.
+      if (step.getKey() <= commonSeconds - periodSeconds
+          && step.getValue().seconds() <= fence.seconds() - periodSeconds) {
+        horizon = Math.max(horizon, step.getKey());
+      }
+    }
     NavigableMap<Long, PlanTime> needed = new TreeMap<>(steps.tailMap(horizon));
     for (long seconds : standing.headSet(horizon)) {
       needed.put(steps.ceilingKey(seconds), steps.ceilingEntry(seconds).getValue());

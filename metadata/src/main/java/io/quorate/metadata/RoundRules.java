@@ -245,8 +245,8 @@ final class RoundRules {
   }
 
   /**
-   * Returns the fence with the start of the newest round. One slow clock can lower that start. It
-   * must not fall below the horizon, or a write from before a purged deletion would count as young.
+   * Returns the fence and its wall time. One slow clock can lower the start of a round, so the time
+   * is at least the horizon. Otherwise a write from before a purged deletion would count as young.
    */
   private PlanTime fenceTime() {
     return new PlanTime(fence, latestSeconds());

@@ -98,8 +98,8 @@ public final class WriteCopies {
 
   /**
    * Returns whether a new write would get its grace period as an only copy. Its epoch, its
-   * timestamp or the confirmed time must show that it is young. All three fail for a backdated
-   * write on a node that has started without contact to any other node, long after its last round.
+   * timestamp or the confirmed time must show that it is young. All three can fail for a backdated
+   * write on a node that is cut off, if the node has restarted or its clock has jumped ahead.
    */
   public static boolean canWait(ClusterMetadata metadata, Mutation mutation, CheckedClock clock) {
     RepairRounds rounds = metadata.repairRounds();
@@ -108,8 +108,8 @@ public final class WriteCopies {
     }
     long provenSeconds = Math.max(clock.confirmedSeconds(), rounds.newest().startSeconds());
     long stampSeconds = TimeUnit.MICROSECONDS.toSeconds(mutation.oldestMicros());
-    long slackSeconds = Math.max(rounds.newest().marginSeconds(), rounds.hintGrace().stepSeconds());
-    return Math.max(provenSeconds, stampSeconds) >= clock.wallSeconds() - slackSeconds;
+    long recentSeconds = clock.wallSeconds() - rounds.newest().marginSeconds();
+    return Math.max(provenSeconds, stampSeconds) >= recentSeconds;
   }
 
   /**

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param micros timestamp of the entry, from the clock of the coordinator. A removal needs it
- * @param planned keeps a replay from restoring rows that were truncated or deleted
+ * @param planned the time of the batch, so that a replay restores no truncated or deleted rows
  * @param isCopy false on the node that coordinated the batch
  * @param partner the other node that has the batch; null if there is none
  * @param keptSinceMicros by the clock of the node that keeps the entry

@@ -47,9 +47,9 @@ import org.jspecify.annotations.Nullable;
 public final class WriteCoordination extends TimeoutWheel.Entry {
   private static final long BACKLOG_NANOS = 500_000_000;
   private static final String NO_HINT =
-      "Cannot achieve consistency level ANY: no replica is alive, and a hint with such an old"
-          + " timestamp could be lost, because no other node has confirmed this node's clock."
-          + " Send the write to another node, or without the timestamp";
+      "Cannot achieve consistency level ANY: too few replicas are alive, and this node cannot keep"
+          + " a hint with such an old timestamp until another node confirms its clock. Send the"
+          + " write to another node, or use a current timestamp";
 
   private final Replicas replicas;
   private final CoordinationTrace trace;
@@ -76,7 +76,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   private boolean keepsHints = true;
 
-  /** The time for the hints. Null if the epoch of the quorum is enough, as for most writes. */
+  /** The plan time that the hints store; null if the epoch of the quorum is enough. */
   private @Nullable PlanTime planned;
 
   private @Nullable Callback<Done, RequestFailure> waiting;

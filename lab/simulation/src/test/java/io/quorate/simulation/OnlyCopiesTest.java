@@ -183,6 +183,24 @@ class OnlyCopiesTest {
     assertThat(givenUp()).isEmpty();
   }
 
+  /** The metadata ring has no majority for longer than the period, so no rounds take place. */
+  @Test
+  @Tag("soak")
+  void aPauseOfTheRoundsDoesNotUseUpThePeriodOfLaterWrites() {
+    begin(3, "", cluster -> cluster.setHintGrace(60_000));
+    cutOff(holder);
+    story.runFor(30);
+    cutOff(story.first);
+    story.runFor(150);
+    insertBackdatedRows();
+    story.world.links().heal();
+    cutOff(holder);
+    story.runFor(30);
+    story.world.links().heal();
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
+  }
+
   private void cutOffForLongerThanThePeriod() {
     begin(
         3,
@@ -232,7 +250,7 @@ class OnlyCopiesTest {
       assertThat(story.ask(holder, QueryParameters.of(ANY), backdated))
           .isInstanceOfSatisfying(
               Response.Failure.class,
-              failure -> assertThat(failure.message()).contains("confirmed this node's clock"));
+              failure -> assertThat(failure.message()).contains("confirms its clock"));
     }
     story.run(holder, ANY, own + " USING TIMESTAMP 1");
     story.run(holder, ANY, insertion(keys.getLast()));
@@ -245,10 +263,9 @@ class OnlyCopiesTest {
   @Test
   @Tag("soak")
   void aNodeThatStartsAloneSoonAfterARoundTakesBackdatedWrites() {
-    begin(3, "", _ -> {});
+    begin(3, "", cluster -> cluster.setRepairInterval(120_000)); // the margin is 20 seconds
     cutOff(holder);
     restartTheHolder();
-    story.runFor(60);
     insertBackdatedRows();
     story.world.links().heal();
 
@@ -935,6 +952,7 @@ class OnlyCopiesTest {
   }
 
   static List<PlantedMistake> mistakes() {
+    String time = "new PlanTime(epoch, hasSeconds ? clock.confirmedSeconds() : 0)";
     Edit acceptsAll =
         new Edit("coordinator.replica.WriteCopies", "clock.agreedSeconds().isPresent()", "true");
     return List.of(
@@ -952,17 +970,21 @@ class OnlyCopiesTest {
         mistake(
             "ONLY_THE_EPOCH_DATES_A_WRITE",
             OnlyCopiesTest::aNodeThatWasCutOffForLongDeliversItsLastBackdatedWrites,
-            new Edit("coordinator.quorum.Replicas", "clock.confirmedSeconds()", "0")),
+            new Edit("coordinator.quorum.Replicas", time, "PlanTime.of(epoch)")),
         mistake(
             "THE_WALL_CLOCK_DATES_A_WRITE",
             OnlyCopiesTest::aClockThatIsAheadDuringTheCutBringsNoDeletedRowBack,
             new Edit(
-                "coordinator.quorum.Replicas", "clock.confirmedSeconds()", "clock.wallSeconds()"),
+                "coordinator.quorum.Replicas", time, "new PlanTime(epoch, clock.wallSeconds())"),
             acceptsAll),
         mistake(
             "ACKNOWLEDGES_A_WRITE_WITHOUT_A_DATE",
             OnlyCopiesTest::aNodeThatStartsAloneAcknowledgesOnlyTheWritesThatItCanDate,
             acceptsAll),
+        mistake(
+            "A_PAUSE_USES_UP_THE_GRACE_PERIOD",
+            OnlyCopiesTest::aPauseOfTheRoundsDoesNotUseUpThePeriodOfLaterWrites,
+            new Edit("metadata.HintGrace", "fence.seconds() - periodSeconds", "Long.MAX_VALUE")),
         mistake(
             "A_REPLAY_MAKES_A_WRITE_YOUNG",
             OnlyCopiesTest::theHintOfAReplayIsAsOldAsItsBatch,
