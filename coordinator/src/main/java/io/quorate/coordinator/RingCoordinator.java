@@ -372,9 +372,9 @@ public final class RingCoordinator implements Coordinator {
   }
 
   private Optional<RequestFailure> unavailable(TableMutation mutation, RequestContext context) {
-    Mutation part = Mutation.of(mutation.mutation());
+    long token = Mutation.of(mutation.mutation()).token();
     return WriteCoordination.unavailable(
-        replicas, quorum(ring.metadata(), mutation.table(), part.token(), context), part);
+        replicas, quorum(ring.metadata(), mutation.table(), token, context));
   }
 
   /**

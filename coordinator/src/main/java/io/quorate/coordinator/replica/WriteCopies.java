@@ -97,19 +97,12 @@ public final class WriteCopies {
   }
 
   /**
-   * Returns whether a new write would get its grace period as an only copy. Its epoch, its
-   * timestamp or the confirmed time must show that it is young. All three can fail for a backdated
-   * write on a node that is cut off, if the node has restarted or its clock has jumped ahead.
+   * Returns whether a new write would get its grace period as an only copy. On a node that is cut
+   * off, only the confirmed time can prove that the write is young.
    */
-  public static boolean canWait(ClusterMetadata metadata, Mutation mutation, CheckedClock clock) {
-    RepairRounds rounds = metadata.repairRounds();
-    if (clock.agreedSeconds().isPresent() || rounds.hintGrace().periodSeconds() == 0) {
-      return true;
-    }
-    long provenSeconds = Math.max(clock.confirmedSeconds(), rounds.newest().startSeconds());
-    long stampSeconds = TimeUnit.MICROSECONDS.toSeconds(mutation.oldestMicros());
-    long recentSeconds = clock.wallSeconds() - rounds.newest().marginSeconds();
-    return Math.max(provenSeconds, stampSeconds) >= recentSeconds;
+  public static boolean canWait(RepairRounds rounds, CheckedClock clock) {
+    return rounds.hintGrace().periodSeconds() == 0
+        || clock.isConfirmedWithin(rounds.newest().marginSeconds());
   }
 
   /**

@@ -47,9 +47,8 @@ import org.jspecify.annotations.Nullable;
 public final class WriteCoordination extends TimeoutWheel.Entry {
   private static final long BACKLOG_NANOS = 500_000_000;
   private static final String NO_HINT =
-      "Cannot achieve consistency level ANY: too few replicas are alive, and this node cannot keep"
-          + " a hint with such an old timestamp until another node confirms its clock. Send the"
-          + " write to another node, or use a current timestamp";
+      "Cannot achieve consistency level ANY: too few replicas are alive, and this node cannot rely"
+          + " on a hint until another node confirms its clock. Send the write to another node";
 
   private final Replicas replicas;
   private final CoordinationTrace trace;
@@ -113,7 +112,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   /** Sends the write, unless too few replicas are alive. */
   public void start() {
-    Optional<RequestFailure> unavailable = unavailable(replicas, quorum, mutation);
+    Optional<RequestFailure> unavailable = unavailable(replicas, quorum);
     if (unavailable.isPresent()) {
       fail(unavailable.get());
     } else {
@@ -130,14 +129,13 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   }
 
   /** Returns the reason why a write would not be tried; empty if enough replicas are alive. */
-  public static Optional<RequestFailure> unavailable(
-      Replicas replicas, RequestQuorum quorum, Mutation mutation) {
+  public static Optional<RequestFailure> unavailable(Replicas replicas, RequestQuorum quorum) {
     if (quorum.level() != ConsistencyLevel.ANY) {
       return replicas.unavailable(quorum);
     }
     Optional<RequestFailure> evenWithHints = quorum.unavailable(_ -> true);
     return evenWithHints.isPresent()
-            || WriteCopies.canWait(replicas.ring().metadata(), mutation, replicas.clock())
+            || WriteCopies.canWait(replicas.ring().metadata().repairRounds(), replicas.clock())
         ? evenWithHints
         : replicas.unavailable(quorum).map(failure -> failure.withMessage(NO_HINT));
   }

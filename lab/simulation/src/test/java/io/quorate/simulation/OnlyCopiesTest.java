@@ -234,42 +234,41 @@ class OnlyCopiesTest {
     assertThat(givenUp()).isEmpty();
   }
 
-  /** Only its own clock could date a backdated write, and that clock may be wrong. */
-  @Test
+  /** Only its own clock could date a write, and that clock may be wrong. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, -365})
   @Tag("soak")
-  void aNodeThatStartsAloneAcknowledgesOnlyTheWritesThatItCanDate() {
+  void aNodeThatStartsAloneLosesNoAcknowledgedWrite(int clockAheadDays) {
     cutOffForLongerThanThePeriod();
+    holder.jumpClock(TimeUnit.DAYS.toMicros(clockAheadDays));
     restartTheHolder();
-    story.runFor(10);
     String own = insertion(keysOf(holder).getFirst());
     String far = insertion(keys.getFirst());
-    for (String backdated :
-        List.of(
-            far + " USING TIMESTAMP 1",
-            "BEGIN BATCH USING TIMESTAMP 1 " + own + "; " + far + "; APPLY BATCH")) {
-      assertThat(story.ask(holder, QueryParameters.of(ANY), backdated))
-          .isInstanceOfSatisfying(
-              Response.Failure.class,
-              failure -> assertThat(failure.message()).contains("confirms its clock"));
+    List<Response> answers = new ArrayList<>();
+    for (String write : List.of(far + " USING TIMESTAMP 1", insertion(keys.getLast()), own)) {
+      answers.add(story.ask(holder, QueryParameters.of(ANY), write));
     }
-    story.run(holder, ANY, own + " USING TIMESTAMP 1");
-    story.run(holder, ANY, insertion(keys.getLast()));
     story.world.links().heal();
 
-    assertThat(rowsAfterDelivery()).isEqualTo(2);
+    answers.removeIf(answer ->
+        answer instanceof Response.Failure failure && failure.message().contains("its clock"));
+    assertThat(rowsAfterDelivery()).isPositive().isEqualTo(answers.size());
     assertThat(givenUp()).isEmpty();
   }
 
   @Test
   @Tag("soak")
-  void aNodeThatStartsAloneSoonAfterARoundTakesBackdatedWrites() {
-    begin(3, "", cluster -> cluster.setRepairInterval(120_000)); // the margin is 20 seconds
-    cutOff(holder);
+  void aNodeThatStartsAloneAppliesNoPartOfARefusedBatch() {
+    cutOffForLongerThanThePeriod();
     restartTheHolder();
-    insertBackdatedRows();
-    story.world.links().heal();
+    story.runFor(10);
+    String both = insertion(keysOf(holder).getFirst()) + "; " + insertion(keys.getFirst());
+    String batch = "BEGIN BATCH USING TIMESTAMP 1 " + both + "; APPLY BATCH";
 
-    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
+    assertThat(story.ask(holder, QueryParameters.of(ANY), batch))
+        .isInstanceOf(Response.Failure.class);
+    story.world.links().heal();
+    assertThat(rowsAfterDelivery()).isZero();
   }
 
   @Test
@@ -954,7 +953,8 @@ class OnlyCopiesTest {
   static List<PlantedMistake> mistakes() {
     String time = "new PlanTime(epoch, hasSeconds ? clock.confirmedSeconds() : 0)";
     Edit acceptsAll =
-        new Edit("coordinator.replica.WriteCopies", "clock.agreedSeconds().isPresent()", "true");
+        new Edit(
+            "coordinator.replica.WriteCopies", "rounds.hintGrace().periodSeconds() == 0", "true");
     return List.of(
         new PlantedMistake(
             "repair.PURGE_IGNORES_HINTS_OF_ABSENT_NODES",
@@ -979,7 +979,7 @@ class OnlyCopiesTest {
             acceptsAll),
         mistake(
             "ACKNOWLEDGES_A_WRITE_WITHOUT_A_DATE",
-            OnlyCopiesTest::aNodeThatStartsAloneAcknowledgesOnlyTheWritesThatItCanDate,
+            test -> test.aNodeThatStartsAloneLosesNoAcknowledgedWrite(0),
             acceptsAll),
         mistake(
             "A_PAUSE_USES_UP_THE_GRACE_PERIOD",
