@@ -172,8 +172,8 @@ public final class CheckedClock implements Clock {
 
   /** Returns whether the confirmed time is known to be at most some seconds behind. */
   public boolean isConfirmedWithin(long seconds) {
-    return agreedSeconds().isPresent()
-        || (hasAgreed && confirmedSeconds() >= wallSeconds() - seconds);
+    // After a suspension of the machine, old readings still seem to overrule its wall clock.
+    return hasAgreed && confirmedSeconds() >= own.wallSeconds() - seconds;
   }
 
   /** Returns the agreed time, or else the earliest time that may be right. */

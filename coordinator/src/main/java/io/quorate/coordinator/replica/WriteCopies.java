@@ -101,8 +101,8 @@ public final class WriteCopies {
    * off, only the confirmed time can prove that the write is young.
    */
   public static boolean canWait(RepairRounds rounds, CheckedClock clock) {
-    return rounds.hintGrace().periodSeconds() == 0
-        || clock.isConfirmedWithin(rounds.newest().marginSeconds());
+    long marginSeconds = Math.max(rounds.newest().marginSeconds(), CheckedClock.TOLERANCE_SECONDS);
+    return clock.isConfirmedWithin(marginSeconds);
   }
 
   /**

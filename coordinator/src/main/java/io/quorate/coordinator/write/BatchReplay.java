@@ -332,7 +332,7 @@ public final class BatchReplay {
             return;
           }
           // A new plan passes the new fence, so it must also respect the new horizon.
-          if (fate(metadata, mutation, ofBatch) != Fate.APPLY) {
+          if (fate(mutation, ofBatch) != Fate.APPLY) {
             planned.failed(
                 RequestFailure.metadataRefused("the purge horizon has passed the batch"));
             return;
@@ -357,10 +357,7 @@ public final class BatchReplay {
 
   /** Decides about a mutation. If its table was dropped or truncated, its replay sends nothing. */
   public Fate fate(Mutation mutation, PlanTime planned) {
-    return fate(ring.metadata(), mutation, planned);
-  }
-
-  private Fate fate(ClusterMetadata metadata, Mutation mutation, PlanTime planned) {
+    ClusterMetadata metadata = ring.metadata();
     TableMetadata table = metadata.table(mutation.tableId());
     return table == null || planned.epoch() < metadata.truncatedAt(table)
         ? Fate.APPLY

@@ -57,6 +57,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   private final WriteType kind;
   private final WriteClass writer;
   private final long deadlineNanos;
+  private final boolean countsHints;
 
   /** True for the write of a client at ANY, and false for the replay of a batch. */
   private final boolean isNewAtAny;
@@ -94,6 +95,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     this.writer = WriteClass.ofClient(context.isBatch());
     this.deadlineNanos = context.deadlineNanos();
     this.trace = CoordinationTrace.of(context);
+    this.countsHints = countsHints(replicas, quorum);
     this.isNewAtAny = context.level() == ConsistencyLevel.ANY;
     this.planned = isNewAtAny ? replicas.planTime(quorum.epoch()) : null;
     this.waiting = answer;
@@ -134,10 +136,15 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       return replicas.unavailable(quorum);
     }
     Optional<RequestFailure> evenWithHints = quorum.unavailable(_ -> true);
-    return evenWithHints.isPresent()
-            || WriteCopies.canWait(replicas.ring().metadata().repairRounds(), replicas.clock())
+    return evenWithHints.isPresent() || countsHints(replicas, quorum)
         ? evenWithHints
         : replicas.unavailable(quorum).map(failure -> failure.withMessage(NO_HINT));
+  }
+
+  /** Returns whether a hint counts as the answer of its replica. If not, ANY is like ONE. */
+  private static boolean countsHints(Replicas replicas, RequestQuorum quorum) {
+    return quorum.level() == ConsistencyLevel.ANY
+        && WriteCopies.canWait(replicas.ring().metadata().repairRounds(), replicas.clock());
   }
 
   private void send(boolean hasOwnCopy) {
@@ -151,7 +158,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
         stored(replica, 0);
       } else if (!replicas.canAnswer(replica, quorum)) {
         keepHint(replica);
-        if (quorum.level() != ConsistencyLevel.ANY) {
+        if (!countsHints) {
           countOut(replica, false, "a replica is down");
         }
       } else if (isBehindCongestion(replica) || isStalledAtAny(replica)) {
@@ -181,9 +188,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   /** A hanging disk gives no answer, and the hint after the timeout would count too late. */
   private boolean isStalledAtAny(NodeInfo replica) {
-    return quorum.level() == ConsistencyLevel.ANY
-        && !replicas.isLocal(replica)
-        && !replicas.storesMetadata(replica.hostId());
+    return countsHints && !replicas.isLocal(replica) && !replicas.storesMetadata(replica.hostId());
   }
 
   private Fanout fanout() {
@@ -198,7 +203,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       return;
     }
     exists();
-    boolean counts = quorum.level() == ConsistencyLevel.ANY && waiting != null;
+    boolean counts = countsHints && waiting != null;
     trace.add("keeping a hint for %s", replica);
     // A truncation discards older hints. So a hint that replaces a refusal is planned after it.
     long refusedAt = counts && isNewAtAny ? replicas.internode().newestRefusalEpoch() : 0;
@@ -250,7 +255,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   private void refused(NodeInfo replica, boolean isOverload, String why) {
     hasOtherRefusal |= !isOverload;
     trace.refused(replica, why);
-    if (quorum.level() == ConsistencyLevel.ANY) {
+    if (countsHints) {
       keepHint(replica); // counts as an answer of the replica
       return;
     }

@@ -11,7 +11,6 @@ import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
-import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
@@ -25,15 +24,12 @@ import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
-import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PlanTime;
-import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -44,82 +40,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, an acknowledged write that only a hint or a batch log has is thrown away. */
-class OnlyCopiesTest {
-  private static final int ROWS = 10;
+class OnlyCopiesTest extends OnlyCopiesFixture {
   private static final String BY_AGE =
       "WITH gc_grace_seconds = 0 AND compaction = {'class': 'SizeTieredCompactionStrategy',"
           + " 'only_purge_repaired_tombstones': 'false'}";
 
-  private final LostMessages messages = new LostMessages();
-  private StoryCluster story;
-  private SimulatedHost holder;
-
-  /** Rows whose only replica is the last node. */
-  private List<Integer> keys;
-
-  private void begin(int nodes, String options, Consumer<SimulatedCluster> settings) {
-    story =
-        new StoryCluster(
-                nodes,
-                cluster -> {
-                  cluster.setHintWindow(TimeUnit.HOURS.toMillis(3));
-                  cluster.setRepairInterval(6_000);
-                  cluster.filterMessaging(messages::filter);
-                  settings.accept(cluster);
-                })
-            .withTable(1, options);
-    holder = story.cluster.hosts().get(1);
-    keys = keysOf(story.last);
-    runRounds(2);
-  }
-
   private void begin() {
     begin(5, "", _ -> {});
-  }
-
-  private ClusterMetadata metadata() {
-    return story.cluster.metadata(story.first);
-  }
-
-  private List<Integer> keysOf(SimulatedHost replica) {
-    return keysOf(replica, ROWS);
-  }
-
-  private List<Integer> keysOf(SimulatedHost replica, int count) {
-    return IntStream.range(0, 10_000)
-        .filter(key -> replicaOf(key).internode().host().equals(replica.name()))
-        .limit(count)
-        .boxed()
-        .toList();
-  }
-
-  private NodeInfo replicaOf(int key) {
-    return metadata().replicas("k", KeyedTables.token(key)).getFirst();
-  }
-
-  private void runRounds(int count) {
-    long wanted = metadata().repairRounds().compared() + count;
-    story.await(() -> metadata().repairRounds().compared() >= wanted);
-  }
-
-  private static String insertion(int key) {
-    return "INSERT INTO k.t (k, v) VALUES (" + key + ", 1)";
-  }
-
-  private void insertWhileTheReplicaIsDown(String suffix) {
-    story.last.kill();
-    story.runFor(10);
-    keys.forEach(key -> story.run(holder, ANY, insertion(key) + suffix));
-  }
-
-  private void pauseHints(boolean isPaused) {
-    story.cluster.node(holder).parts().data().hints().setPaused(isPaused, () -> {});
-  }
-
-  private int rowsAfterDelivery() {
-    story.runFor(60);
-    story.await(() -> story.cluster.serving().stream().noneMatch(story.cluster::hasHints));
-    return story.values();
   }
 
   @Test
@@ -138,224 +65,6 @@ class OnlyCopiesTest {
     begin(3, BY_AGE, _ -> {});
     insertWhileTheReplicaIsDown("");
     runRounds(4);
-    story.start(story.last);
-
-    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
-  }
-
-  @Test
-  @Tag("soak")
-  void aWriteWithAnOldTimestampIsDelivered() {
-    begin(3, "", cluster -> cluster.setHintGrace(12_000));
-    insertWhileTheReplicaIsDown(" USING TIMESTAMP 1");
-    runRounds(8); // the replica is down for longer than the grace period
-    story.start(story.last);
-
-    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
-  }
-
-  /** The wait for a third node has lasted for the whole period when the writes are made. */
-  @Test
-  @Tag("soak")
-  void aWriteWithAnOldTimestampGetsTheWholePeriod() {
-    begin(5, "", cluster -> cluster.setHintGrace(120_000));
-    story.cluster.hosts().get(2).kill();
-    story.runFor(200);
-    insertWhileTheReplicaIsDown(" USING TIMESTAMP 1");
-    holder.kill();
-    story.start(story.last);
-    runRounds(5);
-    story.start(holder);
-    story.runFor(20);
-    story.start(story.cluster.hosts().get(2));
-
-    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
-  }
-
-  /** The epoch and the timestamp of the writes are both older than the grace period. */
-  @Test
-  void aNodeThatWasCutOffForLongDeliversItsLastBackdatedWrites() {
-    cutOffForLongerThanThePeriod();
-    insertBackdatedRows();
-    story.world.links().heal();
-
-    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
-    assertThat(givenUp()).isEmpty();
-  }
-
-  /** The metadata ring has no majority for longer than the period, so no rounds take place. */
-  @Test
-  @Tag("soak")
-  void aPauseOfTheRoundsDoesNotUseUpThePeriodOfLaterWrites() {
-    begin(3, "", cluster -> cluster.setHintGrace(60_000));
-    cutOff(holder);
-    story.runFor(30);
-    cutOff(story.first);
-    story.runFor(150);
-    insertBackdatedRows();
-    story.world.links().heal();
-    cutOff(holder);
-    story.runFor(30);
-    story.world.links().heal();
-
-    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
-  }
-
-  private void cutOffForLongerThanThePeriod() {
-    begin(
-        3,
-        "",
-        cluster -> {
-          cluster.setHintGrace(60_000);
-          cluster.setBackups(SimulatedBackups.config(0));
-        });
-    cutOff(holder);
-    story.runFor(150);
-  }
-
-  private void insertBackdatedRows() {
-    keys.forEach(key -> story.run(holder, ANY, insertion(key) + " USING TIMESTAMP 1"));
-  }
-
-  private void restartTheHolder() {
-    holder.kill();
-    story.start(holder);
-  }
-
-  @Test
-  @Tag("soak")
-  void theTimeOfAWriteOutlastsARestart() {
-    cutOffForLongerThanThePeriod();
-    insertBackdatedRows();
-    restartTheHolder();
-    story.world.links().heal();
-
-    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
-    assertThat(givenUp()).isEmpty();
-  }
-
-  /** Only its own clock could date a write, and that clock may be wrong. */
-  @ParameterizedTest
-  @ValueSource(ints = {0, -365})
-  @Tag("soak")
-  void aNodeThatStartsAloneLosesNoAcknowledgedWrite(int clockAheadDays) {
-    cutOffForLongerThanThePeriod();
-    holder.jumpClock(TimeUnit.DAYS.toMicros(clockAheadDays));
-    restartTheHolder();
-    String own = insertion(keysOf(holder).getFirst());
-    String far = insertion(keys.getFirst());
-    List<Response> answers = new ArrayList<>();
-    for (String write : List.of(far + " USING TIMESTAMP 1", insertion(keys.getLast()), own)) {
-      answers.add(story.ask(holder, QueryParameters.of(ANY), write));
-    }
-    story.world.links().heal();
-
-    answers.removeIf(answer ->
-        answer instanceof Response.Failure failure && failure.message().contains("its clock"));
-    assertThat(rowsAfterDelivery()).isPositive().isEqualTo(answers.size());
-    assertThat(givenUp()).isEmpty();
-  }
-
-  @Test
-  @Tag("soak")
-  void aNodeThatStartsAloneAppliesNoPartOfARefusedBatch() {
-    cutOffForLongerThanThePeriod();
-    restartTheHolder();
-    story.runFor(10);
-    String both = insertion(keysOf(holder).getFirst()) + "; " + insertion(keys.getFirst());
-    String batch = "BEGIN BATCH USING TIMESTAMP 1 " + both + "; APPLY BATCH";
-
-    assertThat(story.ask(holder, QueryParameters.of(ANY), batch))
-        .isInstanceOf(Response.Failure.class);
-    story.world.links().heal();
-    assertThat(rowsAfterDelivery()).isZero();
-  }
-
-  @Test
-  @Tag("soak")
-  void aNodeThatWasCutOffForLongCompletesItsLastBackdatedBatch() {
-    cutOffForLongerThanThePeriod();
-    String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(holder).getFirst());
-    story.run(holder, ANY, "BEGIN BATCH USING TIMESTAMP 1 " + both + "; APPLY BATCH");
-    story.cluster.node(holder).parts().data().hints().truncate(null, _ -> {});
-    story.world.links().heal();
-
-    assertThat(rowsAfterDelivery()).isEqualTo(2);
-    assertThat(givenUp()).isEmpty();
-  }
-
-  @Test
-  @Tag("soak")
-  void anUndoHasTheLastBackdatedWritesOfANodeThatWasCutOffForLong() {
-    cutOffForLongerThanThePeriod();
-    story.run(insertion(keysOf(story.first).getFirst()));
-    insertBackdatedRows();
-    story.run("DROP TABLE k.t");
-    pauseHints(true);
-    story.world.links().heal();
-    story.await(story.cluster::hasOneEpoch);
-    pauseHints(false);
-
-    assertThat(rowsAfterUndo()).isEqualTo(ROWS + 1);
-    assertThat(givenUp()).isEmpty();
-  }
-
-  /** The writes are older than the grace period, but not by the wall clock of their coordinator. */
-  @Test
-  @Tag("soak")
-  void aClockThatIsAheadDuringTheCutBringsNoDeletedRowBack() {
-    cutOffForLongerThanThePeriod();
-    holder.jumpClock(TimeUnit.SECONDS.toMicros(140));
-    for (int key : keys) { // the node may refuse these writes
-      story.ask(holder, QueryParameters.of(ANY), insertion(key) + " USING TIMESTAMP 1");
-    }
-    keys.forEach(key -> story.run("DELETE FROM k.t WHERE k = " + key));
-    story.runFor(150);
-    story.compact(story.last);
-    story.world.links().heal();
-
-    assertThat(rowsAfterDelivery()).isZero();
-  }
-
-  /** The holder returns for a moment within the grace period, and its replay leaves a hint. */
-  @Test
-  @Tag("soak")
-  void theHintOfAReplayIsAsOldAsItsBatch() {
-    begin(5, "", cluster -> cluster.setHintGrace(240_000));
-    keys = keys.subList(0, 2);
-    String both = insertion(keys.getFirst()) + "; " + insertion(keys.getLast());
-    cutOff(holder);
-    story.runFor(10);
-    story.run(holder, ANY, "BEGIN BATCH " + both + "; APPLY BATCH");
-    holder.kill();
-    story.world.links().heal();
-    keys.forEach(key -> story.run("DELETE FROM k.t WHERE k = " + key));
-    story.runFor(180);
-    messages.lose((_, to, message) ->
-        LostMessages.asks(message, Verb.MUTATION) || LostMessages.asks(message, Verb.BATCH_STORE));
-    story.start(holder);
-    story.runFor(40);
-    holder.kill();
-    messages.heal();
-    story.runFor(120);
-    story.compact(story.last);
-    story.start(holder);
-
-    assertThat(rowsAfterDelivery()).isZero();
-  }
-
-  /** The hints are older than the last round that their replica has closed. */
-  @Test
-  @Tag("soak")
-  void aWriteWithAnOldTimestampOutlastsASecondAbsenceOfItsReplica() {
-    begin(3, "", cluster -> cluster.setHintGrace(120_000));
-    pauseHints(true);
-    insertWhileTheReplicaIsDown(" USING TIMESTAMP 1");
-    story.start(story.last);
-    runRounds(4);
-    story.last.kill();
-    pauseHints(false);
-    story.runFor(240);
     story.start(story.last);
 
     assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
@@ -401,20 +110,31 @@ class OnlyCopiesTest {
   /** The rounds follow each other faster than a batch becomes due for its replay. */
   @Test
   void aRoundReplaysABatchBeforeThePurgePassesIt() {
-    begin(
-        3,
-        "",
+    replayAfterALossOfMessages(1, cluster -> cluster.setHintGrace(0));
+  }
+
+  /** The first replays fail, and the period ends before the periodic replay is due. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 6, 9, 15})
+  @Tag("soak")
+  void aBatchIsReplayedOnceMoreAtTheEndOfAShortGracePeriod(int seconds) {
+    replayAfterALossOfMessages(
+        seconds,
         cluster -> {
-          cluster.setRepairInterval(1_000);
-          cluster.setHintGrace(0);
+          cluster.setHintWindow(0); // so each replay fails until the replica gets its messages
+          cluster.setHintGrace((seconds + 2) * 1_000L); // one of them is the timeout of the client
         });
+  }
+
+  private void replayAfterALossOfMessages(int seconds, Consumer<SimulatedCluster> settings) {
+    begin(3, "", settings.andThen(cluster -> cluster.setRepairInterval(1_000)));
     String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
     pauseHints(true);
     messages.lose((_, to, message) ->
         to.equals(story.last.name()) && LostMessages.asks(message, Verb.MUTATION));
     story.ask(
         holder, QueryParameters.of(ALL), "BEGIN BATCH USING TIMESTAMP 1 " + both + "; APPLY BATCH");
-    story.runFor(1);
+    story.runFor(seconds);
     story.cluster.node(holder).parts().data().hints().truncate(null, _ -> {});
     pauseHints(false);
     messages.heal();
@@ -881,16 +601,6 @@ class OnlyCopiesTest {
     assertThat(givenUp()).containsExactly(entry("k.t", (long) ROWS));
   }
 
-  /** A node that was cut off takes an auto snapshot even without rows. One that starts does not. */
-  private void cutOff(SimulatedHost host) {
-    List<String> others =
-        story.cluster.hosts().stream()
-            .filter(each -> !each.equals(host))
-            .map(SimulatedHost::name)
-            .toList();
-    story.world.links().partition(List.of(host.name()), others);
-  }
-
   private void moveRowsTo(String datacenter) {
     story.run(
         "ALTER KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', '%s': 1}"
@@ -935,68 +645,23 @@ class OnlyCopiesTest {
     story.run(insertion(keysOf(story.last, ROWS + 1).getLast()));
   }
 
-  private int rowsAfterUndo() {
-    story.await(() -> !story.cluster.hasHints(holder));
-    List<List<Summary>> answers = new ArrayList<>();
-    story.cluster.node(story.first).engine().autoSnapshots().list(answers::add);
-    story.await(() -> !answers.isEmpty());
-    String snapshot = answers.getFirst().getLast().name();
-    SimulatedRestore.run(story.cluster, SimulatedRestore.ofUndo(snapshot, false));
-    story.await(story.cluster::hasOneEpoch);
-    return story.values();
-  }
-
-  private Map<String, Long> givenUp() {
-    return story.cluster.node(holder).parts().data().onlyCopies().givenUp();
-  }
-
   static List<PlantedMistake> mistakes() {
-    String time = "new PlanTime(epoch, hasSeconds ? clock.confirmedSeconds() : 0)";
-    Edit acceptsAll =
-        new Edit(
-            "coordinator.replica.WriteCopies", "rounds.hintGrace().periodSeconds() == 0", "true");
     return List.of(
         new PlantedMistake(
             "repair.PURGE_IGNORES_HINTS_OF_ABSENT_NODES",
             Trial.ofTest(() -> new OnlyCopiesTest().theHolderOfTheHintsIsDownForManyRounds()),
             new Edit("metadata.RoundRules", "if (!newest.absent().isEmpty()", "$ && !ON")),
         new PlantedMistake(
-            "repair.OLD_TIMESTAMPS_GET_NO_GRACE",
-            Trial.ofTest(() -> new OnlyCopiesTest().aWriteWithAnOldTimestampGetsTheWholePeriod()),
-            new Edit(
-                "metadata.RepairRounds",
-                "hintGrace.fenceAt(seconds, fence)",
-                "new PlanTime(fence, Long.MAX_VALUE)")),
-        mistake(
-            "ONLY_THE_EPOCH_DATES_A_WRITE",
-            OnlyCopiesTest::aNodeThatWasCutOffForLongDeliversItsLastBackdatedWrites,
-            new Edit("coordinator.quorum.Replicas", time, "PlanTime.of(epoch)")),
-        mistake(
-            "THE_WALL_CLOCK_DATES_A_WRITE",
-            OnlyCopiesTest::aClockThatIsAheadDuringTheCutBringsNoDeletedRowBack,
-            new Edit(
-                "coordinator.quorum.Replicas", time, "new PlanTime(epoch, clock.wallSeconds())"),
-            acceptsAll),
-        mistake(
-            "ACKNOWLEDGES_A_WRITE_WITHOUT_A_DATE",
-            test -> test.aNodeThatStartsAloneLosesNoAcknowledgedWrite(0),
-            acceptsAll),
-        mistake(
-            "A_PAUSE_USES_UP_THE_GRACE_PERIOD",
-            OnlyCopiesTest::aPauseOfTheRoundsDoesNotUseUpThePeriodOfLaterWrites,
-            new Edit("metadata.HintGrace", "fence.seconds() - periodSeconds", "Long.MAX_VALUE")),
-        mistake(
-            "A_REPLAY_MAKES_A_WRITE_YOUNG",
-            OnlyCopiesTest::theHintOfAReplayIsAsOldAsItsBatch,
-            new Edit("coordinator.write.WriteCoordination", "planned = ofBatch;", "")),
-        new PlantedMistake(
             "repair.PURGE_IGNORES_UNDELIVERED_HINTS",
             Trial.ofTest(() -> new OnlyCopiesTest().theDeliveryIsPausedForManyRounds()),
-            new Edit("metadata.RoundRules", "by.hasUndelivered()", "false")));
-  }
-
-  private static PlantedMistake mistake(String name, Consumer<OnlyCopiesTest> test, Edit... edits) {
-    return new PlantedMistake(
-        "repair." + name, Trial.ofTest(() -> test.accept(new OnlyCopiesTest())), edits);
+            new Edit("metadata.RoundRules", "by.hasUndelivered()", "false")),
+        new PlantedMistake(
+            "repair.ROUNDS_LEAVE_BATCHES_TO_THE_PERIODIC_REPLAY",
+            Trial.ofTest(
+                () -> new OnlyCopiesTest().aBatchIsReplayedOnceMoreAtTheEndOfAShortGracePeriod(1)),
+            new Edit(
+                "node.repair.RoundClosing",
+                "data.batches().replay().replayBefore(round, node.clock().nanos() + rounds.graceNanos(), ended);",
+                "ended.run();")));
   }
 }

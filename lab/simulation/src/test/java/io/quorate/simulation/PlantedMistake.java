@@ -95,6 +95,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             EncryptedClusterTest.mistakes(),
             OldProposalsTest.mistakes(),
             OnlyCopiesTest.mistakes(),
+            AgeOfCopiesTest.mistakes(),
             StagedMergeTest.mistakes(),
             AbsentNodesTest.mistakes(),
             DistantStreamingTest.mistakes(),

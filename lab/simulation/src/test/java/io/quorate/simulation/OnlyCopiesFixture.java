@@ -1,0 +1,122 @@
+package io.quorate.simulation;
+
+import static io.quorate.protocol.ConsistencyLevel.ANY;
+
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.simulation.cluster.KeyedTables;
+import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.cluster.SimulatedRestore;
+import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** A cluster in which one node, the <i>holder</i>, has the only copies of some writes. */
+abstract class OnlyCopiesFixture {
+  static final int ROWS = 10;
+
+  final LostMessages messages = new LostMessages();
+  StoryCluster story;
+  SimulatedHost holder;
+
+  /** Rows whose only replica is the last node. */
+  List<Integer> keys;
+
+  void begin(int nodes, String options, Consumer<SimulatedCluster> settings) {
+    beginBeforeTheFirstRound(nodes, 1, options, settings);
+    runRounds(2);
+  }
+
+  void beginBeforeTheFirstRound(
+      int nodes, int replicas, String options, Consumer<SimulatedCluster> settings) {
+    story =
+        new StoryCluster(
+                nodes,
+                cluster -> {
+                  cluster.setHintWindow(TimeUnit.HOURS.toMillis(3));
+                  cluster.setRepairInterval(6_000);
+                  cluster.filterMessaging(messages::filter);
+                  settings.accept(cluster);
+                })
+            .withTable(replicas, options);
+    holder = story.cluster.hosts().get(1);
+    keys = keysOf(story.last);
+  }
+
+  ClusterMetadata metadata() {
+    return story.cluster.metadata(story.first);
+  }
+
+  List<Integer> keysOf(SimulatedHost replica) {
+    return keysOf(replica, ROWS);
+  }
+
+  List<Integer> keysOf(SimulatedHost replica, int count) {
+    return IntStream.range(0, 10_000)
+        .filter(key -> replicaOf(key).internode().host().equals(replica.name()))
+        .limit(count)
+        .boxed()
+        .toList();
+  }
+
+  NodeInfo replicaOf(int key) {
+    return metadata().replicas("k", KeyedTables.token(key)).getFirst();
+  }
+
+  void runRounds(int count) {
+    long wanted = metadata().repairRounds().compared() + count;
+    story.await(() -> metadata().repairRounds().compared() >= wanted);
+  }
+
+  static String insertion(int key) {
+    return "INSERT INTO k.t (k, v) VALUES (" + key + ", 1)";
+  }
+
+  void insertWhileTheReplicaIsDown(String suffix) {
+    story.last.kill();
+    story.runFor(10);
+    keys.forEach(key -> story.run(holder, ANY, insertion(key) + suffix));
+  }
+
+  void pauseHints(boolean isPaused) {
+    story.cluster.node(holder).parts().data().hints().setPaused(isPaused, () -> {});
+  }
+
+  /** A node that was cut off takes an auto snapshot even without rows. One that starts does not. */
+  void cutOff(SimulatedHost... hosts) {
+    List<String> names = Stream.of(hosts).map(SimulatedHost::name).toList();
+    List<String> others =
+        story.cluster.hosts().stream()
+            .map(SimulatedHost::name)
+            .filter(name -> !names.contains(name))
+            .toList();
+    story.world.links().partition(names, others);
+  }
+
+  int rowsAfterDelivery() {
+    story.runFor(60);
+    story.await(() -> story.cluster.serving().stream().noneMatch(story.cluster::hasHints));
+    return story.values();
+  }
+
+  int rowsAfterUndo() {
+    story.await(() -> !story.cluster.hasHints(holder));
+    List<List<Summary>> answers = new ArrayList<>();
+    story.cluster.node(story.first).engine().autoSnapshots().list(answers::add);
+    story.await(() -> !answers.isEmpty());
+    String snapshot = answers.getFirst().getLast().name();
+    SimulatedRestore.run(story.cluster, SimulatedRestore.ofUndo(snapshot, false));
+    story.await(story.cluster::hasOneEpoch);
+    return story.values();
+  }
+
+  Map<String, Long> givenUp() {
+    return story.cluster.node(holder).parts().data().onlyCopies().givenUp();
+  }
+}
