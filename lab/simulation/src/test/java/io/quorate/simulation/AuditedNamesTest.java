@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +44,7 @@ class AuditedNamesTest {
   }
 
   @Test
+  @Tag("ci")
   void theLogNamesEachKeyspaceAndRoleThatDoesNotExist() {
     AuditSettings audit =
         new AuditSettings(

@@ -81,6 +81,7 @@ class AutoSnapshotTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"TRUNCATE k.t", "DROP TABLE k.t", "DROP KEYSPACE k"})
+  @Tag("ci")
   void theRowsComeBackWithMoreNodesThanReplicas(String mistake) {
     start(3, 1, "");
     story.run(mistake);
@@ -124,6 +125,7 @@ class AutoSnapshotTest {
   }
 
   @Test
+  @Tag("ci")
   void repeatedTruncationsKeepTheLargestSnapshot() {
     start(1, 1, "");
     for (int i = 0; i < 20; i++) {

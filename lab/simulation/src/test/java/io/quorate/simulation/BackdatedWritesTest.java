@@ -8,6 +8,7 @@ import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, one old timestamp makes a repair read all tables, or is never repaired. */
@@ -33,6 +34,7 @@ class BackdatedWritesTest {
   }
 
   @Test
+  @Tag("ci")
   void aCrashComparesNoOldRowsOfOtherTables() {
     story.run("CREATE TABLE k.large (k int PRIMARY KEY, v text)");
     for (int key = 0; key < 200; key++) {
@@ -50,6 +52,7 @@ class BackdatedWritesTest {
   }
 
   @Test
+  @Tag("ci")
   void anOldTimestampOutlastsAnAbsence() {
     runRounds(5);
     story.last.kill();

@@ -148,6 +148,7 @@ class CanaryTest {
   }
 
   @Test
+  @Tag("ci")
   void slowReplicasAreReportedUntilTheyAreFastAgain() {
     SimulatedCluster cluster = start(1, 3);
     CanaryReport report =

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,6 +23,7 @@ class ChoiceOfReplicasTest {
   /** The first node coordinates. Seed 7001367 of AVAILABILITY has found this. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
+  @Tag("ci")
   void aSlowReplicaLeadsRatherThanOneThatIsCutOff(int slowNode) {
     StoryCluster story = new StoryCluster(4, _ -> {}).withTable(2, "");
     SimulatedHost slow = story.cluster.hosts().get(slowNode);

@@ -53,6 +53,7 @@ class ClockLeapTest {
 
   @ParameterizedTest
   @CsvSource({"1, false", "3, false", "3, true"})
+  @Tag("ci")
   void aLaterDeletionReachesAnAbsentReplica(int roundsAhead, boolean leavesEarly) {
     nodes.run(nodes.first, ConsistencyLevel.ALL, "INSERT INTO k.t (k, v) VALUES (1, 1)");
     runRounds(1);
@@ -80,6 +81,7 @@ class ClockLeapTest {
   }
 
   @Test
+  @Tag("ci")
   void withoutAMajorityNothingIsPurgedEvenWhenTheTimeHasCaughtUp() {
     nodes.run(nodes.first, ConsistencyLevel.ALL, "INSERT INTO k.t (k, v) VALUES (1, 1)");
     leap(150);

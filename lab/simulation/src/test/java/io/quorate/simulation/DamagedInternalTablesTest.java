@@ -143,6 +143,7 @@ class DamagedInternalTablesTest {
 
   /** A round asks for the intents in the registers, and the refill waits for a round. */
   @Test
+  @Tag("ci")
   void registersAreRestoredInAClusterWithTransactions() throws IOException {
     UUID table = ((MetadataChange.CreateTable) ConditionalRegisters.creation()).table().id();
     new Registers(cluster, new History())
@@ -154,6 +155,7 @@ class DamagedInternalTablesTest {
 
   /** The join needs the registers, so they must not wait for its end. */
   @Test
+  @Tag("ci")
   void registersAreRestoredWhileANodeJoins() throws IOException {
     for (int register = 0; register < 10; register++) {
       assertThat(swap(register, 0, 1)).isTrue();
@@ -170,6 +172,7 @@ class DamagedInternalTablesTest {
   }
 
   @Test
+  @Tag("ci")
   void canariesAreReadableAgainWithinAMinute() throws IOException {
     damageAndHeal(InternalTable.CANARIES.id(), List.of(victim));
   }

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a node reports rows as restored although no replica had a readable copy. */
@@ -84,6 +85,7 @@ class DamagedReplicasTest {
   }
 
   @Test
+  @Tag("ci")
   void aRefillMayTakeLongerThanARound() throws IOException {
     cluster.setRepairInterval(1_000);
     cluster.setHintGrace(0); // so the horizon moves while the rounds leave the node out

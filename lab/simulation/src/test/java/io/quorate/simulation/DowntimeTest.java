@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  */
 class DowntimeTest {
   @Test
+  @Tag("ci")
   void anOutageOfTheNetworkLeavesNobodyOutOfARound() {
     RoundsCluster rounds = new RoundsCluster(5, 1, 30);
     Set<UUID> leftOut = new TreeSet<>();

@@ -244,6 +244,7 @@ class DroppedValuesTest {
 
   /** Only the first node hears from the last one, which then dies. */
   @Test
+  @Tag("ci")
   void aNodeThatDiesDuringTheDecisionCausesNoMismatches() {
     start(3, 3, PLAIN);
     drop();

@@ -121,6 +121,7 @@ class ExpiryDuringAbsenceTest {
   }
 
   @Test
+  @Tag("ci")
   void onlyValuesFromBeforeTheAbsenceGoCompletely() {
     create(WINDOWS);
     write(10, "USING TTL 60");
@@ -135,6 +136,7 @@ class ExpiryDuringAbsenceTest {
   }
 
   @Test
+  @Tag("ci")
   void anExpiredValueKeepsCoveringAnOlderOneThatLivesLonger() {
     create(WINDOWS + " AND default_time_to_live = 5");
     run("INSERT INTO k.t (k, c, v) VALUES (1, 1, 0x01) USING TTL 1000");

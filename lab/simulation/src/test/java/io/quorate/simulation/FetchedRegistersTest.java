@@ -14,6 +14,7 @@ import io.quorate.simulation.RegionsCluster.Result;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -59,6 +60,7 @@ class FetchedRegistersTest {
 
   /** All replicas accept the updates, but only the proposers apply them. A is one of these. */
   @Test
+  @Tag("ci")
   void anUpdateSurvivesTheOnlySourceThatHasAppliedIt() {
     moveTo("dc1");
     awaitEnd();

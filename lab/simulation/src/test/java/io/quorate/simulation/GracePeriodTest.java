@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,6 +17,7 @@ class GracePeriodTest {
     "WITH gc_grace_seconds = 10, 1",
     "'', 1"
   })
+  @Tag("ci")
   void aTombstoneStaysForTheNamedTime(String options, int rows) {
     StoryCluster nodes =
         new StoryCluster(3, cluster -> cluster.setRepairInterval(6_000)).withTable(3, options);

@@ -82,6 +82,7 @@ class HalfAliveTest {
   }
 
   @Test
+  @Tag("ci")
   void theClusterGoesOnBesideALeaderWithAFullDisk() {
     victim =
         cluster.hosts().stream()

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,6 +29,7 @@ class OldCopyTest {
   /** During an upgrade, the peers may know no marks. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("ci")
   void aNodeWithAnOldCopyOfItsDataDoesNotServe(boolean isUpgrading) {
     SimulatedWorld world = new SimulatedWorld(1);
     SimulatedCluster cluster = new SimulatedCluster(world, 4);
@@ -62,6 +64,7 @@ class OldCopyTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("ci")
   void aCursorFromAfterTheCopiesNeverBecomesValidAgain(boolean restarts) {
     FeedCluster nodes = new FeedCluster();
     List<SimulatedHost> hosts = nodes.cluster.hosts();

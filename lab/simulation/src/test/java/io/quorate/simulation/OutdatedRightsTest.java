@@ -261,6 +261,7 @@ class OutdatedRightsTest {
 
   /** Some commands first wait for the newest metadata. The role may be dropped just afterwards. */
   @Test
+  @Tag("ci")
   void eachCommandNamesItsRoleToTheRing() {
     start(ClusterVersion.LATEST);
     List<MetadataChange> changes = new ArrayList<>();

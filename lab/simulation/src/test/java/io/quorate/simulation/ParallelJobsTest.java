@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
  */
 class ParallelJobsTest {
   @Test
+  @Tag("ci")
   void dividedJobsKeepAllRows() {
     assertThat(new Jobs(16, 160).runAll()).hasSize(6);
   }

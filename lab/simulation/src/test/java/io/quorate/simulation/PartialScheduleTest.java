@@ -41,6 +41,7 @@ class PartialScheduleTest {
   }
 
   @Test
+  @Tag("ci")
   void partialBackupsHaveTheRowsAndDisplaceOnlyEachOther() {
     KeptBackup whole = makePartialBackup(30);
     KeptBackup first = backups.state().kept().getLast();
@@ -55,6 +56,7 @@ class PartialScheduleTest {
   }
 
   @Test
+  @Tag("ci")
   void nodesThatCannotFlushCostNoMoreThanDeadOnes() {
     schedule(30);
     down.forEach(host -> host.disk().fail(Operation.WRITE, "/tables/"));

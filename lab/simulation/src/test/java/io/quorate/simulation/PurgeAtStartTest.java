@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,6 +29,7 @@ class PurgeAtStartTest {
   private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   @Test
+  @Tag("ci")
   void aRestartPurgesNoTombstoneThatAReplicaLacks() {
     SimulatedWorld world = new SimulatedWorld(1);
     SimulatedCluster cluster = new SimulatedCluster(world, 3);

@@ -185,6 +185,7 @@ class RestoreCrashTest {
 
   /** Otherwise an import could bring back a row that a client has deleted meanwhile. */
   @Test
+  @Tag("ci")
   void noTombstoneIsPurgedBeforeTheLastImport() {
     begin(false);
     long begunSeconds = cluster.wallSeconds(asked);

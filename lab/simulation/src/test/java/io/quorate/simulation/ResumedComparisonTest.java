@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a node that restarts often never completes a long comparison. */
@@ -27,6 +28,7 @@ class ResumedComparisonTest {
   private static final Path PROGRESS = Path.of("/data/COMPARISON");
 
   @Test
+  @Tag("ci")
   void aComparisonContinuesAfterARestart() throws IOException {
     long fromTheStart = new Run().bytesComparedAfterRestart(false);
     long resumed = new Run().bytesComparedAfterRestart(true);

@@ -40,6 +40,7 @@ class RevocationTest {
   }
 
   @Test
+  @Tag("ci")
   void aNodeThatWasDownCatchesUpBeforeItServes() {
     for (long seed = 0; seed < 5; seed++) {
       Run run = new Run(seed);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this fails, the proposer of another data centre can block a row. */
@@ -45,6 +46,7 @@ class RivalProposersTest {
 
   /** As in seed 68042 of SLOW_WORLD: both have steps that they may not send on. */
   @Test
+  @Tag("ci")
   void bothAnswerWhateverTheTimeBetweenTheirRequests() {
     regions.apart();
     for (int side = 0; side < 2; side++) {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -49,6 +50,7 @@ class RollingUpgradeTest {
   }
 
   @Test
+  @Tag("ci")
   void aFeatureStaysOffAndNodesCanGoBackUntilTheUpgradeIsFinalized() {
     cluster.hosts().forEach(host -> cluster.setClusterVersion(host, OLD));
     cluster.startAll();

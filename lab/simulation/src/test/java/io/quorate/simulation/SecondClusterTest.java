@@ -141,6 +141,7 @@ class SecondClusterTest {
   }
 
   @Test
+  @Tag("ci")
   void oneSeedThatHasMetAMemberHoldsTheOthersBack() {
     StoryCluster nodes = twoDatacenters();
     List<SimulatedHost> lost = wipe(nodes, 3);

@@ -135,6 +135,7 @@ class SharedRegistersTest {
    * begun to copy from it.
    */
   @Test
+  @Tag("ci")
   void noRegisterOutlivesTheRowsOfANeighbour() {
     messages.lose((from, to, message) -> asks(message, Verb.FETCHED_RANGES));
     addDatacenter();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -101,6 +102,7 @@ class SmallTablesTest {
   }
 
   @Test
+  @Tag("ci")
   void theRangesOfFurtherReplicasShareTheirSyncs() {
     createTables(2);
     cluster.hosts().getLast().slowSyncs(MILLISECONDS.toNanos(SYNC_MILLIS));

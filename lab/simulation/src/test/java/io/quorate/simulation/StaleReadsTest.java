@@ -157,6 +157,7 @@ class StaleReadsTest {
   }
 
   @Test
+  @Tag("ci")
   void aReplicaThatHasMissedWritesIsNoticedButNotRepaired() throws IOException {
     start(0.2);
     missWrites();
@@ -181,6 +182,7 @@ class StaleReadsTest {
   }
 
   @Test
+  @Tag("ci")
   void aTableAtQuorumHasNone() throws IOException {
     start(0.2);
     missWrites();

@@ -8,6 +8,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoredHorizonTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
+  @Tag("ci")
   void aNodeThatHasPurgedATombstoneRestartsWithThatHorizon(int index) {
     RoundsCluster nodes = new RoundsCluster(3, 2, 6);
     SimulatedHost victim = nodes.cluster.hosts().get(index);

@@ -104,6 +104,7 @@ class StreamedFilesTest {
 
   @ParameterizedTest
   @EnumSource(names = {"RECEIVER_LOSES_POWER", "SOURCE_LOSES_POWER"})
+  @Tag("ci")
   void aCrashRepeatsOnlyThePartsThatWereOnTheirWay(Fault crash) {
     Run undisturbed = new Run(2);
     undisturbed.join();

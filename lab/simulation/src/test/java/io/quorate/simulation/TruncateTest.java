@@ -8,6 +8,7 @@ import io.quorate.simulation.model.History.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, truncated rows return later. */
@@ -18,6 +19,7 @@ class TruncateTest {
   private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   @Test
+  @Tag("ci")
   void onlyHintsAfterTheTruncationAreDelivered() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       OwnershipRun run = new OwnershipRun(seed, 3);
@@ -47,6 +49,7 @@ class TruncateTest {
 
   /** Each node reads the truncation again in the metadata log, and must not repeat it. */
   @Test
+  @Tag("ci")
   void writesAfterATruncationSurviveAPowerLossOfAllNodes() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       OwnershipRun run = new OwnershipRun(seed, 3);

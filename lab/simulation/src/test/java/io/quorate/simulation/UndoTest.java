@@ -138,6 +138,7 @@ class UndoTest {
         "",
         "WITH gc_grace_seconds = 1 AND compaction = {'class': 'UnifiedCompactionStrategy', 'only_purge_repaired_tombstones': false}"
       })
+  @Tag("ci")
   void restoredTombstonesReachTheReplicaThatMissedThem(String options) {
     start(3, options);
     story.last.crash();
@@ -213,6 +214,7 @@ class UndoTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"TRUNCATE k.t", "DROP TABLE k.t"})
+  @Tag("ci")
   void aWriteThatOnlyAHintHasIsRestored(String mistake) {
     story = new StoryCluster(3, cluster -> cluster.setHintWindow(3_600_000)).withTable(1, "");
     HintedHandoff hints = story.cluster.node(story.first).parts().data().hints();

@@ -133,6 +133,7 @@ class UnexpectedDifferencesTest {
 
   /** The negative control: no node knows that two replicas lack this old row. */
   @Test
+  @Tag("ci")
   void anOldRowOfOneReplicaIsUnexpected() {
     int key = keys.getFirst();
     byte[] row =

@@ -7,6 +7,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a view asks more nodes than it has to, or nothing tells its user how many. */
@@ -15,6 +16,7 @@ class ViewCostTest {
       "CREATE MATERIALIZED VIEW k.%s AS SELECT * FROM k.t WHERE k IS NOT NULL AND v IS NOT NULL PRIMARY KEY (%s)";
 
   @Test
+  @Tag("ci")
   void aLargeClusterWarnsOfAViewAndAsksTwoRacksForIt() {
     LostMessages messages = new LostMessages();
     StoryCluster story =

@@ -167,6 +167,7 @@ class WrongClockTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", BY_AGE})
+  @Tag("ci")
   void aCompactionKeepsLiveValues(String options) {
     StoryCluster nodes = three(options);
     write(nodes, nodes.first);
@@ -278,6 +279,7 @@ class WrongClockTest {
 
   /** A Paxos register remembers the time of its last update, and never goes back behind it. */
   @Test
+  @Tag("ci")
   void aConditionalUpdateJustAfterAJumpLetsNothingExpire() {
     StoryCluster nodes = three("");
     write(nodes, nodes.first);
@@ -362,6 +364,7 @@ class WrongClockTest {
   }
 
   @Test
+  @Tag("ci")
   void aSnapshotExpiresOnlyWhenOtherClocksAgree() {
     StoryCluster nodes = three("");
     SnapshotManifest.Origin origin =
@@ -426,6 +429,7 @@ class WrongClockTest {
 
   /** Each row has one replica, and only the last node has the batch. */
   @Test
+  @Tag("ci")
   void aNodeThatHearsNoClockKeepsItsBatches() {
     StoryCluster nodes = new StoryCluster(3, _ -> {}).withTable(1, BY_AGE);
     List<SimulatedHost> others = nodes.cluster.hosts().subList(0, 2);
