@@ -48,7 +48,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   private static final long BACKLOG_NANOS = 500_000_000;
   private static final String NO_HINT =
       "Cannot achieve consistency level ANY: too few replicas are alive, and this node cannot rely"
-          + " on a hint until another node confirms its clock. Send the write to another node";
+          + " on a hint until another node confirms its clock. Use another node, or check this clock";
 
   private final Replicas replicas;
   private final CoordinationTrace trace;
@@ -57,10 +57,12 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   private final WriteType kind;
   private final WriteClass writer;
   private final long deadlineNanos;
-  private final boolean countsHints;
 
   /** True for the write of a client at ANY, and false for the replay of a batch. */
   private final boolean isNewAtAny;
+
+  /** True if a hint counts as the answer of its replica. Otherwise ANY is like ONE. */
+  private final boolean countsHints;
 
   /**
    * Replicas that refused while no other replica was known to have the write. Allocated when
@@ -95,8 +97,8 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     this.writer = WriteClass.ofClient(context.isBatch());
     this.deadlineNanos = context.deadlineNanos();
     this.trace = CoordinationTrace.of(context);
-    this.countsHints = countsHints(replicas, quorum);
     this.isNewAtAny = context.level() == ConsistencyLevel.ANY;
+    this.countsHints = quorum.level() == ConsistencyLevel.ANY && (!isNewAtAny || canWait(replicas));
     this.planned = isNewAtAny ? replicas.planTime(quorum.epoch()) : null;
     this.waiting = answer;
   }
@@ -114,12 +116,9 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   /** Sends the write, unless too few replicas are alive. */
   public void start() {
-    Optional<RequestFailure> unavailable = unavailable(replicas, quorum);
-    if (unavailable.isPresent()) {
-      fail(unavailable.get());
-    } else {
-      send(false);
-    }
+    Optional<RequestFailure> unavailable =
+        countsHints ? quorum.unavailable(_ -> true) : unavailable(replicas, quorum);
+    unavailable.ifPresentOrElse(this::fail, () -> send(false));
   }
 
   /**
@@ -136,15 +135,13 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       return replicas.unavailable(quorum);
     }
     Optional<RequestFailure> evenWithHints = quorum.unavailable(_ -> true);
-    return evenWithHints.isPresent() || countsHints(replicas, quorum)
+    return evenWithHints.isPresent() || canWait(replicas)
         ? evenWithHints
         : replicas.unavailable(quorum).map(failure -> failure.withMessage(NO_HINT));
   }
 
-  /** Returns whether a hint counts as the answer of its replica. If not, ANY is like ONE. */
-  private static boolean countsHints(Replicas replicas, RequestQuorum quorum) {
-    return quorum.level() == ConsistencyLevel.ANY
-        && WriteCopies.canWait(replicas.ring().metadata().repairRounds(), replicas.clock());
+  private static boolean canWait(Replicas replicas) {
+    return WriteCopies.canWait(replicas.ring().metadata().repairRounds(), replicas.clock());
   }
 
   private void send(boolean hasOwnCopy) {

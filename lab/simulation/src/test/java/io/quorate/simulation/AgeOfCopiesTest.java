@@ -1,11 +1,13 @@
 package io.quorate.simulation;
 
+import static io.quorate.protocol.ConsistencyLevel.ALL;
 import static io.quorate.protocol.ConsistencyLevel.ANY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.Mutant.Edit;
@@ -219,7 +221,42 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
     assertThat(story.ask(holder, any, insertion(key))).isNotInstanceOf(Response.Failure.class);
     messages.lose((_, _, message) -> LostMessages.asks(message, Verb.MUTATION));
 
-    assertThat(story.ask(holder, any, insertion(key))).isInstanceOf(Response.Failure.class);
+    assertThat(story.ask(holder, any, insertion(key)))
+        .isInstanceOfSatisfying(
+            Response.Failure.class,
+            failure -> assertThat(failure.code()).isEqualTo(ErrorCode.WRITE_TIMEOUT));
+  }
+
+  /** The batch has no date. But its replicas are cut off too, so their ranges keep the horizon. */
+  @Test
+  void twoNodesWhoseClocksDifferCompleteTheirBatch() {
+    begin(5, "", cluster -> cluster.setHintGrace(60_000));
+    String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(holder).getFirst());
+    startAsAPairWithTwoClocks(story.last, -365);
+    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.MUTATION));
+    String batch = "BEGIN BATCH USING TIMESTAMP 1 " + both + "; APPLY BATCH";
+    assertThat(story.ask(holder, QueryParameters.of(ALL), batch))
+        .isInstanceOf(Response.Failure.class);
+    story.world.links().heal();
+    story.runFor(20);
+    messages.heal();
+
+    assertThat(rowsAfterDelivery()).isEqualTo(2);
+    assertThat(givenUp()).isEmpty();
+  }
+
+  /** The hints of a replay get the time of the batch, so the present time does not matter. */
+  @Test
+  void aNodeWhoseClockIsAheadLeavesItsBatchInHints() {
+    begin(3, "", _ -> {});
+    String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
+    story.last.kill();
+    story.ask(holder, QueryParameters.of(ALL), "BEGIN BATCH " + both + "; APPLY BATCH");
+    holder.jumpClock(TimeUnit.DAYS.toMicros(1));
+    story.runFor(60);
+
+    assertThat(story.cluster.node(holder).parts().data().batches().replay().hasIncomplete())
+        .isTrue();
   }
 
   private boolean isReplica(SimulatedHost host, int key) {
@@ -360,6 +397,13 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
             "ACKNOWLEDGES_A_WRITE_WITHOUT_A_DATE",
             test -> test.aNodeThatStartsAloneLosesNoAcknowledgedWrite(0),
             acceptsAll),
+        mistake(
+            "TRUSTS_OLD_READINGS_AFTER_A_SUSPENSION",
+            AgeOfCopiesTest::aMachineThatWasSuspendedLosesNoAcknowledgedWrite,
+            new Edit(
+                "coordinator.internode.CheckedClock",
+                "own.wallSeconds() - seconds",
+                "wallSeconds() - seconds")),
         mistake(
             "A_PAUSE_USES_UP_THE_GRACE_PERIOD",
             AgeOfCopiesTest::aPauseOfTheRoundsDoesNotUseUpThePeriodOfLaterWrites,
