@@ -178,7 +178,10 @@ public final class Membership {
         }
       } catch (GossipCodec.Malformed e) {
         if (warningLimit.permits()) {
-          log.warn("gossip message from {} is dropped: {}", from, e.getMessage());
+          log.warn(
+              "gossip message from {} is dropped: {}. If this repeats, check which program has that address",
+              from,
+              e.getMessage());
         }
         return;
       }

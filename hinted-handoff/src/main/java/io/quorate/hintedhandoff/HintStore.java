@@ -149,7 +149,10 @@ public final class HintStore {
       target = UUID.fromString(name.substring(0, Math.max(dash, 0)));
       number = Long.parseLong(name.substring(dash + 1, name.length() - HintFile.SUFFIX.length()));
     } catch (IllegalArgumentException e) {
-      log.warn("file {} in {} is ignored: its name is not that of a hint file", name, directory);
+      log.warn(
+          "file {} in {} is ignored: its name is not that of a hint file. Move it out of that directory",
+          name,
+          directory);
       return;
     }
     try {

@@ -140,7 +140,9 @@ final class LocalActivity implements NodeActivity {
             Callback.of(
                 give,
                 failure -> {
-                  log.warn("cannot list the snapshots: {}", FileFailure.describe(failure));
+                  log.warn(
+                      "cannot list the snapshots: {}. The list is shown as empty. Check the disk",
+                      FileFailure.describe(failure));
                   give.accept(List.of());
                 }));
   }

@@ -124,7 +124,9 @@ final class LostFiles {
       inventory.completeMarkers();
     } catch (IOException e) {
       if (logLimit.permits()) {
-        log.warn("cannot check the files of this node: {}", FileFailure.describe(e));
+        log.warn(
+            "cannot check the files of this node: {}. The node tries again by itself. Check the disk",
+            FileFailure.describe(e));
       }
     }
     watch();

@@ -293,7 +293,9 @@ public final class Node {
           try {
             inventory.seal();
           } catch (IOException e) {
-            log.warn("cannot record the state of the files: {}", FileFailure.describe(e));
+            log.warn(
+                "cannot record the state of the files: {}. Check the disk before the next start",
+                FileFailure.describe(e));
           }
           releaseDirectory();
           done.run();
@@ -307,7 +309,9 @@ public final class Node {
         lock.close();
       }
     } catch (IOException e) {
-      log.warn("cannot release the lock of the data directory: {}", e.getMessage());
+      log.warn(
+          "cannot release the lock of the data directory: {}. The lock ends with this process",
+          e.getMessage());
     }
   }
 }

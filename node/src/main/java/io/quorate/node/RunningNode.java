@@ -229,7 +229,8 @@ public final class RunningNode {
     life.started();
     log.info("node {} serves clients at {}", hostId, node.self().nativeTransport());
     if (parts.access().logins() == null && !AccessConfig.isLoopback(config.addresses().listen())) {
-      log.warn("no login is needed: everyone who can reach this node may do everything");
+      log.warn(
+          "no login is needed: everyone who can reach this node may do everything. Turn logins on if the network is not trusted");
     }
     services(ServiceGroup::dataServices).forEach(NodeService::start);
   }

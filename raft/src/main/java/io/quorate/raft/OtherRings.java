@@ -37,7 +37,7 @@ final class OtherRings {
     if (received.ringNumber() < own.number()) {
       if (isNews(from, tick)) {
         log.warn(
-            "{} is in ring {}, which was superseded: it is told to move to this one",
+            "{} is in ring {}, which was superseded: it is told to move to this one. This follows a recovery of the metadata ring, and needs no action",
             from,
             received.ringNumber());
       }

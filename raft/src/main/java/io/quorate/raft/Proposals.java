@@ -114,7 +114,9 @@ final class Proposals {
   void onForward(RaftCore running, byte[] encoded) {
     int commandBytes = encoded.length - RaftProposal.HEADER_BYTES;
     if (commandBytes < 0 || commandBytes > config.maxCommandBytes()) {
-      log.warn("a forwarded proposal is dropped: {} bytes are not a valid size", encoded.length);
+      log.warn(
+          "a forwarded proposal is dropped: {} bytes are not a valid size. If this repeats, report it as a bug",
+          encoded.length);
       return;
     }
     RaftProposal proposal = RaftProposal.decode(encoded);
@@ -124,7 +126,7 @@ final class Proposals {
     }
     if (!state.accepts(proposal)) {
       log.warn(
-          "a forwarded proposal of {} bytes is dropped: the state machine cannot apply it",
+          "a forwarded proposal of {} bytes is dropped: the state machine cannot apply it. If this repeats, report it as a bug",
           encoded.length);
       return;
     }

@@ -278,7 +278,7 @@ public final class RaftNode {
         core.configuration());
     if (ring.number() == 0 && !recovery.initialVoters().equals(config.initialVoters())) {
       log.warn(
-          "the configured metadata voters {} are ignored: this ring was created with {}",
+          "the configured metadata voters {} are ignored: this ring was created with {}. Set metadata_voters to these voters to end this warning",
           config.initialVoters(),
           recovery.initialVoters());
     }
@@ -541,7 +541,11 @@ public final class RaftNode {
 
   private void logRefusal(Ring next, @Nullable String refusal) {
     if (refusal != null) {
-      log.warn("raft member {} cannot move to {}: {}", config.self(), next, refusal);
+      log.warn(
+          "raft member {} cannot move to {}: {}. Check the log of the node on which the metadata ring was recovered",
+          config.self(),
+          next,
+          refusal);
     }
   }
 
@@ -653,7 +657,7 @@ public final class RaftNode {
             if (warningLimit.permits()) {
               log.warn(
                   "raft message from {} is dropped: it claims to lead term {}, which this member"
-                      + " leads",
+                      + " leads. Look for a second node with a copy of its data directory",
                   from,
                   toCore.term());
             }
@@ -662,7 +666,10 @@ public final class RaftNode {
         }
       } catch (MalformedRaftMessage e) {
         if (warningLimit.permits()) {
-          log.warn("raft message from {} is dropped: {}", from, e.getMessage());
+          log.warn(
+              "raft message from {} is dropped: {}. If this repeats, check the version of that node",
+              from,
+              e.getMessage());
         }
         return;
       } catch (RuntimeException e) {
@@ -972,7 +979,11 @@ public final class RaftNode {
 
   private void leave(RaftCore running, String why, PeerId to) {
     if (running.transferTarget() == null) {
-      log.warn("raft leader {} {} and transfers leadership to {}", config.self(), why, to);
+      log.warn(
+          "raft leader {} {} and transfers leadership to {}. Check the disk of this node if this repeats",
+          config.self(),
+          why,
+          to);
       running.transferLeadership(to);
     }
   }

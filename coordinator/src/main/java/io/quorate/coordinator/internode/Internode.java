@@ -817,17 +817,22 @@ public final class Internode {
 
   private void received(NodeAddress from, ByteBuf message) {
     if (!known.test(from) && !(kind(message) == ONE_WAY && isGossip(message))) {
-      if (logLimit.permits()) {
-        log.warn("dropping a message from {}: it is no node of this cluster", from);
-      }
+      warnOfDropped(from, "it is no node of this cluster");
       return;
     }
     try {
       dispatch(from, kind(message) == PackedMessages.KIND ? unpack(from, message) : message);
     } catch (MalformedPayload e) {
-      if (logLimit.permits()) {
-        log.warn("dropping a message from {}: {}", from, e.getMessage());
-      }
+      warnOfDropped(from, e.getMessage());
+    }
+  }
+
+  private void warnOfDropped(NodeAddress from, @Nullable String why) {
+    if (logLimit.permits()) {
+      log.warn(
+          "dropping a message from {}: {}. If this repeats, check which node or program has that address",
+          from,
+          why);
     }
   }
 
@@ -851,8 +856,8 @@ public final class Internode {
       receivedResponse(from, message.skipBytes(1));
     } else if (kind == ONE_WAY) {
       receivedOneWay(from, message.skipBytes(1));
-    } else if (logLimit.permits()) {
-      log.warn("dropping an invalid message of {} bytes and kind {} from {}", size, kind, from);
+    } else {
+      warnOfDropped(from, "its kind " + kind + " or its size of " + size + " bytes is invalid");
     }
   }
 
@@ -932,9 +937,7 @@ public final class Internode {
       Runnable request = route.receive(from, senderEpoch, deadlineNanos, message, reply);
       lane().serve(workload, reply.requestBytes(), deadlineNanos, request);
     } catch (MalformedPayload e) {
-      if (logLimit.permits()) {
-        log.warn("refusing a request from {}: {}", from, e.getMessage());
-      }
+      warnOfDropped(from, e.getMessage());
       reply.failed(String.valueOf(e.getMessage()));
     }
   }
@@ -995,9 +998,7 @@ public final class Internode {
     if (pending != null && isFromAnother(from, pending)) {
       // It may have done what was asked. So this is not a refusal: the request has no answer yet.
       lane.waiting.put(id, pending);
-      if (logLimit.permits()) {
-        log.warn("dropping an answer of {}: the request was for another node", from);
-      }
+      warnOfDropped(from, "it answers a request that was sent to another node");
     } else if (pending != null) {
       pending.leaveWheel();
       WorkloadId outer = lane.turns.switchTo(pending.workload);

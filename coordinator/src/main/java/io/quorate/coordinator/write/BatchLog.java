@@ -229,7 +229,8 @@ public final class BatchLog {
             refusal -> {
               if (logLimit.permits()) {
                 log.warn(
-                    "cannot keep a write for the undo of a TRUNCATE or DROP: {}", refusal.why());
+                    "cannot keep a write for the undo of a TRUNCATE or DROP: {}. An undo may lack this write. Check the disk",
+                    refusal.why());
               }
               then.run();
             }));

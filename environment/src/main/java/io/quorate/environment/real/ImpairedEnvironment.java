@@ -43,7 +43,7 @@ public final class ImpairedEnvironment implements AutoCloseable {
 
   private void warn() {
     log.warn(
-        "this node has artificial delays from {}, for experiments only: {}",
+        "this node has artificial delays from {}, for experiments only: {}. Remove them from that file to end them",
         file.toAbsolutePath(),
         impairment);
   }

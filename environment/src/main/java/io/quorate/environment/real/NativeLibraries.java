@@ -47,7 +47,7 @@ public final class NativeLibraries {
             reason(unusable));
       } catch (IOException | ReflectiveOperationException | LinkageError e) {
         log.warn(
-            "cannot load native libraries from the temporary directory ({}) or from {} ({})",
+            "cannot load native libraries from the temporary directory ({}) or from {} ({}). Allow programs to run from one of these directories",
             reason(unusable),
             directory,
             reason(e));

@@ -448,7 +448,7 @@ final class OutboundConnection {
       }
       if (messaging.logLimit.permits()) {
         log.warn(
-            "cannot connect to {} with TLS: {}",
+            "cannot connect to {} with TLS: {}. Check the certificates and internode_tls on both nodes",
             to,
             hasHungUp
                 ? "it has closed the connection; internode_tls may be off there"
@@ -564,7 +564,10 @@ final class OutboundConnection {
             address,
             other.clusterId());
       } else if (refusal.outcome() == Hello.Outcome.OLD_DISK && messaging.logLimit.permits()) {
-        log.warn("node {} at {} has started on an old copy of its disk", to.hostId(), address);
+        log.warn(
+            "node {} at {} has started on an old copy of its disk. See the log of that node for what to do",
+            to.hostId(),
+            address);
       } else if (refusal.outcome() == Hello.Outcome.OTHER_NODE
           && to.hostId() != null
           && !to.hostId().equals(identity.hostId())

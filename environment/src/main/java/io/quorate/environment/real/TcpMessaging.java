@@ -496,7 +496,10 @@ final class TcpMessaging implements Messaging {
 
     private void refuse(String reason) {
       if (logLimit.permits()) {
-        log.warn("closing the connection from {}: {}", channel.remoteAddress(), reason);
+        log.warn(
+            "closing the connection from {}: {}. If it is a node of this cluster, compare the settings of both nodes",
+            channel.remoteAddress(),
+            reason);
       }
       siblings.remove(this);
       channel.close();
@@ -579,7 +582,7 @@ final class TcpMessaging implements Messaging {
         }
         refused = true;
         log.warn(
-            "closing the connection from {}: {}",
+            "closing the connection from {}: {}. If it is a node of this cluster, check its version and internode_tls",
             context.channel().remoteAddress(),
             cause.getMessage());
       } else if (!(cause instanceof IOException)) {

@@ -169,7 +169,10 @@ final class TcpNetwork implements Network {
             tls::fromClients,
             reason -> {
               if (logLimit.permits()) {
-                log.warn("closing the connection of client {}: {}", client, reason);
+                log.warn(
+                    "closing the connection of client {}: {}. Check the TLS settings of that client",
+                    client,
+                    reason);
               }
             });
     channel.pipeline().addLast(handshake);

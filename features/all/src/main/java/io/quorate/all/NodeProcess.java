@@ -138,7 +138,9 @@ public final class NodeProcess {
       long diskBytes = diskOf(config.dataDirectory()).getTotalSpace();
       return ConfigFile.parse(file.toString(), yaml, directory, machine.withDisk(diskBytes));
     } catch (IOException e) {
-      log.warn("the defaults are those of a small disk: {}", FileFailure.describe(e));
+      log.warn(
+          "the defaults are those of a small disk: {}. Check data_directory",
+          FileFailure.describe(e));
       return config;
     }
   }
@@ -153,7 +155,7 @@ public final class NodeProcess {
             // The pipe from the parent closes when the parent ends.
             System.in.transferTo(OutputStream.nullOutputStream());
           } catch (IOException e) {
-            log.warn("cannot read from the parent process: {}", e.getMessage());
+            log.warn("cannot read from the parent process: {}. This node stops", e.getMessage());
           }
           System.exit(0);
         });

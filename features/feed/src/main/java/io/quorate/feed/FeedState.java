@@ -115,7 +115,9 @@ public record FeedState(
         next.store(files, directory);
       }
     } catch (IOException e) {
-      log.warn("cannot store the state of the change feed yet: {}", FileFailure.describe(e));
+      log.warn(
+          "cannot store the state of the change feed yet: {}. The node tries again by itself. Check the disk",
+          FileFailure.describe(e));
     }
     return next;
   }

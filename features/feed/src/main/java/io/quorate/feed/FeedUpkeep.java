@@ -122,7 +122,10 @@ public final class FeedUpkeep implements NodeService {
                       .until(
                           () -> entries.state().floor() >= floorOfDamage, RECONCILE_INTERVAL_NANOS)
                       .on(thread, this::forgetImport)
-                      .ifFailed(why -> log.warn("cannot record the end of an import: {}", why)));
+                      .ifFailed(why ->
+                          log.warn(
+                              "cannot record the end of an import: {}. After a restart, consumers of the feed may have to start over. Check the disk",
+                              why)));
         });
   }
 

@@ -118,7 +118,9 @@ final class RegisterSweep {
   }
 
   private void noteLater(RangePosition from, ReplicaRefusal refusal) {
-    log.warn("cannot read the open conditional updates: {}", refusal.why());
+    log.warn(
+        "cannot read the open conditional updates: {}. The node tries again by itself. If this repeats, check the disk",
+        refusal.why());
     node.acceptor().refuseEarlyReads(refusal);
     shard.schedule(backoff.nextNanos(), () -> noteOpen(from));
   }

@@ -200,7 +200,10 @@ final class AuditFile {
         open.close();
       }
     } catch (IOException e) {
-      log.warn("cannot close {}: {}", path, FileFailure.describe(e));
+      log.warn(
+          "cannot close {}: {}. Its last events may be lost. Check the disk",
+          path,
+          FileFailure.describe(e));
     }
   }
 }

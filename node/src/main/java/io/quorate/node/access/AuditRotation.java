@@ -72,7 +72,9 @@ final class AuditRotation {
       try {
         merge();
       } catch (IOException e) {
-        log.warn("the next rotation merges the audit files again: {}", FileFailure.describe(e));
+        log.warn(
+            "the next rotation merges the audit files again: {}. Check the disk",
+            FileFailure.describe(e));
       }
     });
   }

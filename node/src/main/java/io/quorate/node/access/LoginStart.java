@@ -75,7 +75,9 @@ public final class LoginStart implements NodeService {
           if (node.clock().nanos() - deadlineNanos < 0) {
             return pause().then(catchUp(deadlineNanos));
           }
-          log.warn("using the roles on the disk until the metadata ring answers: {}", why);
+          log.warn(
+              "using the roles on the disk until the metadata ring answers: {}. Recent changes of roles may be missing until then. Start the nodes that are down",
+              why);
           return NOTHING;
         });
   }

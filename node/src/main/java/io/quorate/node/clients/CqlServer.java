@@ -274,7 +274,7 @@ public final class CqlServer {
   private Handler refuse(Connection connection) {
     if (refusalLog.permits()) {
       log.warn(
-          "refusing the connection of client {}: native_transport_max_concurrent_connections is {}",
+          "refusing the connection of client {}: native_transport_max_concurrent_connections is {}. Raise this limit, or let your clients open fewer connections",
           connection.remote(),
           limits.maxConnections());
     }

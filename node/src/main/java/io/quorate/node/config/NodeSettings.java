@@ -321,7 +321,7 @@ public final class NodeSettings {
       if (problem == null) {
         usable.put(key, text);
       } else {
-        log.warn("ignoring the setting {}: {}", key, problem);
+        log.warn("ignoring the setting {}: {}. Give it a valid value", key, problem);
       }
     });
     return usable;

@@ -66,7 +66,9 @@ public final class DiskReport implements NodeService {
     }
     seenNanos = now;
     if (found != reported && !node.life().isDraining()) {
-      log.warn("this node reports the state of its disk to the cluster: {}", found);
+      log.warn(
+          "this node reports the state of its disk to the cluster: {}. nodetool doctor says what to do",
+          found);
       reported = found;
       node.internode().peers().report(node.hostId(), troubleOf(found));
       node.membership().updateSelf(own -> own.withStorage(found));

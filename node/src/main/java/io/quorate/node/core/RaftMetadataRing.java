@@ -343,7 +343,9 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
       ordered.apply(MetadataCodec.decodeChange(command));
       return true;
     } catch (RuntimeException e) {
-      log.warn("refusing an invalid change of the metadata: {}", e.toString());
+      log.warn(
+          "refusing an invalid change of the metadata: {}. The metadata are unchanged. Report this as a bug",
+          e.toString());
       return false;
     }
   }

@@ -78,7 +78,10 @@ final class PeriodicFlushes implements NodeService {
         .io(answer -> node.engine().flush(table.id(), answer))
         .ifFailed(why -> {
           if (logLimit.permits()) {
-            log.warn("cannot flush {} after its memtable_flush_period_in_ms: {}", table, why);
+            log.warn(
+                "cannot flush {} after its memtable_flush_period_in_ms: {}. The node tries again by itself. Check the disk",
+                table,
+                why);
           }
         })
         .run(() -> flushing.remove(table.id()));

@@ -81,7 +81,7 @@ public final class StorageWatch {
           try {
             space = new Space(files.usableBytes(directory), files.totalBytes(directory));
           } catch (IOException e) {
-            log.warn("cannot read the free space: {}", FileFailure.describe(e));
+            log.warn("cannot read the free space: {}. Check the disk", FileFailure.describe(e));
           }
           then.run();
         });
@@ -99,7 +99,9 @@ public final class StorageWatch {
 
     @Override
     public void failed(IOException why) {
-      log.warn("cannot read the age of the last snapshot: {}", why.getMessage());
+      log.warn(
+          "cannot read the age of the last snapshot: {}. Its metric keeps the last value. Check the disk",
+          why.getMessage());
     }
   }
 

@@ -168,7 +168,9 @@ public final class DiskCopies implements NodeService {
             .ifFailed(why -> {
               hasHeardNews = true;
               if (logLimit.permits()) {
-                log.warn("cannot store the marks of the disks: {}", why);
+                log.warn(
+                    "cannot store the marks of the disks: {}. The node tries again by itself. Check the disk",
+                    why);
               }
             }));
   }

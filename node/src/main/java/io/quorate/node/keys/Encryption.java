@@ -145,7 +145,9 @@ public final class Encryption {
             }
           });
     } catch (DiskFullException e) {
-      log.warn("some old files stay unencrypted until the next start: {}", e.getMessage());
+      log.warn(
+          "some old files stay unencrypted until the next start: {}. Free some disk space, and restart the node",
+          e.getMessage());
     }
   }
 

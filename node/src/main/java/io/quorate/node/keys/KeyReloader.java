@@ -86,7 +86,9 @@ public final class KeyReloader {
     } catch (IOException e) {
       String reason = FileFailure.describe(e);
       if (!reason.equals(failure)) {
-        log.warn("the previous certificates and secrets stay in use: {}", reason);
+        log.warn(
+            "the previous certificates and secrets stay in use: {}. Correct the files; the node loads them without a restart",
+            reason);
       }
       failure = reason;
     }

@@ -156,7 +156,9 @@ public final class Cleanup implements NodeService {
         .ifFailed(why -> {
           if (node.metadata().table(table.id()) != null) {
             log.warn(
-                "cannot yet remove the rows of {} that this node does not own: {}", table, why);
+                "cannot yet remove the rows of {} that this node does not own: {}. The node tries again by itself. If this repeats, check the disk",
+                table,
+                why);
           }
           reconcileAfter(REST_NANOS);
         });

@@ -166,7 +166,7 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
   private void propose(ClusterMetadata metadata, MetadataChange change) {
     if (change instanceof MetadataChange.LeaveOutOfTransition leave) {
       log.warn(
-          "change {} continues without {}, which is down or cannot store",
+          "change {} continues without {}, which is down or cannot store. The change needs no action. Start that node again, or check its disk",
           leave.transition(),
           address(metadata, leave.hostId()));
     } else if (change instanceof MetadataChange.DropNewcomer drop) {
@@ -178,7 +178,8 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
           .nodes()
           .forEach(dead ->
               log.warn(
-                  "removing {}: it has been down for remove_dead_nodes_after", dead.internode()));
+                  "removing {}: it has been down for remove_dead_nodes_after. If that node comes back, it has to join with an empty data directory",
+                  dead.internode()));
     }
     // After a refusal, the next tick tries again.
     proposals.start(

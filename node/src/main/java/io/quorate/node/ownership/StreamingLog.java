@@ -112,7 +112,9 @@ final class StreamingLog {
           }
         }
       } catch (IOException e) {
-        log.warn("cannot delete the obsolete log of fetched ranges: {}", e.getMessage());
+        log.warn(
+            "cannot delete the obsolete log of fetched ranges: {}. It only takes space. Check the disk",
+            e.getMessage());
       }
     });
   }

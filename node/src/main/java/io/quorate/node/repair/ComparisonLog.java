@@ -76,7 +76,9 @@ final class ComparisonLog {
         opened.read(FORMAT.read(files, opened.file));
       }
     } catch (IOException e) {
-      log.warn("the comparison of replicas is starting over: {}", FileFailure.describe(e));
+      log.warn(
+          "the comparison of replicas is starting over: {}. It takes longer, but loses nothing",
+          FileFailure.describe(e));
     }
     return opened;
   }
@@ -124,7 +126,9 @@ final class ComparisonLog {
         FORMAT.write(files, file, content);
       }
     } catch (IOException e) {
-      log.warn("cannot record the progress of a comparison: {}", FileFailure.describe(e));
+      log.warn(
+          "cannot record the progress of a comparison: {}. After a restart, the comparison repeats some work. Check the disk",
+          FileFailure.describe(e));
     }
   }
 }

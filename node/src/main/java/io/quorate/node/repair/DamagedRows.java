@@ -341,7 +341,10 @@ public final class DamagedRows implements NodeService {
         task.end(StorageTask.State.CANCELLED, "the table was dropped");
         return;
       }
-      log.warn("cannot restore the damaged rows of {} yet: {}", table, why);
+      log.warn(
+          "cannot restore the damaged rows of {} yet: {}. The node tries again by itself. Start the replicas that are down",
+          table,
+          why);
       task.end(StorageTask.State.FAILED, why);
       state.explainDamage(table.id(), why);
       pause(table.id());

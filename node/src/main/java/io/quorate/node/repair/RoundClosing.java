@@ -189,7 +189,10 @@ final class RoundClosing {
         .io(node.engine()::flushAllInBackground)
         .ask(node.engine().repairState()::reportUnrepaired, FileFailure::describe, this::report)
         .orElse(why -> {
-          log.warn("cannot close repair round {} yet: {}", round, why);
+          log.warn(
+              "cannot close repair round {} yet: {}. The node tries again by itself. If this repeats, check the disk",
+              round,
+              why);
           return fail("a flush that has failed");
         });
   }

@@ -214,7 +214,9 @@ public final class RoundMember implements NodeService {
       try {
         next.store(node.environment().files(), dataDirectory);
       } catch (IOException e) {
-        log.warn("cannot record the last repair round: {}", e.getMessage());
+        log.warn(
+            "cannot record the last repair round: {}. No rows are lost, but the next repair round may compare more of them. Check the disk",
+            e.getMessage());
       }
       then.run();
     });
@@ -276,7 +278,10 @@ public final class RoundMember implements NodeService {
             })
             .then(propose(report))
             .ifFailed(why -> {
-              log.warn("cannot close repair round {} yet: {}", report.round(), why);
+              log.warn(
+                  "cannot close repair round {} yet: {}. The node tries again by itself. If this repeats, check the disk and the metadata ring",
+                  report.round(),
+                  why);
               closing = null; // the next pass begins again
             }));
   }
@@ -302,7 +307,10 @@ public final class RoundMember implements NodeService {
     lacking.reported(roundBefore);
     return steps()
         .io(node.engine().repairState()::acknowledgeUnrepaired)
-        .ifFailed(why -> log.warn("more rows than necessary will be compared: {}", why));
+        .ifFailed(why ->
+            log.warn(
+                "more rows than necessary will be compared: {}. No rows are lost. Check the disk",
+                why));
   }
 
   /** Compares the rows whose first replica is this node, and reports the end. */
@@ -459,7 +467,10 @@ public final class RoundMember implements NodeService {
     boolean mayAbandon =
         newest.absent().contains(node.hostId()) && metadata.has(ClusterVersion.ABANDONED_ROUNDS);
     if (!late.isEmpty() && (late.size() < present.size() || mayAbandon)) {
-      log.warn("repair round {} continues without {}", newest.number(), late);
+      log.warn(
+          "repair round {} continues without {}. These nodes are down or late, and are compared when they are back. Start them again",
+          newest.number(),
+          late);
       proposals.start(node.offer(new LeaveOutOfRound(newest.number(), late)));
     }
   }

@@ -97,9 +97,13 @@ public final class NodeHistory {
         loader.load(format.read(files, file));
       }
     } catch (IOException e) {
-      log.warn("{} is starting over: {}", format.content(), FileFailure.describe(e));
+      log.warn(
+          "{} is starting over: {}. No rows are affected",
+          format.content(),
+          FileFailure.describe(e));
     } catch (BufferUnderflowException e) {
-      log.warn("{} is starting over: {} ends too early", format.content(), file);
+      log.warn(
+          "{} is starting over: {} ends too early. No rows are affected", format.content(), file);
     }
   }
 
@@ -194,7 +198,9 @@ public final class NodeHistory {
     }
     String failure = write(newMetrics, newEvents);
     if (failure != null && !isFailing) {
-      log.warn("the history of metrics and events is kept in memory only: {}", failure);
+      log.warn(
+          "the history of metrics and events is kept in memory only: {}. It is lost at a restart. Check the disk",
+          failure);
     }
     isFailing = failure != null;
     synchronized (this) {

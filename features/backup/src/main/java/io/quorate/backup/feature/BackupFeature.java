@@ -83,7 +83,8 @@ public final class BackupFeature implements FeatureWithRoutes, MonitoredFeature 
     try {
       backup().store().close();
     } catch (IOException e) {
-      log.warn("cannot close the store of backups: {}", FileFailure.describe(e));
+      log.warn(
+          "cannot close the store of backups: {}. No backup is affected", FileFailure.describe(e));
     }
     return Procedure.NOTHING;
   }

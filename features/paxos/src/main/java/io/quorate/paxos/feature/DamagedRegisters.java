@@ -103,7 +103,9 @@ public final class DamagedRegisters implements NodeService {
     if (!why.equals(trouble)) {
       trouble = why;
       state.explainDamage(TABLE, why);
-      log.warn("cannot restore the damaged registers of conditional updates yet: {}", why);
+      log.warn(
+          "cannot restore the damaged registers of conditional updates yet: {}. The node tries again by itself. Start the nodes that are down",
+          why);
     }
   }
 
@@ -221,13 +223,13 @@ public final class DamagedRegisters implements NodeService {
       if (!withoutSource.isEmpty()) {
         log.warn(
             "no other node has the damaged registers of {}: conditional updates that were"
-                + " in progress may be lost",
+                + " in progress may be lost. Check the last conditional updates of your application",
             withoutSource);
       }
       if (!damagedSources.isEmpty()) {
         log.warn(
             "the registers of {} were damaged too: a conditional update is lost if only nodes with"
-                + " damage had accepted it, and none had applied it yet",
+                + " damage had accepted it, and none had applied it yet. Check the last conditional updates of your application",
             damagedSources);
       }
       log.info("the damaged registers of conditional updates have been restored");
