@@ -84,6 +84,7 @@ class BackPressureTest {
   }
 
   @Test
+  @Tag("ci")
   void aPeriodicLogThatIsBehindSlowsItsWritersDown() throws IOException {
     EngineOptions roomy =
         new EngineOptions(
@@ -234,6 +235,7 @@ class BackPressureTest {
   }
 
   @Test
+  @Tag("ci")
   void memoryIsBoundedWhenWritersDoNotWaitForAnswers() throws IOException {
     EngineFixture fixture = slowDisk();
     for (int second = 0; second < 20; second++) {

@@ -39,6 +39,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -387,6 +388,7 @@ class BadDiskTest {
     "DELETE, /commitlog",
     "DELETE, /snapshots",
   })
+  @Tag("ci")
   void diskErrorsWhileTheEngineRuns(Operation operation, String part) throws IOException {
     disk.fail(operation, part);
     doEverything();

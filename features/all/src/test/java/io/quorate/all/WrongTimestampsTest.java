@@ -53,6 +53,7 @@ class WrongTimestampsTest {
   }
 
   @Test
+  @Tag("ci")
   void aValueThatIsLessWrongDoesNotGetIt() {
     run("UPDATE a USING TIMESTAMP 18000000000000000 SET n = 10 WHERE k = 3");
     assertRefused(TRANSFER.formatted(1, 3, ""));

@@ -237,6 +237,7 @@ class AutoSnapshotTest {
   }
 
   @Test
+  @Tag("ci")
   void aTableCanRefuseSnapshots() {
     start(1, 1, "WITH allow_auto_snapshot = false");
     story.run("TRUNCATE k.t");

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a command deletes backups that the operator has not given up. */
@@ -52,6 +53,7 @@ class BackupRetentionTest {
   }
 
   @Test
+  @Tag("ci")
   void aShorterRetentionNeedsAConfirmation() {
     post(backups, "schedule?every_seconds=10&keep=1&keep_months=12");
     backups.await(() -> backups.state().kept().size() == 2);

@@ -118,6 +118,7 @@ class BadDiskTest {
 
   /** Otherwise one disk error costs the table a replica until the node is restarted. */
   @Test
+  @Tag("ci")
   void aTableIsCreatedWhenTheDiskWorksAgain() {
     cluster.startAll();
     victim.disk().fail(Operation.WRITE, "/tables/");

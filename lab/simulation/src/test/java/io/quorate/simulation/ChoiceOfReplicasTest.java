@@ -49,6 +49,7 @@ class ChoiceOfReplicasTest {
 
   /** No third node of the data centre shows that the neighbour is slow (seed 8000083). */
   @Test
+  @Tag("ci")
   void aReadDoesNotWaitForANeighbourThatIsSlowerThanAnotherDatacenter() {
     StoryCluster story =
         new StoryCluster(
@@ -69,6 +70,7 @@ class ChoiceOfReplicasTest {
   /** The late answers after a pause are no measure for the other replicas. */
   @ParameterizedTest
   @EnumSource(names = {"QUORUM", "ALL"})
+  @Tag("ci")
   void aPauseDoesNotProlongTheWaitForTheNextSilentReplica(ConsistencyLevel level) {
     StoryCluster story = new StoryCluster(3, _ -> {}).withTable(3, "");
     SimulatedHost second = story.cluster.hosts().get(1);
@@ -90,6 +92,7 @@ class ChoiceOfReplicasTest {
 
   /** Each lost request doubles the timeout of the neighbour (seed 104240). */
   @Test
+  @Tag("ci")
   void aProposerWaitsOnlyBrieflyForASilentNeighbour() {
     StoryCluster story = withOneNeighbour(3);
     SimulatedHost second = story.cluster.hosts().get(1);
@@ -110,6 +113,7 @@ class ChoiceOfReplicasTest {
 
   /** The sick neighbour answers each range before the silent replica is overdue (seed 104305). */
   @Test
+  @Tag("ci")
   void aSickReplicaDoesNotHideASilentOneFromAScan() {
     StoryCluster story = withOneNeighbour(4);
     story
@@ -123,6 +127,7 @@ class ChoiceOfReplicasTest {
 
   /** Its answers to the other scans show that it is not silent (seed 1799171911000009). */
   @Test
+  @Tag("ci")
   void aScanWaitsOnlyOnceForAReplicaThatAnswersReadsAndLosesRepairs() {
     StoryCluster story =
         new StoryCluster(

@@ -106,6 +106,7 @@ class ClockLeapTest {
   }
 
   @Test
+  @Tag("ci")
   void oneSlowClockLowersNoHorizon() {
     runRounds(3);
     long horizon = rounds().horizonSeconds();
@@ -144,6 +145,7 @@ class ClockLeapTest {
   }
 
   @Test
+  @Tag("ci")
   void theReplacementOfANodeThatStartedInTheFutureCanForwardIncrements() {
     nodes.run("CREATE KEYSPACE two" + StoryCluster.replication(2));
     nodes.run("CREATE TABLE two.c (k int PRIMARY KEY, n counter)");

@@ -92,6 +92,7 @@ class ClusterClockTest {
   }
 
   @Test
+  @Tag("ci")
   void withClocksSecondsApartReadsSeeTheLatestWrite() {
     Run run = new Run(1, Flaw.NONE, 0, 5 * SECOND_MICROS, 8 * SECOND_MICROS).rewrite(WRITES);
     assertThat(run.lost).isZero();
@@ -136,6 +137,7 @@ class ClusterClockTest {
 
   /** The time that a node waits for other clocks had passed before it became a member. */
   @Test
+  @Tag("ci")
   void theNodesOfANewClusterServeOnlyWhenTheyHaveHeardAnotherClock() {
     for (long seed = 1; seed <= 3; seed++) {
       SimulatedWorld world = new SimulatedWorld(seed);
@@ -160,6 +162,7 @@ class ClusterClockTest {
 
   /** Negative control: the same checks fail when the nodes do not exchange their clocks. */
   @Test
+  @Tag("ci")
   void withoutTheClockExchangeWritesAreLost() {
     Run seconds = new Run(1, Flaw.KEEPS_ITS_CLOCK, 0, 5 * SECOND_MICROS, 8 * SECOND_MICROS);
     assertThat(seconds.rewrite(WRITES).lost).isGreaterThan(WRITES / 10);
@@ -251,6 +254,7 @@ class ClusterClockTest {
 
   /** The timestamp of such an update is that of its proposer, whichever node the client asks. */
   @Test
+  @Tag("ci")
   void anotherReplicaProposesWhileAClockIsFarAhead() {
     RaceCluster race = new RaceCluster(cluster -> {});
     race.a.proposer().jumpClock(7 * SECOND_MICROS);
@@ -264,6 +268,7 @@ class ClusterClockTest {
   }
 
   @Test
+  @Tag("ci")
   void theRefusalOfTheOnlyReplicaNamesIt() {
     RaceCluster race = new RaceCluster(cluster -> {});
     race.execute(race.coordinator, "ALTER KEYSPACE ks" + RaceCluster.replication(1));

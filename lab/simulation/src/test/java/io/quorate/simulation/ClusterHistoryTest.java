@@ -48,6 +48,7 @@ class ClusterHistoryTest {
   }
 
   @Test
+  @Tag("ci")
   void aWrongClockAndARestartRepeatNoEventAndMoveNoSample() throws IOException {
     SimulatedCluster cluster = start(3);
     world.runFor(SECONDS.toNanos(20));

@@ -75,6 +75,7 @@ class DamagedReplicasTest {
   }
 
   @Test
+  @Tag("ci")
   void oneUndamagedReplicaIsEnough() throws IOException {
     writeOneRow();
     assertThat(refillsAfterDamageOf(cluster.hosts().subList(0, 2)))
@@ -100,6 +101,7 @@ class DamagedReplicasTest {
   }
 
   @Test
+  @Tag("ci")
   void theLossOfAllCopiesIsReported() throws IOException {
     writeOneRow();
     assertThat(refillsAfterDamageOf(cluster.hosts()))

@@ -153,6 +153,7 @@ class DroppedValuesTest {
   }
 
   @Test
+  @Tag("ci")
   void noRepairBringsThemBack() {
     start(3, 3, PLAIN);
     drop();

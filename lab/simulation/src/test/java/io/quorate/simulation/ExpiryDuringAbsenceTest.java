@@ -159,6 +159,7 @@ class ExpiryDuringAbsenceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {WINDOWS, "default_time_to_live = 60"})
+  @Tag("ci")
   void noWriteNeedsTheMetadataRing(String options) {
     create(options);
     cluster.hosts().subList(0, 2).forEach(SimulatedHost::kill);

@@ -161,6 +161,7 @@ class HalfAliveTest {
   }
 
   @Test
+  @Tag("ci")
   void aStalledNodeLosesItsVoteAndItsClientsButOnlyAnOperatorRemovesIt() {
     victim = story.first;
     UUID hostId = id(victim);
@@ -229,6 +230,7 @@ class HalfAliveTest {
   }
 
   @Test
+  @Tag("ci")
   void aNodeThatCannotTruncateHoldsUpNoChangeOfRolesAndRefusesItsClients() {
     run("CREATE ROLE reader");
     write("INSERT INTO k.t (k, v) VALUES (%d, 1)", ROWS);

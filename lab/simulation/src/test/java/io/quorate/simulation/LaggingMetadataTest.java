@@ -11,6 +11,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.simulation.RegionsCluster.Result;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -89,6 +90,7 @@ class LaggingMetadataTest {
         "CREATE INDEX ON ks.t (v)",
         "ALTER KEYSPACE ks WITH durable_writes = false"
       })
+  @Tag("ci")
   void requestsWaitForChangesOfTheirTable(String cql) {
     change(cql);
     change("CREATE TABLE ks.other (k int PRIMARY KEY)");

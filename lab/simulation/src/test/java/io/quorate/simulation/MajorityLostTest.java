@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -122,6 +123,7 @@ class MajorityLostTest {
   }
 
   @Test
+  @Tag("ci")
   void aNewRingStartsFromSurvivorsWithNewAddresses() {
     start();
     loseTwoVoters();
@@ -140,6 +142,7 @@ class MajorityLostTest {
   }
 
   @Test
+  @Tag("ci")
   void aNewRingStartsOnSlowDisks() {
     start();
     loseTwoVoters();
@@ -150,6 +153,7 @@ class MajorityLostTest {
   }
 
   @Test
+  @Tag("ci")
   void aNewRingStartsFromTheSurvivorsAndExcludesLostVoters() {
     start();
     assertThat(recoverAt(survivor())).contains("follows the leader");

@@ -8,6 +8,7 @@ import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -52,6 +53,7 @@ class MinorityTest {
   /** A repair round raises the fence, so the others refuse the requests of the late node. */
   @ParameterizedTest
   @CsvSource({"10000, t", "4, later"})
+  @Tag("ci")
   void aNodeGetsMissedMetadataWithoutALeader(int snapshotEntries, String table) {
     start(2, 3, snapshotEntries);
     long known = story.cluster.metadata(story.last).epoch();
@@ -68,6 +70,7 @@ class MinorityTest {
 
   @ParameterizedTest
   @CsvSource({"1, 1, false", "1, 1, true", "2, 2, true", "1, 2, false"})
+  @Tag("ci")
   void clocksThatGoBackElsewhereStopNoWrite(int nearNodes, int farNodes, boolean restarts) {
     start(nearNodes, farNodes, 10_000);
     assertServes(near, "k.t");

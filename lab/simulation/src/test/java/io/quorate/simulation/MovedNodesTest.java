@@ -16,6 +16,7 @@ import io.quorate.simulation.cluster.MessageTap;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +74,7 @@ class MovedNodesTest {
 
   /** Docker gives a container the lowest free address, which may be that of a stopped one. */
   @Test
+  @Tag("ci")
   void anEmptyNodeAtTheAddressOfAStoppedOneTakesItsOwnPlace() {
     StoryCluster nodes =
         new StoryCluster(5, cluster -> cluster.hosts().forEach(cluster::giveName)).withTable(3, "");
@@ -93,6 +95,7 @@ class MovedNodesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 6})
+  @Tag("ci")
   void allNodesGetNewAddresses(int count) {
     StoryCluster nodes = start(count);
     nodes.cluster.hosts().forEach(host -> move(nodes, host, nodes.cluster.freshAddress()));

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -146,6 +147,7 @@ class NewDatacenterTest {
   }
 
   @Test
+  @Tag("ci")
   void aRebuildOutlastsAChangeOfOwnership() {
     addEmptyDatacenter();
     List<String> rebuilt = new ArrayList<>();

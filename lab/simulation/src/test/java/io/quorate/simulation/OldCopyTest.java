@@ -105,6 +105,7 @@ class OldCopyTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"group", "periodic"})
+  @Tag("ci")
   void aPowerLossOfAllNodesKeepsTheCursor(String sync) {
     FeedCluster nodes = new FeedCluster();
     nodes.execute(nodes.a, "ALTER KEYSPACE ks WITH commitlog_sync = '" + sync + "'");

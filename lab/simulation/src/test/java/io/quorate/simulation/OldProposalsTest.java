@@ -91,6 +91,7 @@ class OldProposalsTest {
   }
 
   @Test
+  @Tag("ci")
   void anOpenProposalKeepsTheTombstoneOfItsRow() {
     insertWithoutCommit();
     nodes.write(nodes.first, key, 0, ALL);

@@ -50,6 +50,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   }
 
   @Test
+  @Tag("ci")
   void theReplicaIsDownForManyRounds() {
     begin(3, "", _ -> {});
     insertWhileTheReplicaIsDown("");
@@ -109,6 +110,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
 
   /** The rounds follow each other faster than a batch becomes due for its replay. */
   @Test
+  @Tag("ci")
   void aRoundReplaysABatchBeforeThePurgePassesIt() {
     replayAfterALossOfMessages(1, cluster -> cluster.setHintGrace(0));
   }

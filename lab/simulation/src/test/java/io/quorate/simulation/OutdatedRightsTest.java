@@ -188,6 +188,7 @@ class OutdatedRightsTest {
   }
 
   @Test
+  @Tag("ci")
   void aNodeWithAFullDiskRefusesADroppedRole() {
     aStalledNodeRefusesEachRouteAndStatementOfADroppedRole(Stall.NO_FREE_BYTE);
   }
@@ -232,6 +233,7 @@ class OutdatedRightsTest {
   }
 
   @Test
+  @Tag("ci")
   void theRingAndThePeersRefuseADroppedRoleThroughANodeThatSuspectsNothing() {
     start(ClusterVersion.LATEST);
     long epoch = dropTheRoleUnheard();
@@ -248,6 +250,7 @@ class OutdatedRightsTest {
 
   /** The negative control: before an upgrade is finalized, the ring does not learn the role. */
   @Test
+  @Tag("ci")
   void withoutTheRequesterTheRingMakesTheChanges() {
     start(ClusterVersion.CHECKED_ROLES.number() - 1);
     dropTheRoleUnheard();
@@ -292,6 +295,7 @@ class OutdatedRightsTest {
   /** The imports of a restore are repeated until the ring records them. A refused one must end. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("ci")
   void theRingRefusesTheImportOfADroppedRole(boolean duringRestore) {
     start(ClusterVersion.LATEST);
     for (String route :
@@ -375,6 +379,7 @@ class OutdatedRightsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NO_FREE_BYTE", "NO_FLUSH"})
+  @Tag("ci")
   void aStalledNodeShowsNoValueThatHasGotAMask(Stall stall) {
     start(stall);
     tighten("ALTER TABLE k.t ALTER v MASKED WITH mask_null()");
@@ -433,6 +438,7 @@ class OutdatedRightsTest {
 
   /** The new ring would have the old roles, and would stop the members of the real one. */
   @Test
+  @Tag("ci")
   void aLoginAloneStartsNoNewRingOnANodeThatIsCutOff() {
     start(ClusterVersion.LATEST);
     List<SimulatedHost> others = cluster.hosts().stream().filter(it -> it != victim).toList();

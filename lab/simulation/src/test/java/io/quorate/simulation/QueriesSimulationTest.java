@@ -22,6 +22,7 @@ class QueriesSimulationTest {
   }
 
   @Test
+  @Tag("ci")
   void readsOfOneReplicaAreDetected() {
     ScenarioRuns.detect("wrong answer", 10, Scenario.QUERIES, NegativeControl.LEVEL_ONE);
   }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,7 @@ class RevertedDiskTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("ci")
   void aNodeThatHasGoneBackStopsAndIsReplaced(boolean peerRestarts) {
     revertSecondAfterWrites();
     if (peerRestarts) {
@@ -176,6 +178,7 @@ class RevertedDiskTest {
   }
 
   @Test
+  @Tag("ci")
   void aRemovedNodeDoesNotStopAClusterThatHasGoneBack() {
     List<SimulatedHost> reverted = List.copyOf(nodes.cluster.hosts());
     SimulatedHost forgotten = nodes.cluster.addHost();

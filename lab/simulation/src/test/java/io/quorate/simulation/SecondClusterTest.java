@@ -192,6 +192,7 @@ class SecondClusterTest {
   }
 
   @Test
+  @Tag("ci")
   void twoClustersThatMeetLaterBothRaiseAnAlertAndGoOn() {
     StoryCluster nodes = twoDatacenters();
     List<SimulatedHost> lost = wipe(nodes, 3);

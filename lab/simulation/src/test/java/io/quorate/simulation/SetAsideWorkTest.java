@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -142,6 +143,7 @@ class SetAsideWorkTest {
   }
 
   @Test
+  @Tag("ci")
   void aComparisonWaitsAfterTheProcessHasEndedDuringThree() throws IOException {
     first.kill();
     FileSystem disk = first.boot().files();

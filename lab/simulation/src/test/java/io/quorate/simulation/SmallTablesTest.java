@@ -91,6 +91,7 @@ class SmallTablesTest {
   }
 
   @Test
+  @Tag("ci")
   void theRangesOfAJoinShareTheirSyncs() {
     createTables(2);
     SimulatedHost added = cluster.addHost();

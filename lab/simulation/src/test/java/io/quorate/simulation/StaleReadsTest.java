@@ -213,6 +213,7 @@ class StaleReadsTest {
 
   /** The client's answer is small, because its replica lacks the row. */
   @Test
+  @Tag("ci")
   void aSampleFetchesNoLargeRow() {
     start(1);
     story.run("CREATE TABLE k.sets (k int PRIMARY KEY, s set<blob>)");
@@ -238,6 +239,7 @@ class StaleReadsTest {
   }
 
   @Test
+  @Tag("ci")
   void theSamplesCanBeSwitchedOff() throws IOException {
     start(0);
     run(2, ONE, 10, KEYS, ONE);

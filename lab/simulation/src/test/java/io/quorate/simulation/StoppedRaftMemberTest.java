@@ -6,6 +6,7 @@ import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, nobody restarts a node that needs it, or an alert names the wrong cause. */
@@ -17,6 +18,7 @@ class StoppedRaftMemberTest {
   }
 
   @Test
+  @Tag("ci")
   void oneErrorOfTheDiskMakesTheNodeAskForARestart() {
     nodes.last.disk().fail(Operation.SYNC, ".raft");
     nodes.ask(

@@ -95,6 +95,7 @@ class StreamedFilesTest {
   }
 
   @Test
+  @Tag("ci")
   void theCheckDetectsAPartWithoutSomeOfItsFiles() {
     Run run = new Run(1);
     IntStream.range(0, 1_000).forEach(chunk -> run.faults.put(chunk, Fault.PART_ENDS_EARLY));

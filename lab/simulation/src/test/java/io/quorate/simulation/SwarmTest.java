@@ -115,6 +115,7 @@ class SwarmTest {
   }
 
   @Test
+  @Tag("ci")
   void leavingOutFaultsDoesNotShiftTheOthers() {
     Recipe recipe = recipe(Workload.COUNTERS, Fault.SHORT_PAUSES, Fault.CUTS, Fault.LOSSY_LINKS);
     List<String> all = pauses(recipe);

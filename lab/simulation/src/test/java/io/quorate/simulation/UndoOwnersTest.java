@@ -430,6 +430,7 @@ class UndoOwnersTest {
   }
 
   @Test
+  @Tag("ci")
   void aDamagedFileIsFoundBeforeAnythingChanges() throws IOException {
     start(3);
     fill();

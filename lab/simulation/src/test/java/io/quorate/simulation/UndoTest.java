@@ -332,6 +332,7 @@ class UndoTest {
   }
 
   @Test
+  @Tag("ci")
   void anUpdateThatOnlyTheRegistersHaveSurvivesADrop() {
     start(3, "");
     int key =
@@ -377,6 +378,7 @@ class UndoTest {
   }
 
   @Test
+  @Tag("ci")
   void aReplacedProposalIsNotCompleted() {
     roundMillis = 3_600_000; // a proposal from before the horizon is left out anyway
 
@@ -456,6 +458,7 @@ class UndoTest {
   }
 
   @Test
+  @Tag("ci")
   void aDroppedColumnComesBackEvenIfItWasAddedAgain() {
     start(3, "");
     story.run("ALTER TABLE k.t DROP v");

@@ -14,6 +14,7 @@ import io.quorate.simulation.cluster.CqlClient;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -88,6 +89,7 @@ class UnequalReplicasTest {
   }
 
   @Test
+  @Tag("ci")
   void aShortReadAsksForMoreAtEachStep() {
     for (String rows : FIRST_ROW) {
       readAfterMissed(rows, "c IN (" + otherRows() + ")");

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a statement that waits for replicas ignores {@code USING TIMEOUT}. */
@@ -57,6 +58,7 @@ class UsingTimeoutTest {
   }
 
   @Test
+  @Tag("ci")
   void eachKindOfStatementEndsAtItsTimeout() {
     for (String form :
         List.of(

@@ -184,6 +184,7 @@ class WrongClockTest {
   }
 
   @Test
+  @Tag("ci")
   void aNodeThatHasHeardNoOtherClockDestroysNothing() {
     StoryCluster nodes = three("");
     write(nodes, nodes.first);
@@ -218,6 +219,7 @@ class WrongClockTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "WHERE k = 1"})
+  @Tag("ci")
   void aCoordinatorWhoseClockHasJustJumpedRepairsNoExpiry(String where) {
     StoryCluster nodes = withMissedWrites();
     nodes.last.jumpClock(ERROR_MICROS);
@@ -230,6 +232,7 @@ class WrongClockTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "WHERE k = 1"})
+  @Tag("ci")
   void aReadInTheFutureRepairsNoExpiry(String where) {
     StoryCluster nodes = withMissedWrites();
     QueryParameters usual = QueryParameters.of(ConsistencyLevel.ALL);
@@ -253,6 +256,7 @@ class WrongClockTest {
   }
 
   @Test
+  @Tag("ci")
   void aRepairRoundCopiesLiveValues() {
     StoryCluster nodes =
         new StoryCluster(3, cluster -> cluster.setRepairInterval(6_000)).withTable(3, "");
@@ -296,6 +300,7 @@ class WrongClockTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-1, 1})
+  @Tag("ci")
   void whileTwoClocksDifferNoLifetimeBeginsOrEnds(int direction) {
     StoryCluster nodes = new StoryCluster(2, _ -> {}).withTable(2, "");
     write(nodes, nodes.first);
@@ -348,6 +353,7 @@ class WrongClockTest {
 
   /** Drivers take their timestamps from the true time, and conditional updates from the cluster. */
   @Test
+  @Tag("ci")
   void aPauseDoesNotAdvanceTheClusterClock() {
     StoryCluster nodes = three("");
     for (int pause = 0; pause < 100; pause++) {
@@ -477,6 +483,7 @@ class WrongClockTest {
   }
 
   @Test
+  @Tag("ci")
   void theLeadOfACorrectedClockEndsSoon() {
     StoryCluster nodes = three("");
     nodes.last.jumpClock(4_900_000);
