@@ -829,10 +829,7 @@ public final class Internode {
 
   private void warnOfDropped(NodeAddress from, @Nullable String why) {
     if (logLimit.permits()) {
-      log.warn(
-          "dropping a message from {}: {}. If this repeats, check which node or program has that address",
-          from,
-          why);
+      log.warn("dropping a message from {}: {}. If this repeats, check the sender", from, why);
     }
   }
 

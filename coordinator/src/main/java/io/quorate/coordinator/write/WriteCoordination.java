@@ -48,7 +48,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   private static final long BACKLOG_NANOS = 500_000_000;
   private static final String NO_HINT =
       "Cannot achieve consistency level ANY: too few replicas are alive, and this node cannot rely"
-          + " on a hint until another node confirms its clock. Use another node, or check this clock";
+          + " on a hint until another node confirms its clock. Use another node, or check this node's clock";
 
   private final Replicas replicas;
   private final CoordinationTrace trace;
@@ -118,7 +118,11 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   public void start() {
     Optional<RequestFailure> unavailable =
         countsHints ? quorum.unavailable(_ -> true) : unavailable(replicas, quorum);
-    unavailable.ifPresentOrElse(this::fail, () -> send(false));
+    if (unavailable.isPresent()) {
+      fail(unavailable.get());
+    } else {
+      send(false);
+    }
   }
 
   /**
