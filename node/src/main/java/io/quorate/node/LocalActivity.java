@@ -141,7 +141,7 @@ final class LocalActivity implements NodeActivity {
                 give,
                 failure -> {
                   log.warn(
-                      "cannot list the snapshots: {}. The list is shown as empty. Check the disk",
+                      "cannot list the snapshots: {}. The list is incomplete. Check the disk",
                       FileFailure.describe(failure));
                   give.accept(List.of());
                 }));

@@ -84,7 +84,7 @@ public final class BackupFeature implements FeatureWithRoutes, MonitoredFeature 
       backup().store().close();
     } catch (IOException e) {
       log.warn(
-          "cannot close the store of backups: {}. No backup is affected", FileFailure.describe(e));
+          "cannot close the store of backups: {}. The node stops anyway", FileFailure.describe(e));
     }
     return Procedure.NOTHING;
   }
