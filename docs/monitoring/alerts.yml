@@ -248,7 +248,7 @@ groups:
           summary: "{{ $labels.instance }} has given up writes that waited for too long"
           description: >-
             Let the application repeat its writes at ANY and its logged batches from before the
-            outage. Raise hint_grace_period if nodes stay down for longer than that.
+            outage. Set purge_waits_for_hints to true, so that no further writes are given up.
       - alert: QuorateRepairLate
         expr: quorate_problems{problem="QuorateRepairLate"} > 0
         for: 10m
@@ -257,6 +257,14 @@ groups:
           summary: "{{ $labels.instance }} reports that repair is overdue"
           description: >-
             Run 'nodetool repair status' to see which node is holding up the round, and why.
+      - alert: QuoratePurgeWaits
+        expr: quorate_problems{problem="QuoratePurgeWaits"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has kept its new tombstones for over a day"
+          description: >-
+            Start, replace or remove the nodes that are down. If all nodes are up, look for hints
+            that they cannot deliver; see docs/guide/nodes.md.
       - alert: QuorateHorizonAhead
         expr: quorate_problems{problem="QuorateHorizonAhead"} > 0
         for: 5m

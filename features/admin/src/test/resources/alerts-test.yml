@@ -28,6 +28,7 @@ tests:
       - {series: 'quorate_snapshot_age_seconds{instance="a"}', values: '3600x10 200000x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateHintsRefused"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateWritesGivenUp"}', values: '0x10 1x120'}
+      - {series: 'quorate_problems{instance="a", problem="QuoratePurgeWaits"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateSecondCluster"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateOldDisk"}', values: '0x10 1x120'}
       - {series: 'quorate_problems{instance="a", problem="QuorateHotPartition"}', values: '0x10 1x120'}
@@ -78,6 +79,7 @@ tests:
           - {labels: '{alertname="QuorateFilesDamaged"}', value: 1}
           - {labels: '{alertname="QuorateHintsRefused"}', value: 1}
           - {labels: '{alertname="QuorateWritesGivenUp"}', value: 1}
+          - {labels: '{alertname="QuoratePurgeWaits"}', value: 1}
           - {labels: '{alertname="QuorateSecondCluster"}', value: 1}
           - {labels: '{alertname="QuorateOldDisk"}', value: 1}
           - {labels: '{alertname="QuorateMetadataMemberFailed"}', value: 1}
@@ -106,6 +108,7 @@ tests:
           - {labels: '{alertname="QuorateFilesDamaged"}', value: 1}
           - {labels: '{alertname="QuorateHintsRefused"}', value: 1}
           - {labels: '{alertname="QuorateWritesGivenUp"}', value: 1}
+          - {labels: '{alertname="QuoratePurgeWaits"}', value: 1}
           - {labels: '{alertname="QuorateSecondCluster"}', value: 1}
           - {labels: '{alertname="QuorateOldDisk"}', value: 1}
           - {labels: '{alertname="QuorateHotPartition"}', value: 1}

@@ -63,7 +63,6 @@ import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
@@ -415,8 +414,7 @@ public class SimulatedReplicas {
     /** Returns the hint for a write that is planned with the present metadata. */
     public byte[] hint(int key) {
       ClusterMetadata now = ring.metadata();
-      return new HintedMutation(PlanTime.of(now.epoch()), Mutation.of(mutation(key)), false)
-          .encode();
+      return new HintedMutation(now.epoch(), Mutation.of(mutation(key)), false).encode();
     }
 
     /** Adopts metadata with a truncation. As in a node, the table is truncated first. */

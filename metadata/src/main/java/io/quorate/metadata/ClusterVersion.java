@@ -17,11 +17,8 @@ public enum ClusterVersion {
   /** An undo sends the rows that a node no longer owns to their present replicas. */
   MOVED_UNDO(501),
 
-  /**
-   * The repair rounds have a {@link HintGrace}, so that the purge waits for hints and batches.
-   * Hints at {@code ANY} and logged batches store a wall time beside their epoch.
-   */
-  HINT_GRACE(502),
+  /** The repair rounds have a {@link HintWait}, so that the purge waits for hints and batches. */
+  HINT_WAIT(502),
 
   /** A repair round can leave out its last node, and then ends without a result. */
   ABANDONED_ROUNDS(503),

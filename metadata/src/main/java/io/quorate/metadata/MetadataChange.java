@@ -361,15 +361,15 @@ public sealed interface MetadataChange {
    * @param wallSeconds wall time of the node that begins the round
    * @param marginSeconds the clocks of nodes and clients may differ by less than this
    * @param absent the nodes that do not take part, because they are down
-   * @param hintGraceSeconds the period of the {@link HintGrace}. Any value but 0 needs {@link
-   *     ClusterVersion#HINT_GRACE}
+   * @param waitsForHints false switches the {@link HintWait} off, and needs {@link
+   *     ClusterVersion#HINT_WAIT}
    */
   record BeginRound(
       long previousRound,
       long wallSeconds,
       long marginSeconds,
       SortedSet<UUID> absent,
-      long hintGraceSeconds)
+      boolean waitsForHints)
       implements RoundChange {
 
     public BeginRound {
@@ -388,7 +388,7 @@ public sealed interface MetadataChange {
    * @param backdated the tables that {@code leastMicros} leaves out, with their own least
    *     timestamps
    * @param hasUndelivered true if the node still has hints or logged batches from before the round.
-   *     Needs {@link ClusterVersion#HINT_GRACE}
+   *     Needs {@link ClusterVersion#HINT_WAIT}
    */
   record CloseRound(
       long round,

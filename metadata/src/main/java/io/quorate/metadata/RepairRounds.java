@@ -2,7 +2,6 @@ package io.quorate.metadata;
 
 import io.quorate.metadata.HeldRanges.Hold;
 import io.quorate.metadata.schema.Persistent;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -67,7 +66,7 @@ import java.util.concurrent.TimeUnit;
  *     {@code absences} and the ranges in {@code held}; 0 before the first comparison
  * @param horizonSeconds tombstones from before this wall time can be purged, except those that a
  *     node in {@code absences} may lack, those of the ranges in {@code held}, and those that {@code
- *     hintGrace} keeps. Set when a round is closed
+ *     hintWait} keeps. Set when a round is closed
  * @param compareSince the nodes that may lack data, with the least timestamp of this data. The
  *     present round compares them
  * @param absences the nodes that may lack tombstones, because they were left out of a round or may
@@ -84,7 +83,7 @@ import java.util.concurrent.TimeUnit;
  *     nothing in a range until the horizon of that range is after the given wall time. An {@link
  *     #undoKey} has the last time at which a node may have had rows for an undo
  * @param backdated the tables whose data may be older than the least timestamps above
- * @param hintGrace the wait of all ranges for hints and logged batches
+ * @param hintWait the wait of all ranges for hints and logged batches
  */
 public record RepairRounds(
     RepairRound newest,
@@ -101,7 +100,7 @@ public record RepairRounds(
     long compared,
     SortedMap<UUID, Long> imports,
     BackdatedTables backdated,
-    HintGrace hintGrace) {
+    HintWait hintWait) {
 
   /** The state before the first round. */
   public static final RepairRounds NONE =
@@ -120,7 +119,7 @@ public record RepairRounds(
           0,
           new TreeMap<>(),
           BackdatedTables.NONE,
-          HintGrace.NONE);
+          HintWait.NONE);
 
   /** Number of rounds in which all rows are compared completely. */
   private static final int SLICES = 512;
@@ -166,21 +165,22 @@ public record RepairRounds(
 
   /** Returns the horizon of the ranges that are not held, and have no absent holder. */
   public long commonHorizonSeconds() {
-    return Math.min(horizonSeconds, hintGrace.horizonSeconds());
+    return Math.min(horizonSeconds, hintWait.horizonSeconds());
   }
 
   /** Returns whether all ranges wait for hints and logged batches. */
   public boolean waitsForHints() {
-    return hintGrace.periodSeconds() > 0 && !hintGrace.fences().isEmpty();
+    return hintWait.isWaiting();
   }
 
-  /**
-   * Returns the time from which on a horizon has passed no write, whatever its timestamp.
-   *
-   * @param seconds the common horizon, or that of a row
-   */
-  public PlanTime fenceAt(long seconds) {
-    return hintGrace.fenceAt(seconds, fence);
+  /** Returns how long the {@link HintWait} had lasted when the newest round began; 0 if none. */
+  public long secondsOfHintWait() {
+    return waitsForHints() ? Math.max(0, newest.startSeconds() - hintWait.sinceSeconds()) : 0;
+  }
+
+  /** Returns the epoch from which on no horizon has passed a write, whatever its timestamp. */
+  public long horizonFence() {
+    return Math.min(fence, hintWait.fence());
   }
 
   /** Returns the ranges of a keyspace that have a horizon of their own. */

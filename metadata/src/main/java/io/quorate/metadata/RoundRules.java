@@ -12,7 +12,6 @@ import io.quorate.metadata.RepairRound.Step;
 import io.quorate.metadata.RepairRounds.Absence;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Persistent;
-import io.quorate.sstable.row.PlanTime;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -62,7 +61,7 @@ final class RoundRules {
   private long compared;
   private TreePMap<UUID, Long> imports;
   private BackdatedTables backdated;
-  private HintGrace hintGrace;
+  private HintWait hintWait;
 
   private RoundRules(ClusterMetadata metadata, long epoch) {
     this.metadata = metadata;
@@ -82,7 +81,7 @@ final class RoundRules {
     compared = before.compared();
     imports = Persistent.map(before.imports());
     backdated = before.backdated();
-    hintGrace = before.hintGrace();
+    hintWait = before.hintWait();
   }
 
   private RepairRounds result() {
@@ -102,7 +101,7 @@ final class RoundRules {
         compared,
         imports,
         backdated,
-        hintGrace);
+        hintWait);
   }
 
   /** Returns the repair rounds after a change; null if the change comes too late. */
@@ -192,7 +191,7 @@ final class RoundRules {
       unreported = UNREPORTED_ROUNDS;
     }
     newest = newest.next(epoch, begin, owners(metadata));
-    hintGrace = hintGrace.withPeriod(begin.hintGraceSeconds());
+    hintWait = hintWait.switched(begin.waitsForHints());
     begin.absent().forEach(this::mayLackTombstones);
     updateHolds(hold ->
         hold.stage() == Stage.MOVED
@@ -213,7 +212,7 @@ final class RoundRules {
 
   private void mayLackTombstones(UUID host) {
     // The node may also lack a write that a hint has brought only to other replicas.
-    long horizon = Math.min(horizonSeconds, hintGrace.horizonSeconds());
+    long horizon = Math.min(horizonSeconds, hintWait.horizonSeconds());
     Absence known =
         absences.getOrDefault(
             host, new Absence(horizon, Long.MAX_VALUE, false, before.closedRound(host)));
@@ -239,17 +238,9 @@ final class RoundRules {
   }
 
   private void waitForHints() {
-    if (metadata.has(ClusterVersion.HINT_GRACE)) {
-      hintGrace = hintGrace.waiting(fenceTime(), horizonSeconds);
+    if (metadata.has(ClusterVersion.HINT_WAIT)) {
+      hintWait = hintWait.waiting(horizonSeconds, fence, newest.startSeconds());
     }
-  }
-
-  /**
-   * Returns the fence and its wall time. One slow clock can lower the start of a round, so the time
-   * is at least the horizon. Otherwise a write from before a purged deletion would count as young.
-   */
-  private PlanTime fenceTime() {
-    return new PlanTime(fence, latestSeconds());
   }
 
   /** Ends the present step if it awaits no further node. */
@@ -290,15 +281,22 @@ final class RoundRules {
     if (!newest.absent().isEmpty()) {
       waitForHints();
     }
+    // A leaving node may have handed them over to a node that had closed the round already.
+    if (metadata.transitions().stream().anyMatch(RoundRules::mayHandOver)) {
+      waitForHints();
+    }
     fence = newest.number();
     // The margin grows with the interval of the rounds, which can change.
     horizonSeconds = Math.max(horizonSeconds, equalSeconds - newest.marginSeconds());
-    SortedSet<Long> standing = standingHorizons();
-    hintGrace = hintGrace.afterRound(fenceTime(), horizonSeconds, standing);
-    endImports(standing.isEmpty() ? horizonSeconds : Math.min(horizonSeconds, standing.first()));
+    hintWait = hintWait.afterRound();
+    endImports(leastHorizonSeconds());
     leastBeforeMicros = newest.leastMicros();
     unreported = Math.max(0, unreported - 1);
     newest = newest.at(Step.COMPARING, epoch, participants);
+  }
+
+  private static boolean mayHandOver(Transition change) {
+    return change.step() == Transition.Step.READ_NEW && !change.leaving().isEmpty();
   }
 
   /**
@@ -319,14 +317,14 @@ final class RoundRules {
     }
   }
 
-  /** Returns the horizons of the absent nodes and of the held ranges. */
-  private SortedSet<Long> standingHorizons() {
-    SortedSet<Long> all = new TreeSet<>();
-    absences.values().forEach(absence -> all.add(absence.horizonSeconds()));
-    for (HeldRanges ranges : held.values()) {
-      ranges.ranges().forEach(range -> all.add(range.hold().horizonSeconds()));
-    }
-    return all;
+  /** Returns the least of the horizon and those of the absent nodes and the held ranges. */
+  private long leastHorizonSeconds() {
+    return Stream.concat(
+            absences.values().stream().map(Absence::horizonSeconds),
+            held.values().stream()
+                .flatMap(ranges -> ranges.ranges().stream())
+                .map(range -> range.hold().horizonSeconds()))
+        .reduce(horizonSeconds, Math::min);
   }
 
   /** Forgets the imports that all ranges have passed. A time from wrong clocks falls with them. */
@@ -402,7 +400,7 @@ final class RoundRules {
     newest = newest.begunBy(wallSeconds);
     equalSeconds = Math.min(equalSeconds, wallSeconds);
     horizonSeconds = Math.min(horizonSeconds, horizon);
-    hintGrace = hintGrace.withHorizonUpTo(horizon);
+    hintWait = hintWait.withHorizonUpTo(horizon);
     absences = Persistent.updated(absences, (_, absence) -> absence.withHorizonUpTo(horizon));
     updateHolds(hold ->
         new Hold(hold.stage(), Math.min(hold.horizonSeconds(), horizon), hold.sinceMicros()));
@@ -501,6 +499,7 @@ final class RoundRules {
     }
     if (!owners.containsAll(oldOwners)) {
       unreported = UNREPORTED_ROUNDS;
+      waitForHints(); // other nodes now have the hints and batches of the former owner
       newest = newest.among(owners);
       compareSince =
           Persistent.updated(compareSince, (host, since) -> owners.contains(host) ? since : null);

@@ -47,7 +47,7 @@
  * <p>Repair: {@link io.quorate.metadata.RepairRounds} says until when the replicas are equal, and
  * which tombstones can be purged. {@link io.quorate.metadata.RepairRound} is the round in progress.
  * {@link io.quorate.metadata.HeldRanges} are the ranges that wait for a comparison after a move.
- * {@link io.quorate.metadata.HintGrace} is the wait of all ranges for hints and logged batches.
+ * {@link io.quorate.metadata.HintWait} is the wait of all ranges for hints and logged batches.
  * {@code RoundRules} applies the changes of the rounds.
  *
  * <p>Backups: {@link io.quorate.metadata.BackupState} has the {@link

@@ -89,7 +89,7 @@ class HeldRangesTest {
   private void beginRound(int... absent) {
     SortedSet<UUID> hosts = new TreeSet<>();
     Arrays.stream(absent).forEach(number -> hosts.add(new UUID(0, number)));
-    change(new BeginRound(rounds().newest().number(), seconds += HOUR, 0, hosts, 0));
+    change(new BeginRound(rounds().newest().number(), seconds += HOUR, 0, hosts, false));
   }
 
   private void closeRound() {

@@ -122,7 +122,7 @@ class RandomRoundsTest {
           absent.addAll(round.absent());
           absent.add(any(metadata.nodes()).hostId());
         }
-        attempt(new BeginRound(round.number(), metadata.epoch(), 0, absent, 0));
+        attempt(new BeginRound(round.number(), metadata.epoch(), 0, absent, false));
       }
       case CLOSING ->
           attempt(

@@ -3,15 +3,15 @@ package io.quorate.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Endpoint;
+import io.quorate.metadata.MetadataChange.AcknowledgeStep;
 import io.quorate.metadata.MetadataChange.BeginRound;
+import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.EndComparison;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
 import io.quorate.metadata.MetadataChange.RegisterNode;
 import io.quorate.metadata.RepairRound.Step;
 import io.quorate.metadata.codec.MetadataCodec;
-import io.quorate.sstable.row.PlanTime;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,7 +30,7 @@ class RepairRoundsTest {
   private static final long MARGIN = 600;
 
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
-  private long hintGraceSeconds;
+  private boolean waitsForHints;
 
   RepairRoundsTest() {
     for (UUID host : List.of(A, B, C)) {
@@ -70,7 +70,7 @@ class RepairRoundsTest {
             seconds,
             MARGIN,
             new TreeSet<>(List.of(absent)),
-            hintGraceSeconds));
+            waitsForHints));
   }
 
   private void close(UUID host, long leastMicros, UUID... lacking) {
@@ -98,7 +98,7 @@ class RepairRoundsTest {
   void aProposalThatArrivesAfterAnotherRoundIsRefused() {
     completeRound(HOUR);
     BeginRound late =
-        new BeginRound(rounds().newest().number(), 2 * HOUR, MARGIN, new TreeSet<>(), 0);
+        new BeginRound(rounds().newest().number(), 2 * HOUR, MARGIN, new TreeSet<>(), false);
     completeRound(3 * HOUR);
 
     assertThat(metadata.apply(late)).isInstanceOf(ChangeOutcome.Conflict.class);
@@ -135,67 +135,72 @@ class RepairRoundsTest {
     assertThat(metadata.fence()).isEqualTo(rounds().newest().number());
   }
 
-  @Test
-  void allRangesWaitForTheHintsOfAnAbsentNodeForTheGracePeriod() {
-    hintGraceSeconds = 3 * HOUR;
-    completeRound(HOUR);
-    completeRound(2 * HOUR);
-    for (int hour = 3; hour <= 8; hour++) {
-      begin(hour * HOUR, C);
-      close(A, 500);
-      close(B, 500);
-      end(A, B);
-      assertThat(purgeable(A, B)).isEqualTo(Math.max(1, hour - 4) * HOUR - MARGIN);
-      assertThat(purgeable(A, C)).isEqualTo(HOUR - MARGIN);
-    }
-    completeRound(9 * HOUR);
-    assertThat(purgeable(A, B)).isEqualTo(5 * HOUR - MARGIN);
-    completeRound(10 * HOUR);
-    assertThat(purgeable(A, B, C)).isEqualTo(9 * HOUR - MARGIN);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {0, 72})
-  void aWriteOfAnyTimestampCanWaitForThePeriodOrForItsReplica(int periodHours) {
-    hintGraceSeconds = periodHours * HOUR;
-    completeRound(HOUR);
-    completeRound(2 * HOUR);
-    List<Long> epochsByHour = new ArrayList<>(List.of(0L, 0L, metadata.epoch()));
-    for (int hour = 3; hour <= 300; hour++) {
-      begin(hour * HOUR, C);
-      epochsByHour.add(metadata.epoch());
-      close(A, 500);
-      close(B, 500);
-      end(A, B);
-
-      PlanTime fence = rounds().fenceAt(purgeable(A, B));
-      assertThat(fence.seconds())
-          .isBetween(purgeable(A, B) + HOUR, Math.max(3, hour - periodHours) * HOUR);
-      long passed = fence.epoch();
-      assertThat(passed).isLessThanOrEqualTo(epochsByHour.get(Math.max(2, hour - periodHours)));
-      assertThat(passed).isGreaterThan(epochsByHour.get(Math.max(0, hour - periodHours - 7)));
-      assertThat(rounds().fenceAt(purgeable(A, C)).epoch()).isLessThan(epochsByHour.get(2));
-      assertThat(rounds().hintGrace().fences()).hasSizeLessThan(20);
-    }
-  }
-
-  /** Otherwise a write from before a purged deletion would count as young. */
-  @Test
-  void aSlowClockDoesNotPutTheFenceBeforeTheHorizon() {
-    hintGraceSeconds = 0;
-    completeRound(10 * HOUR);
-    completeRound(11 * HOUR);
-    begin(HOUR, C);
+  private void completeRoundWithoutC(long seconds) {
+    begin(seconds, C);
     close(A, 500);
     close(B, 500);
+    end(A, B);
+  }
 
-    assertThat(purgeable(A, B)).isEqualTo(11 * HOUR - MARGIN);
-    assertThat(rounds().fenceAt(purgeable(A, B)).seconds()).isEqualTo(11 * HOUR);
+  @Test
+  void allRangesWaitForTheHintsOfAnAbsentNodeUntilItIsBack() {
+    waitsForHints = true;
+    completeRound(HOUR);
+    completeRound(2 * HOUR);
+    long lastRoundOfC = rounds().newest().number();
+    for (int hour = 3; hour <= 300; hour++) {
+      completeRoundWithoutC(hour * HOUR);
+      assertThat(purgeable(A, B)).isEqualTo(HOUR - MARGIN);
+      assertThat(rounds().horizonFence()).isEqualTo(lastRoundOfC);
+      assertThat(rounds().secondsOfHintWait()).isEqualTo((hour - 3) * HOUR);
+    }
+    completeRound(301 * HOUR);
+    assertThat(purgeable(A, B)).isEqualTo(HOUR - MARGIN);
+    completeRound(302 * HOUR);
+    assertThat(purgeable(A, B, C)).isEqualTo(301 * HOUR - MARGIN);
+    assertThat(rounds().secondsOfHintWait()).isZero();
+  }
+
+  @Test
+  void theOperatorEndsTheWaitWithTheNextFence() {
+    waitsForHints = true;
+    completeRound(HOUR);
+    completeRound(2 * HOUR);
+    completeRoundWithoutC(3 * HOUR);
+    waitsForHints = false;
+    begin(4 * HOUR, C);
+    close(A, 500);
+    assertThat(purgeable(A, B)).isEqualTo(HOUR - MARGIN);
+    close(B, 500);
+
+    assertThat(purgeable(A, B)).isEqualTo(3 * HOUR - MARGIN);
+    assertThat(purgeable(A, C)).isEqualTo(HOUR - MARGIN);
+  }
+
+  /** C may have handed its hints over to A, which had closed the round already. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void allRangesWaitForTheHintsThatALeavingNodeHandsOver(boolean hasLeft) {
+    waitsForHints = true;
+    completeRound(HOUR);
+    completeRound(2 * HOUR);
+    long fence = rounds().fence();
+    begin(3 * HOUR);
+    close(A, 500);
+    change(BeginTransition.of(Transition.Kind.LEAVE, node(C), false));
+    while (hasLeft ? metadata.isChanging() : metadata.readingNodes().contains(C)) {
+      Transition leave = metadata.transitions().getFirst();
+      change(new AcknowledgeStep(leave.number(), leave.step(), leave.awaited().first()));
+    }
+    List.copyOf(rounds().newest().awaited()).forEach(host -> close(host, 500));
+
+    assertThat(rounds().fence()).isGreaterThan(fence);
+    assertThat(rounds().horizonFence()).isEqualTo(fence);
   }
 
   @Test
   void allRangesWaitForANodeThatReportsUndeliveredHints() {
-    hintGraceSeconds = 72 * HOUR;
+    waitsForHints = true;
     completeRound(HOUR);
     completeRound(2 * HOUR);
     begin(3 * HOUR);
@@ -215,14 +220,11 @@ class RepairRoundsTest {
   /** The round in which the hints are delivered does not compare B. */
   @Test
   void aNodeThatIsLeftOutDuringTheWaitForHintsKeepsThatHorizon() {
-    hintGraceSeconds = 72 * HOUR;
+    waitsForHints = true;
     completeRound(HOUR);
     completeRound(2 * HOUR);
     for (int hour = 3; hour <= 5; hour++) {
-      begin(hour * HOUR, C);
-      close(A, 500);
-      close(B, 500);
-      end(A, B);
+      completeRoundWithoutC(hour * HOUR);
     }
     begin(6 * HOUR);
     List.of(A, B, C).forEach(host -> close(host, 500));
@@ -355,7 +357,8 @@ class RepairRoundsTest {
         .isInstanceOf(ChangeOutcome.Conflict.class);
     assertThat(
             metadata.apply(
-                new BeginRound(rounds().newest().number(), 11 * HOUR, MARGIN, new TreeSet<>(), 0)))
+                new BeginRound(
+                    rounds().newest().number(), 11 * HOUR, MARGIN, new TreeSet<>(), false)))
         .as("one round at a time")
         .isInstanceOf(ChangeOutcome.Conflict.class);
   }

@@ -35,9 +35,6 @@ public final class CheckedClock implements Clock {
   /** The least lead over the monotonic clock while this node hears no other clock. */
   private volatile long leastLeadMicros = Long.MIN_VALUE / 2;
 
-  /** True if the reference comes from an agreement, also from one before this node was cut off. */
-  private volatile boolean hasAgreed;
-
   private enum Evidence {
     /** This node has heard no other clock since its start. */
     NONE,
@@ -86,14 +83,12 @@ public final class CheckedClock implements Clock {
     long median = clocks.medianLead();
     if (isAlone || clocks.isMedianConfirmed()) {
       leastLeadMicros = median;
-      hasAgreed = true;
     }
     if (isAlone) {
       reference = new Reference(Evidence.ALONE, median);
     } else if (clocks.isMedianConfirmed()) {
       reference = new Reference(Evidence.AGREED, median);
     } else if (clocks.samples() > 0 && last.evidence != Evidence.AGREED) {
-      hasAgreed = false;
       reference = new Reference(Evidence.DISPUTED, median);
     } else if (clocks.samples() == 0 && last.evidence != Evidence.NONE) {
       // The monotonic clock stands still while a machine is suspended, and no node would tell.
@@ -168,12 +163,6 @@ public final class CheckedClock implements Clock {
       case ALONE -> OptionalLong.of(own.wallSeconds());
       case AGREED -> OptionalLong.of(micros(now) / 1_000_000);
     };
-  }
-
-  /** Returns whether the confirmed time is known to be at most some seconds behind. */
-  public boolean isConfirmedWithin(long seconds) {
-    // After a suspension of the machine, old readings still seem to overrule its wall clock.
-    return hasAgreed && confirmedSeconds() >= own.wallSeconds() - seconds;
   }
 
   /** Returns the agreed time, or else the earliest time that may be right. */

@@ -1,30 +1,27 @@
 package io.quorate.coordinator.quorum;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.PlanTime;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A mutation as it is stored in a hint: with the time at which it was planned, so that it does not
+ * A mutation as it is stored in a hint: with the epoch at which it was planned, so that it does not
  * restore rows that were truncated or deleted since.
  *
  * <pre>
- *   hint := planTime | mutation        the unused first bit of planTime is isAcknowledgement
+ *   hint := isAcknowledgement 1 bit | epoch 63 bits | mutation
  * </pre>
  *
  * @param isAcknowledgement whether the hint has counted for a write at {@code ANY}. Then it may be
  *     the only copy
  */
-public record HintedMutation(PlanTime planned, Mutation mutation, boolean isAcknowledgement) {
+public record HintedMutation(long epoch, Mutation mutation, boolean isAcknowledgement) {
   public byte[] encode() {
     byte[] bytes = mutation.bytes();
-    byte[] header = planned.encode();
-    header[0] |= isAcknowledgement ? Byte.MIN_VALUE : 0;
-    return ByteBuffer.allocate(header.length + bytes.length).put(header).put(bytes).array();
+    long header = isAcknowledgement ? epoch | Long.MIN_VALUE : epoch;
+    return ByteBuffer.allocate(Long.BYTES + bytes.length).putLong(header).put(bytes).array();
   }
 
   /**
@@ -33,20 +30,16 @@ public record HintedMutation(PlanTime planned, Mutation mutation, boolean isAckn
    * @throws RuntimeException when it is malformed
    */
   public static void check(byte[] hint) {
-    ByteBuf in = Unpooled.wrappedBuffer(hint);
-    PlanTime.read(in::readLong);
-    ReadCodec.readMutation(in);
+    ReadCodec.readMutation(Unpooled.wrappedBuffer(hint).skipBytes(Long.BYTES));
   }
 
   /** Returns the epoch of a hint without copying its mutation. */
   public static long epochOf(byte[] hint) {
-    return PlanTime.read(ByteBuffer.wrap(hint)::getLong).epoch();
+    return ByteBuffer.wrap(hint).getLong() & Long.MAX_VALUE;
   }
 
   public static HintedMutation decode(byte[] hint) {
-    ByteBuffer in = ByteBuffer.wrap(hint);
-    PlanTime planned = PlanTime.read(in::getLong);
-    Mutation mutation = Mutation.of(Arrays.copyOfRange(hint, in.position(), hint.length));
-    return new HintedMutation(planned, mutation, hint[0] < 0);
+    Mutation mutation = Mutation.of(Arrays.copyOfRange(hint, Long.BYTES, hint.length));
+    return new HintedMutation(epochOf(hint), mutation, hint[0] < 0);
   }
 }

@@ -20,7 +20,6 @@ import io.quorate.environment.Messaging.Traffic;
 import io.quorate.environment.NodeAddress;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.RowCopies;
@@ -28,7 +27,6 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.ReadLimits;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -249,19 +247,13 @@ public final class Replicas {
     return needed == 0 ? 0 : times[needed - 1];
   }
 
-  /** Returns the plan time of a new write that may exist only in a hint or the batch log. */
-  public PlanTime planTime(long epoch) {
-    boolean hasSeconds = ring.metadata().has(ClusterVersion.HINT_GRACE);
-    return new PlanTime(epoch, hasSeconds ? clock.confirmedSeconds() : 0);
-  }
-
   /**
    * Keeps a mutation for a replica. Those of an {@link InternalTable} are not kept.
    *
    * @param stored called on this shard once the hint is durable; null when nobody waits for it
    */
   public void hint(
-      NodeInfo replica, Mutation mutation, PlanTime planned, @Nullable Runnable stored) {
+      NodeInfo replica, Mutation mutation, long plannedEpoch, @Nullable Runnable stored) {
     if (InternalTable.of(mutation.tableId()) != null) {
       return;
     }
@@ -269,7 +261,7 @@ public final class Replicas {
     if (stored != null) {
       awaitedHints.increment();
     }
-    HintedMutation hint = new HintedMutation(planned, mutation, stored != null);
+    HintedMutation hint = new HintedMutation(plannedEpoch, mutation, stored != null);
     hints.keep(replica.hostId(), hint.encode(), stored);
   }
 

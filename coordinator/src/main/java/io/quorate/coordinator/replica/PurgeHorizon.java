@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A range that has moved is treated in the same way, until its new replicas have been compared.
  *
- * <p>So are all ranges, while the rounds wait for hints and logged batches ({@code HintGrace}).
+ * <p>So are all ranges, while the rounds wait for hints and logged batches ({@code HintWait}).
  *
  * <p>So is a table with data that the rounds have not seen: in an auto snapshot, which an undo may
  * bring back, or from an import.

@@ -1,13 +1,11 @@
 package io.quorate.coordinator.replica;
 
-import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.RemovedWrites;
 import io.quorate.sstable.snapshot.RemovedWrites.Horizon;
@@ -32,7 +30,8 @@ import java.util.concurrent.TimeUnit;
  * </ul>
  *
  * <p>So the horizon must not pass an only copy, and the rounds wait for these copies ({@code
- * HintGrace}). A copy that comes after the end of that wait is {@linkplain Fate#GIVE_UP given up}.
+ * HintWait}). If an operator has switched that wait off, a copy that comes too late is {@linkplain
+ * Fate#GIVE_UP given up}.
  *
  * <p>The commit log needs no answer. While it has a write, its node keeps the tombstones that hide
  * the write, and removes no rows of its ranges without a tombstone ({@code
@@ -67,18 +66,18 @@ public final class WriteCopies {
    * Decides about a copy.
    *
    * <p>In a table that purges by age, a copy is too old after {@code gc_grace_seconds}. That period
-   * may be 0. So a hint also gets the time until a round is closed, and an only copy as much time
+   * may be 0. So a hint also gets the time until a round is closed, and an only copy waits as long
    * as in other tables: such a table trades deletions for space, but not acknowledged writes.
    */
   public static Fate fate(
       ClusterMetadata metadata,
       TableMetadata table,
       Mutation mutation,
-      PlanTime planned,
+      long plannedEpoch,
       Kind kind,
       Clock clock) {
     Fate ifTooOld = kind == Kind.ONLY_COPY ? Fate.GIVE_UP : Fate.DROP;
-    boolean isPassed = isBelowHorizon(metadata, table, mutation, planned);
+    boolean isPassed = isBelowHorizon(metadata, table, mutation, plannedEpoch);
     if (!CompactionSettings.purgesByAge(table.options().compaction())) {
       return isPassed ? ifTooOld : Fate.APPLY;
     }
@@ -86,7 +85,7 @@ public final class WriteCopies {
         TimeUnit.MICROSECONDS.toSeconds(mutation.oldestMicros()) + table.options().gcGraceSeconds();
     boolean isJudgedByAge =
         switch (kind) {
-          case HINT -> isLate(metadata, planned.epoch());
+          case HINT -> isLate(metadata, plannedEpoch);
           case ONLY_COPY -> isPassed;
           case REGISTER -> true;
         };
@@ -97,25 +96,16 @@ public final class WriteCopies {
   }
 
   /**
-   * Returns whether a new write would get its grace period as an only copy. On a node that is cut
-   * off, only the confirmed time can prove that the write is young.
-   */
-  public static boolean canWait(RepairRounds rounds, CheckedClock clock) {
-    long marginSeconds = Math.max(rounds.newest().marginSeconds(), CheckedClock.TOLERANCE_SECONDS);
-    return clock.isConfirmedWithin(marginSeconds);
-  }
-
-  /**
    * Returns whether the purge horizon of a row has passed a write. If a replica has applied the
    * write, the repair rounds have then brought it to all holders of the row.
    */
   public static boolean isBelowHorizon(
-      ClusterMetadata metadata, TableMetadata table, Mutation mutation, PlanTime planned) {
+      ClusterMetadata metadata, TableMetadata table, Mutation mutation, long plannedEpoch) {
     RepairRounds rounds = metadata.repairRounds();
-    if (!planned.isBefore(rounds.fenceAt(rounds.commonHorizonSeconds()))) {
+    if (plannedEpoch >= rounds.horizonFence()) {
       return false; // most copies are recent
     }
-    return horizon(metadata, table.keyspace(), mutation.token()).hasPassed(mutation, planned);
+    return horizon(metadata, table.keyspace(), mutation.token()).hasPassed(mutation, plannedEpoch);
   }
 
   private static Horizon horizon(ClusterMetadata owners, String keyspace, long token) {
@@ -125,7 +115,7 @@ public final class WriteCopies {
   }
 
   private static Horizon horizon(RepairRounds rounds, long seconds) {
-    return new Horizon(rounds.fenceAt(seconds), TimeUnit.SECONDS.toMicros(seconds));
+    return new Horizon(rounds.horizonFence(), TimeUnit.SECONDS.toMicros(seconds));
   }
 
   /**

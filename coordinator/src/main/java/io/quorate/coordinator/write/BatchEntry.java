@@ -13,7 +13,6 @@ import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.RowReader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -27,17 +26,18 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   partition key := batch id 16 bytes, in the internal table {@code BATCH_LOG}
  *   cell 0        := mutations
- *   cell 1        := {@link PlanTime}
+ *   cell 1        := epoch i64
  *   cell 2        := isCopy u8 | partner 16 bytes | kept since i64 (missing if only the coordinator has
  *                    the batch)
  *
- *   BATCH_STORE   := batch id 16 bytes | coordinator 16 bytes | micros i64 | planTime | mutations
+ *   BATCH_STORE   := batch id 16 bytes | coordinator 16 bytes | micros i64 | epoch i64 | mutations
  *   BATCH_REMOVE  := batch id 16 bytes | micros i64
  *   mutations     := count u32 | (length u32 | mutation)*
  * </pre>
  *
  * @param micros timestamp of the entry, from the clock of the coordinator. A removal needs it
- * @param planned the time of the batch, so that a replay restores no truncated or deleted rows
+ * @param epoch with which the batch was planned, so that a replay restores no truncated or deleted
+ *     rows
  * @param isCopy false on the node that coordinated the batch
  * @param partner the other node that has the batch; null if there is none
  * @param keptSinceMicros by the clock of the node that keeps the entry
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public record BatchEntry(
     UUID id,
     long micros,
-    PlanTime planned,
+    long epoch,
     byte[] mutations,
     boolean isCopy,
     @Nullable UUID partner,
@@ -78,13 +78,13 @@ public record BatchEntry(
   }
 
   /** Returns the entry of a late write. The calling shard owns its token. */
-  static BatchEntry ofLateWrite(Environment environment, byte[] mutation, PlanTime planned) {
+  static BatchEntry ofLateWrite(Environment environment, byte[] mutation, long epoch) {
     UUID id;
     do {
       id = environment.random().nextUuid();
     } while (!environment.shards().owner(token(id)).isCurrent());
     long micros = environment.clock().wallMicros();
-    return new BatchEntry(id, micros, planned, encode(List.of(mutation)), false, null, micros);
+    return new BatchEntry(id, micros, epoch, encode(List.of(mutation)), false, null, micros);
   }
 
   /** Returns the entry for the log of this node. */
@@ -96,7 +96,7 @@ public record BatchEntry(
             .beginRow(ROW_KEY)
             .rowLiveness(micros)
             .cell(0, null, micros, mutations)
-            .cell(1, null, micros, planned.encode());
+            .cell(1, null, micros, ByteBuffer.allocate(Long.BYTES).putLong(epoch).array());
     if (partner != null) {
       byte[] keeping =
           ByteBuffer.allocate(25)
@@ -121,14 +121,14 @@ public record BatchEntry(
             Arrays.copyOfRange(
                 row.bytes(), row.valueOffset(), row.valueOffset() + row.valueLength());
         Invariant.check(row.nextCell(), "an entry of the batch log has no epoch");
-        PlanTime planned = PlanTime.read(value(row)::getLong);
+        long epoch = value(row).getLong();
         if (!row.nextCell()) {
-          return new BatchEntry(id, micros, planned, mutations, false, null, micros);
+          return new BatchEntry(id, micros, epoch, mutations, false, null, micros);
         }
         ByteBuffer keeping = value(row);
         boolean isCopy = keeping.get() == 1;
         return new BatchEntry(
-            id, micros, planned, mutations, isCopy, uuid(keeping), keeping.getLong());
+            id, micros, epoch, mutations, isCopy, uuid(keeping), keeping.getLong());
       }
     }
     return null;
@@ -142,7 +142,7 @@ public record BatchEntry(
   void writeCopy(ByteBuf out, UUID coordinator) {
     Wire.writeId(out, id);
     Wire.writeId(out, coordinator);
-    out.writeLong(micros).writeBytes(planned.encode()).writeBytes(mutations);
+    out.writeLong(micros).writeLong(epoch).writeBytes(mutations);
   }
 
   /** Decodes the output of {@link #writeCopy}, and checks all mutations. */
@@ -150,10 +150,10 @@ public record BatchEntry(
     UUID id = Wire.readId(in);
     UUID coordinator = Wire.readId(in);
     long micros = readMicros(in);
-    PlanTime planned = PlanTime.read(in::readLong);
+    long epoch = in.readLong();
     byte[] mutations = ByteBufUtil.getBytes(in);
     decode(mutations).forEach(mutation -> ReadCodec.readMutation(Unpooled.wrappedBuffer(mutation)));
-    return new BatchEntry(id, micros, planned, mutations, true, coordinator, 0);
+    return new BatchEntry(id, micros, epoch, mutations, true, coordinator, 0);
   }
 
   /** Decodes the time of an entry. The lowest number is no timestamp that a cell can have. */
@@ -166,7 +166,7 @@ public record BatchEntry(
   }
 
   BatchEntry keptSince(long nowMicros) {
-    return new BatchEntry(id, micros, planned, mutations, isCopy, partner, nowMicros);
+    return new BatchEntry(id, micros, epoch, mutations, isCopy, partner, nowMicros);
   }
 
   /** Returns whether this is a late write. A batch of one mutation is never logged. */

@@ -20,7 +20,6 @@ import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.RangePosition;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -137,11 +136,10 @@ public final class BatchLog {
       return;
     }
     long micros = environment.clock().wallMicros();
-    PlanTime planned = replicas.planTime(epoch);
     UUID partner = candidates.isEmpty() ? null : candidates.getFirst().hostId();
     BatchEntry entry =
         new BatchEntry(
-            environment.random().nextUuid(), micros, planned, encoded, false, partner, micros);
+            environment.random().nextUuid(), micros, epoch, encoded, false, partner, micros);
     Consumer<Callback<Done, RequestFailure>> sender =
         level == ConsistencyLevel.ANY ? remove -> send.accept(unlessHinted(remove, answer)) : send;
     new LoggedBatch(this, replicas, entry, candidates, deadlineNanos, answer, sender).start();
@@ -215,7 +213,7 @@ public final class BatchLog {
 
   /** Returns the entry for a late write. The calling shard owns its token, and must apply it. */
   public Mutation lateWrite(byte[] mutation, long plannedEpoch) {
-    BatchEntry entry = BatchEntry.ofLateWrite(environment, mutation, PlanTime.of(plannedEpoch));
+    BatchEntry entry = BatchEntry.ofLateWrite(environment, mutation, plannedEpoch);
     replay.need().stored(entry.id());
     return entry.mutation();
   }

@@ -27,7 +27,6 @@ import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.snapshot.AutoSnapshots;
 import java.util.ArrayList;
@@ -162,7 +161,7 @@ public final class BatchReplay {
 
   private boolean isForUndo(BatchEntry entry) {
     return entry.decoded().stream()
-        .anyMatch(each -> snapshots().includes(Mutation.of(each), entry.planned()));
+        .anyMatch(each -> snapshots().includes(Mutation.of(each), entry.epoch()));
   }
 
   /** Returns whether a replay since the start has found no node for a second copy. */
@@ -262,10 +261,7 @@ public final class BatchReplay {
   private boolean mayBeBefore(long epoch, PartitionRows partition) {
     try {
       BatchEntry entry = BatchEntry.of(partition);
-      return entry != null
-          && entry.planned().epoch() < epoch
-          && !isHinted(entry)
-          && !entry.isLateWrite();
+      return entry != null && entry.epoch() < epoch && !isHinted(entry) && !entry.isLateWrite();
     } catch (RuntimeException bug) {
       batches.report(bug);
       return true;
@@ -309,11 +305,10 @@ public final class BatchReplay {
    */
   void resend(
       byte[] bytes,
-      PlanTime ofBatch,
+      long epoch,
       ConsistencyLevel level,
       boolean keepsHints,
       Callback<Done, RequestFailure> answer) {
-    long epoch = ofBatch.epoch();
     if (ring.metadata().epoch() < epoch) {
       // This node has restarted, or keeps the batch for another one. It may not know the table yet.
       answer.failed(RequestFailure.metadataRefused("this node does not know epoch " + epoch));
@@ -332,7 +327,7 @@ public final class BatchReplay {
             return;
           }
           // A new plan passes the new fence, so it must also respect the new horizon.
-          if (fate(mutation, ofBatch) != Fate.APPLY) {
+          if (fate(mutation, epoch) != Fate.APPLY) {
             planned.failed(
                 RequestFailure.metadataRefused("the purge horizon has passed the batch"));
             return;
@@ -350,18 +345,19 @@ public final class BatchReplay {
                   WriteType.BATCH,
                   new RequestContext(ConsistencyLevel.ALL, deadlineNanos),
                   planned)
-              .asReplay(ofBatch, keepsHints)
+              .asReplay(epoch, keepsHints)
               .start();
         });
   }
 
   /** Decides about a mutation. If its table was dropped or truncated, its replay sends nothing. */
-  public Fate fate(Mutation mutation, PlanTime planned) {
+  public Fate fate(Mutation mutation, long plannedEpoch) {
     ClusterMetadata metadata = ring.metadata();
     TableMetadata table = metadata.table(mutation.tableId());
-    return table == null || planned.epoch() < metadata.truncatedAt(table)
+    return table == null || plannedEpoch < metadata.truncatedAt(table)
         ? Fate.APPLY
-        : WriteCopies.fate(metadata, table, mutation, planned, Kind.ONLY_COPY, replicas.clock());
+        : WriteCopies.fate(
+            metadata, table, mutation, plannedEpoch, Kind.ONLY_COPY, replicas.clock());
   }
 
   /**
@@ -427,7 +423,7 @@ public final class BatchReplay {
     }
 
     private void replayIfDue(BatchEntry entry) {
-      boolean isUrgent = isLeaving || (entry.planned().epoch() < epoch && !entry.isLateWrite());
+      boolean isUrgent = isLeaving || (entry.epoch() < epoch && !entry.isLateWrite());
       if (!(isUrgent || isDue(entry)) || batches.isRetained(entry.id())) {
         return;
       } else if (entry.isLateWrite()) {
@@ -552,7 +548,7 @@ public final class BatchReplay {
       } else {
         resend(
             mutation,
-            entry.planned(),
+            entry.epoch(),
             ConsistencyLevel.QUORUM,
             !progress.isHinted,
             Callback.of(this::succeeded, _ -> hint(mutation)));
@@ -564,19 +560,19 @@ public final class BatchReplay {
       if (progress.isHinted) {
         answered();
       } else if (maySend(mutation)) { // the horizon may have moved during the attempt at QUORUM
-        resend(mutation, entry.planned(), ConsistencyLevel.ANY, true, this);
+        resend(mutation, entry.epoch(), ConsistencyLevel.ANY, true, this);
       }
     }
 
     /** Returns false after it has ended the replay of a mutation that is too old. */
     private boolean maySend(byte[] bytes) {
       Mutation mutation = Mutation.of(bytes);
-      switch (fate(mutation, entry.planned())) {
+      switch (fate(mutation, entry.epoch())) {
         case APPLY -> {
           if (!progress.isComplete) {
             onlyCopies.sends(mutation);
           }
-          giveUp(bytes, snapshots().leavingOut(mutation, entry.planned()));
+          giveUp(bytes, snapshots().leavingOut(mutation, entry.epoch()));
           return true;
         }
         case KEEP -> keep();

@@ -242,7 +242,7 @@ public final class HintDelivery {
       ifStill(now -> now.table(mutation.tableId()) == null, () -> discard(hint, answer), answer);
       return;
     }
-    if (hint.planned().epoch() < metadata.truncatedAt(table)) {
+    if (hint.epoch() < metadata.truncatedAt(table)) {
       discard(hint, answer);
       return;
     }
@@ -263,7 +263,7 @@ public final class HintDelivery {
       return;
     }
     Kind kind = isOnlyCopy ? Kind.ONLY_COPY : Kind.HINT;
-    Fate fate = WriteCopies.fate(metadata, table, mutation, hint.planned(), kind, clock);
+    Fate fate = WriteCopies.fate(metadata, table, mutation, hint.epoch(), kind, clock);
     if (fate == Fate.GIVE_UP) {
       onlyCopies.giveUp(table.toString(), mutation);
     } else if (fate == Fate.DROP) {
@@ -284,7 +284,7 @@ public final class HintDelivery {
       byte[] bytes,
       Consumer<Outcome> answer) {
     Mutation mutation = hint.mutation();
-    long epoch = WriteCopies.epochOfReplay(metadata, hint.planned().epoch());
+    long epoch = WriteCopies.epochOfReplay(metadata, hint.epoch());
     boolean isDown = metadata.member(target) != null && !alive.test(target);
     if (isLeaving && (isDown || silent.contains(target))) {
       handOver(metadata, table, target, hint, answer);
@@ -293,7 +293,7 @@ public final class HintDelivery {
     List<NodeInfo> recipients = recipients(metadata, target, table.keyspace(), hint);
     if (hint.isAcknowledgement()) {
       onlyCopies.sends(mutation);
-      if (WriteCopies.isLate(metadata, hint.planned().epoch())) {
+      if (WriteCopies.isLate(metadata, hint.epoch())) {
         // The rounds that compared the other replicas are over, and did not find the write.
         recipients.forEach(recipient -> compare.accept(recipient.hostId()));
       }
@@ -394,15 +394,14 @@ public final class HintDelivery {
    */
   private void discard(HintedMutation hint, Consumer<Outcome> answer) {
     if (hint.isAcknowledgement()
-        && local.engine().autoSnapshots().includes(hint.mutation(), hint.planned())) {
-      BatchEntry late =
-          BatchEntry.ofLateWrite(environment, hint.mutation().bytes(), hint.planned());
+        && local.engine().autoSnapshots().includes(hint.mutation(), hint.epoch())) {
+      BatchEntry late = BatchEntry.ofLateWrite(environment, hint.mutation().bytes(), hint.epoch());
       local.apply(
           late.mutation(),
           Callback.of(_ -> answer.accept(Outcome.DISCARDED), _ -> answer.accept(Outcome.FAILED)));
       return;
     }
-    String table = local.engine().autoSnapshots().leavingOut(hint.mutation(), hint.planned());
+    String table = local.engine().autoSnapshots().leavingOut(hint.mutation(), hint.epoch());
     if (hint.isAcknowledgement() && table != null) {
       onlyCopies.giveUp(table, hint.mutation());
     }

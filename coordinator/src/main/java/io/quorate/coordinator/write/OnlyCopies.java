@@ -47,8 +47,8 @@ public final class OnlyCopies {
     watcher.accept(mutation);
     if (givenUp.merge(table, 1L, Long::sum) == 1 || logLimit.permits()) {
       log.error(
-          "a write to {} is given up, and may be lost: it has waited in a hint or a logged batch for"
-              + " longer than hint_grace_period, so it could bring deleted rows back; repeat it",
+          "a write to {} is given up, and may be lost: the purge of tombstones has not waited for its"
+              + " hint or logged batch, so it could bring deleted rows back. Repeat the write, and see purge_waits_for_hints",
           table);
     }
   }

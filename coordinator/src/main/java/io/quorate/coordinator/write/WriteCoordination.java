@@ -10,7 +10,6 @@ import io.quorate.coordinator.quorum.ReplicaWaits;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.WriteClass;
-import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.coordinator.replica.WriteRequest;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
@@ -20,7 +19,6 @@ import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.table.WriteThrottle;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,9 +44,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteCoordination extends TimeoutWheel.Entry {
   private static final long BACKLOG_NANOS = 500_000_000;
-  private static final String NO_HINT =
-      "Cannot achieve consistency level ANY: too few replicas are alive, and this node cannot rely"
-          + " on a hint until another node confirms its clock. Use another node, or check this node's clock";
 
   private final Replicas replicas;
   private final CoordinationTrace trace;
@@ -61,7 +56,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   /** True for the write of a client at ANY, and false for the replay of a batch. */
   private final boolean isNewAtAny;
 
-  /** True if a hint counts as the answer of its replica. Otherwise ANY is like ONE. */
+  /** True if a hint counts as the answer of its replica. */
   private final boolean countsHints;
 
   /**
@@ -78,8 +73,8 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   private boolean keepsHints = true;
 
-  /** The plan time that the hints store; null if the epoch of the quorum is enough. */
-  private @Nullable PlanTime planned;
+  /** The epoch that the hints store. */
+  private long plannedEpoch;
 
   private @Nullable Callback<Done, RequestFailure> waiting;
 
@@ -98,8 +93,8 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     this.deadlineNanos = context.deadlineNanos();
     this.trace = CoordinationTrace.of(context);
     this.isNewAtAny = context.level() == ConsistencyLevel.ANY;
-    this.countsHints = quorum.level() == ConsistencyLevel.ANY && (!isNewAtAny || canWait(replicas));
-    this.planned = isNewAtAny ? replicas.planTime(quorum.epoch()) : null;
+    this.countsHints = quorum.level() == ConsistencyLevel.ANY;
+    this.plannedEpoch = quorum.epoch();
     this.waiting = answer;
   }
 
@@ -108,16 +103,15 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
    *
    * @param keeps false if an earlier attempt has left the hints
    */
-  WriteCoordination asReplay(PlanTime ofBatch, boolean keeps) {
-    planned = ofBatch;
+  WriteCoordination asReplay(long ofBatch, boolean keeps) {
+    plannedEpoch = ofBatch;
     keepsHints = keeps;
     return this;
   }
 
   /** Sends the write, unless too few replicas are alive. */
   public void start() {
-    Optional<RequestFailure> unavailable =
-        countsHints ? quorum.unavailable(_ -> true) : unavailable(replicas, quorum);
+    Optional<RequestFailure> unavailable = unavailable(replicas, quorum);
     if (unavailable.isPresent()) {
       fail(unavailable.get());
     } else {
@@ -135,17 +129,9 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   /** Returns the reason why a write would not be tried; empty if enough replicas are alive. */
   public static Optional<RequestFailure> unavailable(Replicas replicas, RequestQuorum quorum) {
-    if (quorum.level() != ConsistencyLevel.ANY) {
-      return replicas.unavailable(quorum);
-    }
-    Optional<RequestFailure> evenWithHints = quorum.unavailable(_ -> true);
-    return evenWithHints.isPresent() || canWait(replicas)
-        ? evenWithHints
-        : replicas.unavailable(quorum).map(failure -> failure.withMessage(NO_HINT));
-  }
-
-  private static boolean canWait(Replicas replicas) {
-    return WriteCopies.canWait(replicas.ring().metadata().repairRounds(), replicas.clock());
+    return quorum.level() == ConsistencyLevel.ANY
+        ? quorum.unavailable(_ -> true)
+        : replicas.unavailable(quorum);
   }
 
   private void send(boolean hasOwnCopy) {
@@ -208,9 +194,8 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     trace.add("keeping a hint for %s", replica);
     // A truncation discards older hints. So a hint that replaces a refusal is planned after it.
     long refusedAt = counts && isNewAtAny ? replicas.internode().newestRefusalEpoch() : 0;
-    PlanTime time =
-        planned == null ? PlanTime.of(quorum.epoch()) : planned.latest(PlanTime.of(refusedAt));
-    replicas.hint(replica, mutation, time, counts ? () -> acknowledged(replica) : null);
+    long epoch = Math.max(plannedEpoch, refusedAt);
+    replicas.hint(replica, mutation, epoch, counts ? () -> acknowledged(replica) : null);
   }
 
   /** Records that the write exists: replicas that refuse, now or later, get a hint. */

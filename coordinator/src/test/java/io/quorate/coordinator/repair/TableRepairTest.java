@@ -169,7 +169,7 @@ class TableRepairTest {
   /** Closes a repair round in which all nodes report that they lack nothing. */
   private void completeRound(long wallSeconds) {
     ClusterMetadata begun =
-        nodes.change(new BeginRound(newestRound(), wallSeconds, 0, new TreeSet<>(), 0));
+        nodes.change(new BeginRound(newestRound(), wallSeconds, 0, new TreeSet<>(), false));
     long round = begun.repairRounds().newest().number();
     for (Peer peer : List.of(first, second, third)) {
       nodes.change(
@@ -199,7 +199,7 @@ class TableRepairTest {
     nodes.put(1, first, second);
     nodes.put(2, first, second);
     ClusterMetadata begun =
-        nodes.change(new BeginRound(newestRound(), 20_000, 0, new TreeSet<>(), 0));
+        nodes.change(new BeginRound(newestRound(), 20_000, 0, new TreeSet<>(), false));
     long round = begun.repairRounds().newest().number();
     for (Peer peer : List.of(first, second, third)) {
       nodes.change(

@@ -9,7 +9,6 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.write.BatchEntry.Removal;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.FragmentWriter;
-import io.quorate.sstable.row.PlanTime;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -28,8 +27,7 @@ class BatchEntryTest {
             .partitionDeletion(5, 6)
             .finish();
     BatchEntry entry =
-        new BatchEntry(
-            ID, 7, new PlanTime(8, 9), BatchEntry.encode(List.of(mutation)), false, null, 7);
+        new BatchEntry(ID, 7, 8, BatchEntry.encode(List.of(mutation)), false, null, 7);
     ByteBuf out = Unpooled.buffer();
     entry.writeCopy(out, new UUID(9, 10));
     return out;
@@ -37,8 +35,7 @@ class BatchEntryTest {
 
   @Test
   void aCopyIsAsOldAsItsBatch() throws Exception {
-    assertThat(Internode.decode(copy(), BatchEntry::readCopy).planned())
-        .isEqualTo(new PlanTime(8, 9));
+    assertThat(Internode.decode(copy(), BatchEntry::readCopy).epoch()).isEqualTo(8);
   }
 
   @Test

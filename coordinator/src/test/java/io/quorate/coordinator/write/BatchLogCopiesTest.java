@@ -17,7 +17,6 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.WriteType;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.ReadResult;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -275,8 +274,7 @@ class BatchLogCopiesTest {
   void aReplayStoresASecondCopyBeforeItSends() {
     byte[] both = BatchEntry.encode(List.of(nodes.mutation(second), nodes.mutation(third)));
     BatchEntry entry =
-        new BatchEntry(
-            new UUID(1, 1), 1, PlanTime.of(nodes.metadata().epoch()), both, false, null, 1);
+        new BatchEntry(new UUID(1, 1), 1, nodes.metadata().epoch(), both, false, null, 1);
     first.onShard(() -> first.batchLog.store(entry, Callback.ended(() -> {})));
     nodes.run(MOMENT_NANOS);
     nodes.world.links().cutOneWay("n1", "n3");
@@ -295,8 +293,7 @@ class BatchLogCopiesTest {
   void aSecondCopyThatHasFailedIsStoredByALaterReplay() {
     byte[] both = BatchEntry.encode(List.of(nodes.mutation(second), nodes.mutation(third)));
     BatchEntry entry =
-        new BatchEntry(
-            new UUID(1, 1), 1, PlanTime.of(nodes.metadata().epoch()), both, false, null, 1);
+        new BatchEntry(new UUID(1, 1), 1, nodes.metadata().epoch(), both, false, null, 1);
     first.onShard(() -> first.batchLog.store(entry, Callback.ended(() -> {})));
     nodes.run(MOMENT_NANOS);
     nodes.world.links().cutOneWay("n1", "n2");
@@ -318,10 +315,7 @@ class BatchLogCopiesTest {
     byte[] mutation = HintedMutation.decode(first.hint(second)).mutation().bytes();
     long later = nodes.metadata().epoch() + 1;
     first.onShard(() ->
-        first
-            .batchLog
-            .replay()
-            .resend(mutation, PlanTime.of(later), ConsistencyLevel.ANY, true, replayed));
+        first.batchLog.replay().resend(mutation, later, ConsistencyLevel.ANY, true, replayed));
     nodes.run(MOMENT_NANOS);
     assertThat(replayed.failure().hasNoEffect()).isTrue();
   }

@@ -18,7 +18,6 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.PlanTime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,8 +98,7 @@ public class BatchLogTest {
     nodes.world.links().heal();
     List<Throwable> logged = new ArrayList<>();
     restarted.host.onTaskFailure(logged::add);
-    BatchEntry unreadable =
-        new BatchEntry(new UUID(1, 1), 1, PlanTime.of(1), new byte[1], false, null, 1);
+    BatchEntry unreadable = new BatchEntry(new UUID(1, 1), 1, 1, new byte[1], false, null, 1);
     restarted.onShard(() -> restarted.batchLog.store(unreadable, Callback.ended(() -> {})));
 
     startReplay(restarted);
@@ -226,7 +224,7 @@ public class BatchLogTest {
     long previous = nodes.metadata().repairRounds().newest().number();
     long round =
         nodes
-            .change(new MetadataChange.BeginRound(previous, seconds, 0, new TreeSet<>(), 0))
+            .change(new MetadataChange.BeginRound(previous, seconds, 0, new TreeSet<>(), false))
             .epoch();
     List<UUID> hosts = nodes.metadata().nodes().stream().map(NodeInfo::hostId).toList();
     hosts.forEach(host ->
@@ -271,13 +269,12 @@ public class BatchLogTest {
             .endRow()
             .finish();
     byte[] both = BatchEntry.encode(List.of(nodes.mutation(second), recent));
-    BatchEntry entry =
-        new BatchEntry(new UUID(1, 1), micros, PlanTime.of(1), both, false, null, micros);
+    BatchEntry entry = new BatchEntry(new UUID(1, 1), micros, 1, both, false, null, micros);
     nodes.run(TimeUnit.SECONDS.toNanos(ageSeconds));
 
     assertThat(entry.decoded().stream().map(Mutation::of))
         .filteredOn(
-            each -> peer.batchLog.replay().fate(each, entry.planned()) == WriteCopies.Fate.APPLY)
+            each -> peer.batchLog.replay().fate(each, entry.epoch()) == WriteCopies.Fate.APPLY)
         .extracting(Mutation::token)
         .containsExactly(SimulatedReplicas.token(third));
   }

@@ -93,7 +93,7 @@ class HintDeliveryTest {
     row.readsAskTheOwnersAfter();
     row.isOver();
     row.second.deliver(
-        new HintedMutation(plain.planned(), plain.mutation(), true).encode(), row.leaving);
+        new HintedMutation(plain.epoch(), plain.mutation(), true).encode(), row.leaving);
     nodes.run(TIMEOUT_NANOS);
     assertThat(List.of(row.second, row.third, row.coming)).allMatch(owner -> owner.has(KEY));
   }

@@ -78,6 +78,6 @@ final class KeptBatches implements BatchLog.Retention {
   /** Reads the mutations that a replay would send. Answers on the current shard. */
   void read(RangePosition from, Callback<StoredBatch.Page, ReplicaRefusal> answer) {
     StoredBatch.read(
-        log, from, (mutation, time) -> log.replay().fate(mutation, time) == Fate.APPLY, answer);
+        log, from, (mutation, epoch) -> log.replay().fate(mutation, epoch) == Fate.APPLY, answer);
   }
 }

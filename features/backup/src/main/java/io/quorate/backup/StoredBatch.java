@@ -6,7 +6,6 @@ import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.RangePosition;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,13 +29,13 @@ public record StoredBatch(long epoch, List<Mutation> mutations) {
   /**
    * Reads the entries of a log, also those of late writes.
    *
-   * @param isWanted tests a mutation, with the time at which it was planned
+   * @param isWanted tests a mutation, with the epoch at which it was planned
    * @param answer called on the current shard
    */
   public static void read(
       BatchLog log,
       RangePosition from,
-      BiPredicate<Mutation, PlanTime> isWanted,
+      BiPredicate<Mutation, Long> isWanted,
       Callback<Page, ReplicaRefusal> answer) {
     log.readEntries(
         from,
@@ -47,12 +46,12 @@ public record StoredBatch(long epoch, List<Mutation> mutations) {
         }));
   }
 
-  private static StoredBatch wantedOf(BatchEntry entry, BiPredicate<Mutation, PlanTime> isWanted) {
+  private static StoredBatch wantedOf(BatchEntry entry, BiPredicate<Mutation, Long> isWanted) {
     return new StoredBatch(
-        entry.planned().epoch(),
+        entry.epoch(),
         entry.decoded().stream()
             .map(Mutation::of)
-            .filter(each -> isWanted.test(each, entry.planned()))
+            .filter(each -> isWanted.test(each, entry.epoch()))
             .toList());
   }
 
@@ -65,7 +64,6 @@ public record StoredBatch(long epoch, List<Mutation> mutations) {
         BatchEntry.of(new PartitionRows(entry.token(), entry.key(), entry.fragment()));
     return batch == null
         ? null
-        : new StoredBatch(
-            batch.planned().epoch(), batch.decoded().stream().map(Mutation::parse).toList());
+        : new StoredBatch(batch.epoch(), batch.decoded().stream().map(Mutation::parse).toList());
   }
 }

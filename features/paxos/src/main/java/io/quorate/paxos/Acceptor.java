@@ -31,7 +31,6 @@ import io.quorate.sstable.row.ApplyCallback;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.Slice;
@@ -193,10 +192,10 @@ public final class Acceptor implements RegisterStore {
       }
       Mutation update = Mutation.of(committed.mutation());
       TableMetadata table = metadata.table(update.tableId());
-      PlanTime planned = PlanTime.of(committed.epoch());
       if (table != null
           && committed.epoch() >= metadata.truncatedAt(table)
-          && WriteCopies.fate(metadata, table, update, planned, WriteCopies.Kind.REGISTER, clock)
+          && WriteCopies.fate(
+                  metadata, table, update, committed.epoch(), WriteCopies.Kind.REGISTER, clock)
               == WriteCopies.Fate.APPLY) {
         updates.addAll(split(update, committed.epoch()));
       }
@@ -209,8 +208,7 @@ public final class Acceptor implements RegisterStore {
     ClusterMetadata metadata = ring.metadata();
     Mutation update = Mutation.of(chosen.mutation());
     TableMetadata table = metadata.table(update.tableId());
-    return table != null
-        && WriteCopies.isBelowHorizon(metadata, table, update, PlanTime.of(chosen.epoch()));
+    return table != null && WriteCopies.isBelowHorizon(metadata, table, update, chosen.epoch());
   }
 
   private List<Write> split(Mutation mutation, long epoch) {

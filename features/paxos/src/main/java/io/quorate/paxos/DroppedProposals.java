@@ -15,7 +15,6 @@ import io.quorate.paxos.PaxosRequest.Partition;
 import io.quorate.sstable.RangeCommand;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.Slice;
@@ -120,10 +119,10 @@ public final class DroppedProposals {
   }
 
   /**
-   * @param isWanted tests an update, with the time at which it was planned
+   * @param isWanted tests an update, with the epoch at which it was planned
    */
   private void read(
-      BiPredicate<Mutation, PlanTime> isWanted,
+      BiPredicate<Mutation, Long> isWanted,
       RangePosition from,
       Callback<Page, ReplicaRefusal> answer) {
     Callback<RangeRows, ReplicaRefusal> found =
@@ -131,7 +130,7 @@ public final class DroppedProposals {
     replicas.local().readInternal(InternalTable.REGISTERS, from, PAGE_ROWS, found);
   }
 
-  private List<Open> openIn(RangeRows page, BiPredicate<Mutation, PlanTime> isWanted) {
+  private List<Open> openIn(RangeRows page, BiPredicate<Mutation, Long> isWanted) {
     List<Open> found = new ArrayList<>();
     for (PartitionRows rows : page.partitions()) {
       RegisterRows.registers(rows.fragment())
@@ -140,7 +139,7 @@ public final class DroppedProposals {
             if (open != null
                 && !open.isEmpty()
                 && replicas.ring().metadata().table(key.table()) == null
-                && isWanted.test(Mutation.of(open.mutation()), PlanTime.of(open.epoch()))) {
+                && isWanted.test(Mutation.of(open.mutation()), open.epoch())) {
               found.add(new Open(key.in(rows), open));
             }
           });

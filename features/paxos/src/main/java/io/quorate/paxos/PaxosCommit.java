@@ -11,7 +11,6 @@ import io.quorate.paxos.PaxosRequest.Partition;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.PlanTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -120,7 +119,7 @@ final class PaxosCommit {
 
   private void refused(NodeInfo replica, String why) {
     if (!chosen.isEmpty()) {
-      replicas.hint(replica, Mutation.of(chosen.mutation()), PlanTime.of(chosen.epoch()), null);
+      replicas.hint(replica, Mutation.of(chosen.mutation()), chosen.epoch(), null);
     }
     for (Waiting each : waiting) {
       if (each.quorum().refused(replica)) {

@@ -22,7 +22,6 @@ import io.quorate.simulation.cluster.AgingRows;
 import io.quorate.simulation.cluster.Chores;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.KeyedTables;
-import io.quorate.simulation.cluster.Outages;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
@@ -145,13 +144,11 @@ final class LongLife implements Actor {
 
   @Override
   public void begin(Simulation run) {
-    Outages outages = new Outages(cluster, KEYSPACE, run.faults.network::losesWrites);
-    outages.watch();
     run.afterEachStep(host -> {
       RunningNode node = cluster.process(host);
       if (node != null) {
         OnlyCopies copies = node.parts().data().onlyCopies();
-        copies.watch(mutation -> rows.givenUp(node.core().hostId(), mutation, outages));
+        copies.watch(rows::givenUp);
       }
     });
     run.repeat(
@@ -506,9 +503,9 @@ final class LongLife implements Actor {
         Simulation.SETTLE_SECONDS,
         () -> {
           RepairRounds rounds = cluster.metadata().repairRounds();
-          // While a node is down, the purge may wait for its hints for days.
+          // While a node is down, the purge may wait for its hints.
           return rounds.horizonSeconds() >= seconds
-              && (hasAbsence || rounds.hintGrace().horizonSeconds() >= seconds);
+              && (hasAbsence || rounds.hintWait().horizonSeconds() >= seconds);
         },
         () ->
             "the horizon stands still: "
@@ -612,11 +609,9 @@ final class LongLife implements Actor {
     awaitHintsAndBatches();
     rows.lives.checkEnd(scan()).forEach(story::violate);
     long givenUp = story.counted("given_up_writes");
-    // Only with short hints does an episode outlast hint_grace_period.
-    boolean mayGiveUp = run.has(Setting.SHORT_HINTS);
     // A late copy of a message stores a completed batch again. Its report excuses no loss.
-    if (givenUp > 0 && !mayGiveUp && !run.has(Fault.LATE_COPIES)) {
-      story.violate("writes are given up within the grace period: " + givenUp);
+    if (givenUp > 0 && cluster.purgeWaitsForHints() && !run.has(Fault.LATE_COPIES)) {
+      story.violate("writes are given up although the purge waits for them: " + givenUp);
     }
     story.count("lived_seconds", run.world.elapsedNanos() / 1_000_000_000);
   }

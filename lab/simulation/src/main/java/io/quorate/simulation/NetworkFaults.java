@@ -28,15 +28,10 @@ final class NetworkFaults {
   private final List<Rule> rules = new ArrayList<>();
   private int raftSilences;
   private Rule missedWrites = sent -> false;
-  private @Nullable SimulatedHost missingWrites;
   private Rule bareQuorums = sent -> false;
   private Consumer<Sent> lateCopies = sent -> {};
 
-  private record Cut(List<String> from, List<String> to, boolean isBothWays) {
-    boolean isBetween(SimulatedHost sender, SimulatedHost receiver) {
-      return from.contains(sender.name()) && to.contains(receiver.name());
-    }
-  }
+  private record Cut(List<String> from, List<String> to, boolean isBothWays) {}
 
   private record Sent(
       SimulatedHost from, Messaging link, NodeAddress to, String toHost, ByteBuf bytes) {}
@@ -172,7 +167,6 @@ final class NetworkFaults {
 
   void loseWrites(SimulatedHost victim, Randomness random) {
     run.story.tell(victim.name() + " misses writes");
-    missingWrites = victim;
     missedWrites =
         sent ->
             (MessageTap.isMutation(sent.bytes) || MessageTap.isHint(sent.bytes))
@@ -181,14 +175,7 @@ final class NetworkFaults {
   }
 
   void endMissedWrites() {
-    missingWrites = null;
     missedWrites = sent -> false;
-  }
-
-  /** Returns whether a cut or {@link #loseWrites} hits the writes of a node or their answers. */
-  boolean losesWrites(SimulatedHost from, SimulatedHost to) {
-    return to == missingWrites
-        || cuts.stream().anyMatch(cut -> cut.isBetween(from, to) || cut.isBetween(to, from));
   }
 
   /** Keeps the readings of other clocks from a node for some time. */

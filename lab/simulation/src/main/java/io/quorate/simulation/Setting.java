@@ -154,7 +154,7 @@ public enum Setting implements Ingredient {
       }
       case SHORT_HINTS, NO_HINTS -> {
         cluster.setHintWindow(this == SHORT_HINTS ? 4_000 : 1);
-        cluster.setHintGrace(this == SHORT_HINTS ? 4_000 : 0);
+        cluster.setPurgeWaitsForHints(false);
       }
       case YOUNG_MEMTABLES -> cluster.setMemtableMaxAge(2_000);
       case OLD_MEMTABLES -> cluster.setMemtableMaxAge(1_000_000);

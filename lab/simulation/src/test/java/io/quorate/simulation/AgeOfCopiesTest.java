@@ -3,18 +3,20 @@ package io.quorate.simulation;
 import static io.quorate.protocol.ConsistencyLevel.ALL;
 import static io.quorate.protocol.ConsistencyLevel.ANY;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.entry;
 
+import io.quorate.admin.AdminFeature;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.protocol.ErrorCode;
+import io.quorate.metadata.MetadataChange.BeginTransition;
+import io.quorate.metadata.NodeInfo;
+import io.quorate.node.state.Problem;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
-import io.quorate.simulation.cluster.KeyedTables;
+import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedBackups;
-import java.util.ArrayList;
+import io.quorate.simulation.model.History;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -23,23 +25,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** If this breaks, a hint or a batch gets a wrong age, and is given up early or applied late. */
+/** If this breaks, a hint or a batch is lost because of its age, or brings a deleted row back. */
 @Tag("soak")
 class AgeOfCopiesTest extends OnlyCopiesFixture {
   @Test
   void aWriteWithAnOldTimestampIsDelivered() {
-    begin(3, "", cluster -> cluster.setHintGrace(12_000));
+    begin(3, "", _ -> {});
     insertWhileTheReplicaIsDown(" USING TIMESTAMP 1");
-    runRounds(8); // the replica is down for longer than the grace period
+    runRounds(8);
     story.start(story.last);
 
     assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
   }
 
-  /** The wait for a third node has lasted for the whole period when the writes are made. */
+  /** The purge has long waited for a third node when the writes are made. */
   @Test
-  void aWriteWithAnOldTimestampGetsTheWholePeriod() {
-    begin(5, "", cluster -> cluster.setHintGrace(120_000));
+  void aWriteWithAnOldTimestampOutlastsTheAbsenceOfItsHolder() {
+    begin(5, "", _ -> {});
     story.cluster.hosts().get(2).kill();
     story.runFor(200);
     insertWhileTheReplicaIsDown(" USING TIMESTAMP 1");
@@ -56,7 +58,7 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
   /** The hints are older than the last round that their replica has closed. */
   @Test
   void aWriteWithAnOldTimestampOutlastsASecondAbsenceOfItsReplica() {
-    begin(3, "", cluster -> cluster.setHintGrace(120_000));
+    begin(3, "", _ -> {});
     pauseHints(true);
     insertWhileTheReplicaIsDown(" USING TIMESTAMP 1");
     story.start(story.last);
@@ -69,10 +71,10 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
     assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
   }
 
-  /** The epoch and the timestamp of the writes are both older than the grace period. */
+  /** The epoch and the timestamp of the writes are both old. */
   @Test
   void aNodeThatWasCutOffForLongDeliversItsLastBackdatedWrites() {
-    cutOffForLongerThanThePeriod();
+    cutOffForManyRounds();
     insertBackdatedRows();
     story.world.links().heal();
 
@@ -80,31 +82,8 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
     assertThat(givenUp()).isEmpty();
   }
 
-  /** The metadata ring has no majority for longer than the period, so no rounds take place. */
-  @Test
-  void aPauseOfTheRoundsDoesNotUseUpThePeriodOfLaterWrites() {
-    begin(3, "", cluster -> cluster.setHintGrace(60_000));
-    cutOff(holder);
-    story.runFor(30);
-    cutOff(story.first);
-    story.runFor(150);
-    insertBackdatedRows();
-    story.world.links().heal();
-    cutOff(holder);
-    story.runFor(30);
-    story.world.links().heal();
-
-    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
-  }
-
-  private void cutOffForLongerThanThePeriod() {
-    begin(
-        3,
-        "",
-        cluster -> {
-          cluster.setHintGrace(60_000);
-          cluster.setBackups(SimulatedBackups.config(0));
-        });
+  private void cutOffForManyRounds() {
+    begin(3, "", cluster -> cluster.setBackups(SimulatedBackups.config(0)));
     cutOff(holder);
     story.runFor(150);
   }
@@ -119,8 +98,8 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
   }
 
   @Test
-  void theTimeOfAWriteOutlastsARestart() {
-    cutOffForLongerThanThePeriod();
+  void theWritesOfANodeThatWasCutOffForLongOutlastARestart() {
+    cutOffForManyRounds();
     insertBackdatedRows();
     restartTheHolder();
     story.world.links().heal();
@@ -129,70 +108,52 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
     assertThat(givenUp()).isEmpty();
   }
 
-  /** Only its own clock could date a write, and that clock may be wrong. */
   @ParameterizedTest
   @ValueSource(ints = {0, -365})
-  void aNodeThatStartsAloneLosesNoAcknowledgedWrite(int clockAheadDays) {
-    cutOffForLongerThanThePeriod();
+  void aNodeThatStartsAloneLosesNoWrite(int clockAheadDays) {
+    cutOffForManyRounds();
     holder.jumpClock(TimeUnit.DAYS.toMicros(clockAheadDays));
     restartTheHolder();
-    String own = insertion(keysOf(holder).getFirst());
-    String far = insertion(keys.getFirst());
-    List<Response> answers = new ArrayList<>();
-    for (String write : List.of(far + " USING TIMESTAMP 1", insertion(keys.getLast()), own)) {
-      answers.add(story.ask(holder, QueryParameters.of(ANY), write));
-    }
-    story.world.links().heal();
 
-    answers.removeIf(answer ->
-        answer instanceof Response.Failure failure && failure.message().contains("its clock"));
-    assertThat(rowsAfterDelivery()).isPositive().isEqualTo(answers.size());
-    assertThat(givenUp()).isEmpty();
+    assertThatNewWritesAreDelivered();
   }
 
-  /** Sends a backdated write, and heals the cut. The node must refuse the write or deliver it. */
-  private void assertThatNoAcknowledgedWriteIsLost() {
-    Response answer =
-        story.ask(
-            holder, QueryParameters.of(ANY), insertion(keys.getFirst()) + " USING TIMESTAMP 1");
+  private void assertThatNewWritesAreDelivered() {
+    insertBackdatedRows();
     story.world.links().heal();
 
-    boolean isRefused =
-        answer instanceof Response.Failure failure && failure.message().contains("its clock");
-    assertThat(rowsAfterDelivery()).isEqualTo(isRefused ? 0 : 1);
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
     assertThat(givenUp()).isEmpty();
   }
 
   /** The monotonic clock has stood still, so the last readings of other clocks still seem fresh. */
   @Test
-  void aMachineThatWasSuspendedLosesNoAcknowledgedWrite() {
-    begin(3, "", cluster -> cluster.setHintGrace(20_000));
+  void aMachineThatWasSuspendedLosesNoWrite() {
+    begin(3, "", _ -> {});
     cutOff(holder);
     story.cluster.hosts().forEach(host -> host.jumpClock(TimeUnit.DAYS.toMicros(1)));
     story.runFor(55);
 
-    assertThatNoAcknowledgedWriteIsLost();
+    assertThatNewWritesAreDelivered();
   }
 
-  /** The node knows no grace period, because the metadata get it with the first round. */
   @Test
-  void aNodeThatHasMissedTheFirstRoundLosesNoAcknowledgedWrite() {
-    beginBeforeTheFirstRound(3, 1, "", cluster -> cluster.setHintGrace(60_000));
-    assertThat(story.cluster.metadata(holder).repairRounds().hintGrace().periodSeconds()).isZero();
+  void aNodeThatHasMissedTheFirstRoundLosesNoWrite() {
+    beginBeforeTheFirstRound(3, 1, "", _ -> {});
     cutOff(holder);
     story.runFor(150);
     restartTheHolder();
 
-    assertThatNoAcknowledgedWriteIsLost();
+    assertThatNewWritesAreDelivered();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {365, -365})
-  void twoNodesWhoseClocksDifferLoseNoAcknowledgedWrite(int clockAheadDays) {
-    begin(5, "", cluster -> cluster.setHintGrace(60_000));
+  void twoNodesWhoseClocksDifferLoseNoWrite(int clockAheadDays) {
+    begin(5, "", _ -> {});
     startAsAPairWithTwoClocks(story.first, clockAheadDays);
 
-    assertThatNoAcknowledgedWriteIsLost();
+    assertThatNewWritesAreDelivered();
   }
 
   private void startAsAPairWithTwoClocks(SimulatedHost partner, int clockAheadDays) {
@@ -206,31 +167,9 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
     story.runFor(10);
   }
 
-  /** One replica is up but does not get the write, and the other one is down. */
-  @Test
-  void aHintWithoutADateDoesNotCountBesideALiveReplica() {
-    beginBeforeTheFirstRound(5, 2, "", cluster -> cluster.setHintGrace(60_000));
-    runRounds(2);
-    int key =
-        keysOf(story.last, 100).stream()
-            .filter(each -> !isReplica(holder, each))
-            .findFirst()
-            .orElseThrow();
-    startAsAPairWithTwoClocks(story.last, -365);
-    QueryParameters any = QueryParameters.of(ANY);
-    assertThat(story.ask(holder, any, insertion(key))).isNotInstanceOf(Response.Failure.class);
-    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.MUTATION));
-
-    assertThat(story.ask(holder, any, insertion(key)))
-        .isInstanceOfSatisfying(
-            Response.Failure.class,
-            failure -> assertThat(failure.code()).isEqualTo(ErrorCode.WRITE_TIMEOUT));
-  }
-
-  /** The batch has no date. But its replicas are cut off too, so their ranges keep the horizon. */
   @Test
   void twoNodesWhoseClocksDifferCompleteTheirBatch() {
-    begin(5, "", cluster -> cluster.setHintGrace(60_000));
+    begin(5, "", _ -> {});
     String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(holder).getFirst());
     startAsAPairWithTwoClocks(story.last, -365);
     messages.lose((_, _, message) -> LostMessages.asks(message, Verb.MUTATION));
@@ -245,63 +184,65 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
     assertThat(givenUp()).isEmpty();
   }
 
-  /** The hints of a replay get the time of the batch, so the present time does not matter. */
-  @Test
-  void aNodeWhoseClockIsAheadLeavesItsBatchInHints() {
-    begin(3, "", _ -> {});
-    String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
-    story.last.kill();
-    story.ask(holder, QueryParameters.of(ALL), "BEGIN BATCH " + both + "; APPLY BATCH");
-    holder.jumpClock(TimeUnit.DAYS.toMicros(1));
-    story.runFor(60);
-
-    assertThat(story.cluster.node(holder).parts().data().batches().replay().hasIncomplete())
-        .isTrue();
-  }
-
-  private boolean isReplica(SimulatedHost host, int key) {
-    return metadata().replicas("k", KeyedTables.token(key)).stream()
-        .anyMatch(node -> node.internode().host().equals(host.name()));
-  }
-
   /**
-   * Both clocks of the node have stood still for longer than the period. So it cannot tell whether
-   * a write was made before or after that, and the deletions of the meantime may have been purged.
+   * The clocks of the holder stand still for a week, as in a frozen virtual machine. So no clock
+   * separates the writes before that week, whose rows are deleted in it, from those after it.
    */
   @Test
-  void aNodeWhoseClocksHaveStoodStillReportsTheWritesThatItGivesUp() {
-    begin(3, "", cluster -> cluster.setHintGrace(60_000));
+  void aNodeWhoseClocksHaveStoodStillLosesNoWriteAndUndoesNoDeletion() {
+    freezeTheHolderForAWeek();
+    story.compact(story.last);
+    keys = keysOf(story.last, 2 * ROWS).subList(ROWS, 2 * ROWS);
+
+    assertThatNewWritesAreDelivered();
+  }
+
+  private void freezeTheHolderForAWeek() {
+    begin(3, "", _ -> {});
     cutOff(holder);
     story.runFor(10);
     insertBackdatedRows();
-    List.of(story.first, story.last).forEach(host -> host.jumpClock(TimeUnit.DAYS.toMicros(1)));
     keys.forEach(key -> story.run("DELETE FROM k.t WHERE k = " + key));
+    runRounds(3);
+    List.of(story.first, story.last).forEach(host -> host.jumpClock(TimeUnit.DAYS.toMicros(7)));
     story.runFor(150);
-    story.compact(story.last);
-    insertBackdatedRows();
-    story.world.links().heal();
-
-    assertThat(rowsAfterDelivery()).isZero();
-    assertThat(givenUp()).containsExactly(entry("k.t", 2L * ROWS));
   }
 
   @Test
-  void aNodeThatStartsAloneAppliesNoPartOfARefusedBatch() {
-    cutOffForLongerThanThePeriod();
-    restartTheHolder();
-    story.runFor(10);
-    String both = insertion(keysOf(holder).getFirst()) + "; " + insertion(keys.getFirst());
-    String batch = "BEGIN BATCH USING TIMESTAMP 1 " + both + "; APPLY BATCH";
-
-    assertThat(story.ask(holder, QueryParameters.of(ANY), batch))
-        .isInstanceOf(Response.Failure.class);
+  void anAlertNamesTheNodeForWhichThePurgeHasWaitedForADay() {
+    freezeTheHolderForAWeek();
+    assertThat(problems())
+        .anyMatch(problem -> problem.contains("168 hours, because " + holder.name()));
     story.world.links().heal();
-    assertThat(rowsAfterDelivery()).isZero();
+    story.await(() -> !metadata().repairRounds().waitsForHints());
+    story.runFor(20);
+
+    assertThat(problems()).noneMatch(problem -> problem.contains("tombstones"));
+  }
+
+  private List<String> problems() {
+    return AdminFeature.of(story.cluster.node(story.first).parts()).problems().all().stream()
+        .map(Problem::what)
+        .toList();
+  }
+
+  @Test
+  void theRemovalOfADeadNodeEndsTheWait() {
+    beginBeforeTheFirstRound(4, 3, "", _ -> {});
+    runRounds(2);
+    NodeInfo dead = metadata().node(story.cluster.node(story.last).core().hostId());
+    story.last.kill();
+    runRounds(4);
+    assertThat(metadata().repairRounds().waitsForHints()).isTrue();
+    new Registers(story.cluster, new History())
+        .change(BeginTransition.removal(List.of(dead), false, false));
+
+    story.await(() -> !metadata().repairRounds().waitsForHints());
   }
 
   @Test
   void aNodeThatWasCutOffForLongCompletesItsLastBackdatedBatch() {
-    cutOffForLongerThanThePeriod();
+    cutOffForManyRounds();
     String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(holder).getFirst());
     story.run(holder, ANY, "BEGIN BATCH USING TIMESTAMP 1 " + both + "; APPLY BATCH");
     story.cluster.node(holder).parts().data().hints().truncate(null, _ -> {});
@@ -313,7 +254,7 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
 
   @Test
   void anUndoHasTheLastBackdatedWritesOfANodeThatWasCutOffForLong() {
-    cutOffForLongerThanThePeriod();
+    cutOffForManyRounds();
     story.run(insertion(keysOf(story.first).getFirst()));
     insertBackdatedRows();
     story.run("DROP TABLE k.t");
@@ -326,14 +267,11 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
     assertThat(givenUp()).isEmpty();
   }
 
-  /** The writes are older than the grace period, but not by the wall clock of their coordinator. */
   @Test
   void aClockThatIsAheadDuringTheCutBringsNoDeletedRowBack() {
-    cutOffForLongerThanThePeriod();
+    cutOffForManyRounds();
     holder.jumpClock(TimeUnit.SECONDS.toMicros(140));
-    for (int key : keys) { // the node may refuse these writes
-      story.ask(holder, QueryParameters.of(ANY), insertion(key) + " USING TIMESTAMP 1");
-    }
+    insertBackdatedRows();
     keys.forEach(key -> story.run("DELETE FROM k.t WHERE k = " + key));
     story.runFor(150);
     story.compact(story.last);
@@ -342,10 +280,10 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
     assertThat(rowsAfterDelivery()).isZero();
   }
 
-  /** The holder returns for a moment within the grace period, and its replay leaves a hint. */
+  /** The holder returns for a moment, and its replay leaves a hint. */
   @Test
-  void theHintOfAReplayIsAsOldAsItsBatch() {
-    begin(5, "", cluster -> cluster.setHintGrace(240_000));
+  void theHintOfAReplayBringsNoDeletedRowBack() {
+    begin(5, "", _ -> {});
     keys = keys.subList(0, 2);
     String both = insertion(keys.getFirst()) + "; " + insertion(keys.getLast());
     cutOff(holder);
@@ -369,54 +307,22 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
   }
 
   static List<PlantedMistake> mistakes() {
-    String time = "new PlanTime(epoch, hasSeconds ? clock.confirmedSeconds() : 0)";
-    Edit acceptsAll =
-        new Edit(
-            "coordinator.write.WriteCoordination",
-            "WriteCopies.canWait(replicas.ring().metadata().repairRounds(), replicas.clock())",
-            "true");
     return List.of(
-        new PlantedMistake(
-            "repair.OLD_TIMESTAMPS_GET_NO_GRACE",
-            Trial.ofTest(() -> new AgeOfCopiesTest().aWriteWithAnOldTimestampGetsTheWholePeriod()),
+        mistake(
+            "ONLY_ITS_TIMESTAMP_DATES_A_WRITE",
+            AgeOfCopiesTest::aWriteWithAnOldTimestampOutlastsTheAbsenceOfItsHolder,
+            new Edit("metadata.RepairRounds", "Math.min(fence, hintWait.fence())", "fence")),
+        mistake(
+            "THE_WAIT_FOR_HINTS_ENDS_AFTER_THREE_DAYS",
+            AgeOfCopiesTest::aNodeWhoseClocksHaveStoodStillLosesNoWriteAndUndoesNoDeletion,
             new Edit(
-                "metadata.RepairRounds",
-                "hintGrace.fenceAt(seconds, fence)",
-                "new PlanTime(fence, Long.MAX_VALUE)")),
-        mistake(
-            "ONLY_THE_EPOCH_DATES_A_WRITE",
-            AgeOfCopiesTest::aNodeThatWasCutOffForLongDeliversItsLastBackdatedWrites,
-            new Edit("coordinator.quorum.Replicas", time, "PlanTime.of(epoch)")),
-        mistake(
-            "THE_WALL_CLOCK_DATES_A_WRITE",
-            AgeOfCopiesTest::aClockThatIsAheadDuringTheCutBringsNoDeletedRowBack,
-            new Edit(
-                "coordinator.quorum.Replicas", time, "new PlanTime(epoch, clock.wallSeconds())"),
-            acceptsAll),
-        mistake(
-            "ACKNOWLEDGES_A_WRITE_WITHOUT_A_DATE",
-            test -> test.aNodeThatStartsAloneLosesNoAcknowledgedWrite(0),
-            acceptsAll),
-        mistake(
-            "TRUSTS_OLD_READINGS_AFTER_A_SUSPENSION",
-            AgeOfCopiesTest::aMachineThatWasSuspendedLosesNoAcknowledgedWrite,
-            new Edit(
-                "coordinator.internode.CheckedClock",
-                "own.wallSeconds() - seconds",
-                "wallSeconds() - seconds")),
-        mistake(
-            "A_PAUSE_USES_UP_THE_GRACE_PERIOD",
-            AgeOfCopiesTest::aPauseOfTheRoundsDoesNotUseUpThePeriodOfLaterWrites,
-            new Edit("metadata.HintGrace", "fence.seconds() - periodSeconds", "Long.MAX_VALUE")),
-        mistake(
-            "A_REPLAY_MAKES_A_WRITE_YOUNG",
-            AgeOfCopiesTest::theHintOfAReplayIsAsOldAsItsBatch,
-            new Edit("coordinator.write.WriteCoordination", "planned = ofBatch;", "")));
+                "metadata.RoundRules",
+                "hintWait.afterRound()",
+                "before.secondsOfHintWait() > 259_200 ? HintWait.NONE : hintWait.afterRound()")));
   }
 
-  private static PlantedMistake mistake(
-      String name, Consumer<AgeOfCopiesTest> test, Edit... edits) {
+  private static PlantedMistake mistake(String name, Consumer<AgeOfCopiesTest> test, Edit edit) {
     return new PlantedMistake(
-        "repair." + name, Trial.ofTest(() -> test.accept(new AgeOfCopiesTest())), edits);
+        "repair." + name, Trial.ofTest(() -> test.accept(new AgeOfCopiesTest())), edit);
   }
 }

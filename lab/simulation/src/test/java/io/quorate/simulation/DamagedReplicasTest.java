@@ -89,7 +89,8 @@ class DamagedReplicasTest {
   @Tag("ci")
   void aRefillMayTakeLongerThanARound() throws IOException {
     cluster.setRepairInterval(1_000);
-    cluster.setHintGrace(0); // so the horizon moves while the rounds leave the node out
+    cluster.setPurgeWaitsForHints(
+        false); // so the horizon moves while the rounds leave the node out
     writeOneRow();
     SimulatedHost victim = cluster.hosts().getLast();
     victim.slowSyncs(TimeUnit.SECONDS.toNanos(1));

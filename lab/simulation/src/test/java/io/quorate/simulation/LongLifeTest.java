@@ -20,10 +20,7 @@ class LongLifeTest {
             "THE_COMMON_HORIZON_ENDS_ALL_COPIES",
             1,
             "a write at ANY is lost|half of a batch",
-            new Edit(
-                "metadata.RepairRounds",
-                "hintGrace.fenceAt(seconds, fence)",
-                "new PlanTime(fence, Long.MAX_VALUE)"),
+            new Edit("metadata.RepairRounds", "Math.min(fence, hintWait.fence())", "fence"),
             new Edit(
                 copies,
                 "rounds.purgeableBeforeSeconds(keyspace, token, owners.holders(keyspace, token))",
@@ -38,7 +35,7 @@ class LongLifeTest {
                 "if (ON) { flushAll(answer); } else $")),
         mistake(
             "EACH_NODE_RESTORES_ALONE", 1, "a write is lost|is back", UndoMistakes.NO_MOVED_ROWS),
-        // With a short grace period, some reports are right. This one must still excuse nothing.
+        // A report excuses nothing while the purge waits for hints.
         new PlantedMistake(
             "life.A_HINT_IS_GIVEN_UP_AND_REPORTED_AT_ONCE",
             Trial.of(
@@ -50,8 +47,8 @@ class LongLifeTest {
                         .recipe(seed)
                         .without(Setting.TWO_REPLICAS)
                         .with(Setting.ONE_REPLICA)
-                        .with(Setting.SHORT_HINTS),
-                "a write at ANY is lost[^;]* given up after an outage"),
+                        .without(Setting.SHORT_HINTS),
+                "a write at ANY is lost[^;]* given up"),
             new Edit(
                 "coordinator.write.HintDelivery",
                 "if (fate == Fate.GIVE_UP) {",

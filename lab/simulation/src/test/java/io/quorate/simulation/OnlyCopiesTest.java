@@ -27,7 +27,6 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.PlanTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -112,20 +111,15 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   @Test
   @Tag("ci")
   void aRoundReplaysABatchBeforeThePurgePassesIt() {
-    replayAfterALossOfMessages(1, cluster -> cluster.setHintGrace(0));
+    replayAfterALossOfMessages(1, cluster -> cluster.setPurgeWaitsForHints(false));
   }
 
-  /** The first replays fail, and the period ends before the periodic replay is due. */
+  /** The first replays fail, and many rounds end before the periodic replay is due. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 3, 6, 9, 15})
+  @ValueSource(ints = {1, 6, 15})
   @Tag("soak")
-  void aBatchIsReplayedOnceMoreAtTheEndOfAShortGracePeriod(int seconds) {
-    replayAfterALossOfMessages(
-        seconds,
-        cluster -> {
-          cluster.setHintWindow(0); // so each replay fails until the replica gets its messages
-          cluster.setHintGrace((seconds + 2) * 1_000L); // one of them is the timeout of the client
-        });
+  void aBatchWaitsUntilAReplaySucceeds(int seconds) {
+    replayAfterALossOfMessages(seconds, cluster -> cluster.setHintWindow(0));
   }
 
   private void replayAfterALossOfMessages(int seconds, Consumer<SimulatedCluster> settings) {
@@ -381,7 +375,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   @Test
   @Tag("soak")
   void aReplayThatIsPlannedAgainBringsNoDeletedRowBack() {
-    begin(5, "", cluster -> cluster.setHintGrace(4_000));
+    begin(5, "", cluster -> cluster.setPurgeWaitsForHints(false));
     String both = insertion(keys.getFirst()) + "; " + insertion(keys.getLast());
     story.last.kill();
     story.ask(holder, QueryParameters.of(ALL), "BEGIN BATCH " + both + "; APPLY BATCH");
@@ -396,8 +390,8 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
 
   @Test
   @Tag("soak")
-  void afterTheGracePeriodTheWritesAreGivenUpWithAnAlert() {
-    begin(5, "", cluster -> cluster.setHintGrace(12_000));
+  void withoutTheWaitOfThePurgeTheWritesAreGivenUpWithAnAlert() {
+    begin(5, "", cluster -> cluster.setPurgeWaitsForHints(false));
     insertWhileTheReplicaIsDown("");
     holder.kill();
     story.start(story.last);
@@ -501,7 +495,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
                     story.cluster.node(holder).coordinator().nextTimestampMicros(),
                     story.cluster.wallSeconds(holder))
                 .finish());
-    byte[] hint = new HintedMutation(PlanTime.of(metadata().epoch()), deletion, true).encode();
+    byte[] hint = new HintedMutation(metadata().epoch(), deletion, true).encode();
     DataParts data = story.cluster.node(holder).parts().data();
     story.cluster.shard(holder, 0).execute(() -> data.hints().keep(target, hint, () -> {}));
     return data;
@@ -573,7 +567,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
         "",
         cluster -> {
           cluster.setSnapshotInterval(8);
-          cluster.setHintGrace(120_000);
+          cluster.setPurgeWaitsForHints(false);
           cluster.setBackups(SimulatedBackups.config(0));
           cluster.setDatacenter(cluster.hosts().getLast(), "old");
           cluster.setDatacenter(cluster.hosts().getFirst(), "new");
@@ -613,7 +607,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   @ParameterizedTest
   @ValueSource(strings = {"DROP TABLE k.t", "DROP KEYSPACE k"})
   @Tag("soak")
-  void anUndoHasTheWritesWhoseReplicaWasDownBeyondTheGracePeriod(String statement) {
+  void anUndoHasTheWritesWhoseReplicaWasDownForManyRounds(String statement) {
     beginForUndo(3, "", _ -> {});
     insertWhileTheReplicaIsDown("");
     runRounds(8);
@@ -640,7 +634,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
         nodes,
         options,
         settings.andThen(cluster -> {
-          cluster.setHintGrace(12_000);
+          cluster.setPurgeWaitsForHints(false);
           cluster.setBackups(SimulatedBackups.config(0));
         }));
     story.run(insertion(keysOf(holder).getFirst()));
@@ -659,8 +653,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
             new Edit("metadata.RoundRules", "by.hasUndelivered()", "false")),
         new PlantedMistake(
             "repair.ROUNDS_LEAVE_BATCHES_TO_THE_PERIODIC_REPLAY",
-            Trial.ofTest(
-                () -> new OnlyCopiesTest().aBatchIsReplayedOnceMoreAtTheEndOfAShortGracePeriod(1)),
+            Trial.ofTest(() -> new OnlyCopiesTest().aRoundReplaysABatchBeforeThePurgePassesIt()),
             new Edit(
                 "node.repair.RoundClosing",
                 "data.batches().replay().replayBefore(round, node.clock().nanos() + rounds.graceNanos(), ended);",

@@ -59,7 +59,7 @@ final class RoundsCluster {
     cluster.setTokensPerNode(tokensPerNode);
     cluster.setRepairInterval(TimeUnit.SECONDS.toMillis(intervalSeconds));
     cluster.setHintWindow(0);
-    cluster.setHintGrace(0);
+    cluster.setPurgeWaitsForHints(false);
     cluster.filterMessaging((host, messaging) -> messages.filter(host, fetches.filter(messaging)));
     cluster.startAll();
     cluster

@@ -128,7 +128,7 @@ final class UndoMistakes {
               test -> test.aWriteThatOnlyAHintHasIsRestored("DROP TABLE k.t"),
               new Edit(
                   "coordinator.write.HintDelivery",
-                  "local.engine().autoSnapshots().includes(hint.mutation(), hint.planned())",
+                  "local.engine().autoSnapshots().includes(hint.mutation(), hint.epoch())",
                   "false")),
           story(
               "READS_SEE_TRUNCATED_FILES",

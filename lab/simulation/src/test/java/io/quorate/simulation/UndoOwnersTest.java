@@ -26,7 +26,6 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +48,7 @@ class UndoOwnersTest {
   private final LostMessages messages = new LostMessages();
   private long roundMillis = 3_600_000;
   private long hintMillis;
-  private long graceMillis = 3_600_000;
+  private boolean waitsForHints = true;
   private int nodes = 3;
   private boolean hasOneToken;
   private StoryCluster story;
@@ -62,7 +61,7 @@ class UndoOwnersTest {
   private void configure(SimulatedCluster cluster) {
     cluster.setRepairInterval(roundMillis);
     cluster.setHintWindow(hintMillis);
-    cluster.setHintGrace(graceMillis);
+    cluster.setPurgeWaitsForHints(waitsForHints);
     if (hasOneToken) {
       cluster.setTokensPerNode(1);
     }
@@ -251,13 +250,13 @@ class UndoOwnersTest {
     assertThat(story.values()).isZero();
   }
 
-  /** The snapshots of the other nodes are empty, and the wait for hints ends long before theirs. */
+  /** The snapshots of the other nodes are empty, and the purge does not wait for hints. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("soak")
   void theLaterDeletionsOutlastTheAbsenceOfTheOnlyNodeWithRows(boolean isDownAtTheStatement) {
     roundMillis = 2_000;
-    graceMillis = 4_000;
+    waitsForHints = false;
     story =
         new StoryCluster(
             3,
@@ -285,7 +284,7 @@ class UndoOwnersTest {
   @Tag("soak")
   void theLaterDeletionsOutlastTheSnapshotsOfTheOtherNodes(boolean isCreatedAfterThem) {
     roundMillis = 2_000;
-    graceMillis = 30_000;
+    waitsForHints = false;
     story =
         new StoryCluster(
             3,
@@ -325,7 +324,7 @@ class UndoOwnersTest {
   @Tag("soak")
   void theLaterDeletionsOutlastTheAbsenceOfAllFormerNodes() {
     roundMillis = 2_000;
-    graceMillis = 4_000;
+    waitsForHints = false;
     nodes = 1;
     start(1);
     fill();
@@ -420,7 +419,7 @@ class UndoOwnersTest {
     fill();
     ClusterMetadata metadata = story.cluster.metadata();
     Mutation write = Mutation.of(metadata.table("k", "t").id(), 0, new byte[4], new byte[1]);
-    byte[] hint = new HintedMutation(PlanTime.of(metadata.epoch()), write, false).encode();
+    byte[] hint = new HintedMutation(metadata.epoch(), write, false).encode();
     HintedHandoff hints = story.cluster.node(story.first).parts().data().hints();
     story.cluster.shard(story.first, 0).execute(() -> hints.keep(new UUID(9, 9), hint, null));
     mistake("TRUNCATE k.t");

@@ -3,12 +3,11 @@ package io.quorate.metadata.codec;
 import io.quorate.metadata.BackdatedTables;
 import io.quorate.metadata.BackdatedTables.Backdating;
 import io.quorate.metadata.HeldRanges;
-import io.quorate.metadata.HintGrace;
+import io.quorate.metadata.HintWait;
 import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.RepairRound;
 import io.quorate.metadata.RepairRounds;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,7 +24,7 @@ import java.util.TreeMap;
 final class RoundsCodec {
   private static final int IMPORTS = 1;
   private static final int BACKDATED = 2;
-  private static final int HINT_GRACE = 3;
+  private static final int HINT_WAIT = 3;
 
   private RoundsCodec() {}
 
@@ -62,24 +61,16 @@ final class RoundsCodec {
           MetadataOutput::writeUuid,
           (to, all) -> to.writeList(all, RoundsCodec::writeBackdating));
     }
-    HintGrace grace = rounds.hintGrace();
-    if (!grace.equals(HintGrace.NONE)) {
-      out.beginSection(HINT_GRACE);
-      out.writeLong(grace.periodSeconds());
-      out.writeInt(grace.roundsLeft());
-      out.writeLong(grace.horizonSeconds());
-      out.writeMap(grace.fences(), MetadataOutput::writeLong, RoundsCodec::writeFence);
+    HintWait wait = rounds.hintWait();
+    if (!wait.equals(HintWait.NONE)) {
+      out.beginSection(HINT_WAIT);
+      out.writeBoolean(wait.isOn());
+      out.writeInt(wait.roundsLeft());
+      out.writeLong(wait.horizonSeconds());
+      out.writeLong(wait.fence());
+      out.writeLong(wait.sinceSeconds());
     }
     out.endRecord();
-  }
-
-  private static void writeFence(MetadataOutput out, PlanTime fence) throws IOException {
-    out.writeLong(fence.epoch());
-    out.writeLong(fence.seconds());
-  }
-
-  private static PlanTime readFence(MetadataInput in) throws IOException {
-    return new PlanTime(in.readLong(), in.readLong());
   }
 
   static void writeBeginning(MetadataOutput out, BeginRound begin) throws IOException {
@@ -87,19 +78,14 @@ final class RoundsCodec {
     out.writeLong(begin.wallSeconds());
     out.writeLong(begin.marginSeconds());
     out.writeUuids(begin.absent());
-    if (begin.hintGraceSeconds() != 0) {
-      out.beginSection(HINT_GRACE);
-      out.writeLong(begin.hintGraceSeconds());
+    if (!begin.waitsForHints()) {
+      out.beginSection(HINT_WAIT);
     }
   }
 
   static BeginRound readBeginning(MetadataInput in) throws IOException {
     return new BeginRound(
-        in.readLong(),
-        in.readLong(),
-        in.readLong(),
-        in.readUuids(),
-        in.beginSection(HINT_GRACE) ? in.readLong() : 0);
+        in.readLong(), in.readLong(), in.readLong(), in.readUuids(), !in.beginSection(HINT_WAIT));
   }
 
   private static void writeBackdating(MetadataOutput out, Backdating each) throws IOException {
@@ -123,7 +109,7 @@ final class RoundsCodec {
       out.writeMap(report.backdated(), MetadataOutput::writeUuid, MetadataOutput::writeLong);
     }
     if (report.hasUndelivered()) {
-      out.beginSection(HINT_GRACE);
+      out.beginSection(HINT_WAIT);
     }
   }
 
@@ -138,7 +124,7 @@ final class RoundsCodec {
         in.beginSection(BACKDATED)
             ? in.readMap(MetadataInput::readUuid, MetadataInput::readLong)
             : new TreeMap<>(),
-        in.beginSection(HINT_GRACE));
+        in.beginSection(HINT_WAIT));
   }
 
   private static void writeAbsence(MetadataOutput out, RepairRounds.Absence absence)
@@ -191,15 +177,12 @@ final class RoundsCodec {
                 ? new BackdatedTables(
                     in.readMap(MetadataInput::readUuid, RoundsCodec::readBackdatings))
                 : BackdatedTables.NONE,
-            in.beginSection(HINT_GRACE) ? readHintGrace(in) : HintGrace.NONE));
+            in.beginSection(HINT_WAIT) ? readHintWait(in) : HintWait.NONE));
   }
 
-  private static HintGrace readHintGrace(MetadataInput in) throws IOException {
-    return new HintGrace(
-        in.readLong(),
-        in.readInt(),
-        in.readLong(),
-        new TreeMap<>(in.readMap(MetadataInput::readLong, RoundsCodec::readFence)));
+  private static HintWait readHintWait(MetadataInput in) throws IOException {
+    return new HintWait(
+        in.readBoolean(), in.readInt(), in.readLong(), in.readLong(), in.readLong());
   }
 
   private static RepairRound readRound(MetadataInput in) throws IOException {

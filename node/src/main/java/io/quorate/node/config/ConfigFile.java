@@ -225,7 +225,7 @@ public final class ConfigFile {
         requestTimeouts(),
         new NodeConfig.Hints(
             values.number("max_hint_window_ms", 3 * 3_600_000L, 0, Long.MAX_VALUE),
-            values.duration("hint_grace_period", "3d"),
+            values.flag("purge_waits_for_hints", true),
             values.number("hint_throughput", 0, 0, 1 << 30) << 20,
             values.number("max_hints_bytes", machine.hintBytes(), 1 << 20, Long.MAX_VALUE)),
         new NodeConfig.Repair(

@@ -138,10 +138,11 @@ public record NodeConfig(
   /**
    * The settings of hinted handoff.
    *
+   * @param holdsPurge whether all ranges keep their tombstones for undelivered hints and batches
    * @param bytesPerSecond rate limit for the delivery of hints to each node; 0 for none
    * @param maxBytes disk space for the hints of all nodes
    */
-  public record Hints(long windowMillis, long graceMillis, long bytesPerSecond, long maxBytes) {}
+  public record Hints(long windowMillis, boolean holdsPurge, long bytesPerSecond, long maxBytes) {}
 
   /**
    * The settings of repair and of streaming.

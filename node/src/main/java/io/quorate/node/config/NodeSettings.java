@@ -53,7 +53,7 @@ public final class NodeSettings {
           "hint_throughput",
           "backup_throughput",
           "max_hint_window_ms",
-          "hint_grace_period",
+          "purge_waits_for_hints",
           "repair_interval",
           "change_feed_retention",
           "auto_snapshot_ttl",

@@ -230,7 +230,7 @@ final class RoundClosing {
       lacking.retainAll(Set.of(node.hostId()));
     }
     boolean hasUndelivered =
-        metadata.has(ClusterVersion.HINT_GRACE)
+        metadata.has(ClusterVersion.HINT_WAIT)
             && (hasOldHints(metadata) || hasBatches || data.batches().replay().hasIncomplete());
     closed.accept(
         new CloseRound(

@@ -378,7 +378,7 @@ public final class RoundMember implements NodeService {
                   node.checkedClock().earliestSeconds(),
                   marginSeconds(),
                   absent(metadata),
-                  hintGraceSeconds(metadata))));
+                  node.config().hints().holdsPurge() || !metadata.has(ClusterVersion.HINT_WAIT))));
     }
   }
 
@@ -420,12 +420,6 @@ public final class RoundMember implements NodeService {
   private long marginSeconds() {
     return Math.min(
         MAX_MARGIN_SECONDS, TimeUnit.NANOSECONDS.toSeconds(services.intervalNanos()) / 6);
-  }
-
-  private long hintGraceSeconds(ClusterMetadata metadata) {
-    return metadata.has(ClusterVersion.HINT_GRACE)
-        ? TimeUnit.MILLISECONDS.toSeconds(node.config().hints().graceMillis())
-        : 0;
   }
 
   /** Returns the nodes that cannot take part in the next round. */

@@ -118,11 +118,16 @@ public enum Alert {
       "QuorateWritesGivenUp",
       true,
       "Let the application repeat its writes at ANY and its logged batches from before the outage."
-          + " Raise hint_grace_period if nodes stay down for longer than that."),
+          + " Set purge_waits_for_hints to true, so that no further writes are given up."),
   REPAIR_LATE(
       "QuorateRepairLate",
       false,
       "Run 'nodetool repair status' to see which node is holding up the round, and why."),
+  PURGE_WAITS(
+      "QuoratePurgeWaits",
+      false,
+      "Start, replace or remove the nodes that are down. If all nodes are up, look for hints that"
+          + " they cannot deliver; see docs/guide/nodes.md."),
   HORIZON_AHEAD(
       "QuorateHorizonAhead",
       false,

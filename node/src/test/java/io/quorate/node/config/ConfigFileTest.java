@@ -98,7 +98,7 @@ class ConfigFileTest {
       partition_tombstones_warn_threshold: 30
       canary_interval: 250ms
       max_hint_window_ms: 0
-      hint_grace_period: 5s
+      purge_waits_for_hints: false
       change_feed_retention: 10m
       auto_snapshot_ttl: 7s
       repair_interval: 5m
@@ -211,7 +211,7 @@ class ConfigFileTest {
                 /* metadataMillis= */ 10_000),
             new NodeConfig.Hints(
                 /* windowMillis= */ 10_800_000,
-                /* graceMillis= */ 259_200_000,
+                /* holdsPurge= */ true,
                 /* bytesPerSecond= */ 0,
                 /* maxBytes= */ 8L << 30),
             new NodeConfig.Repair(
@@ -310,7 +310,7 @@ class ConfigFileTest {
                     /* metadataMillis= */ 14),
                 new NodeConfig.Hints(
                     /* windowMillis= */ 0,
-                    /* graceMillis= */ 5_000,
+                    /* holdsPurge= */ false,
                     /* bytesPerSecond= */ 5L << 20,
                     /* maxBytes= */ 3L << 20),
                 new NodeConfig.Repair(

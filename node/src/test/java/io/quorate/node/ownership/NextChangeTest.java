@@ -208,7 +208,7 @@ class NextChangeTest {
   void theSituationChangesOnlyWithTheOwnershipAndAtTheLimits() {
     startSevenNodes(3);
     List<Object> before = situation(11_000);
-    change(new MetadataChange.BeginRound(0, 1, 0, new TreeSet<>(), 0));
+    change(new MetadataChange.BeginRound(0, 1, 0, new TreeSet<>(), false));
 
     assertThat(situation(29_000)).isEqualTo(before);
     assertThat(List.of(situation(-1), situation(0), before, situation(30_000), situation(300_000)))

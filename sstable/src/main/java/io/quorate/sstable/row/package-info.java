@@ -6,8 +6,7 @@
  *
  * <ul>
  *   <li>{@link io.quorate.sstable.row.Mutation}: an update of one partition. {@link
- *       io.quorate.sstable.row.ApplyOutcome} is the answer to it, and {@link
- *       io.quorate.sstable.row.PlanTime} gives its age.
+ *       io.quorate.sstable.row.ApplyOutcome} is the answer to it.
  *   <li>A fragment holds rows and deletions of one partition. {@link
  *       io.quorate.sstable.row.FragmentWriter} writes it, {@link
  *       io.quorate.sstable.row.FragmentReader} and {@link io.quorate.sstable.row.RowReader} read

@@ -13,7 +13,6 @@ import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import io.quorate.sstable.table.StorageEvents;
@@ -540,18 +539,18 @@ public final class AutoSnapshots {
   // ---- reading ----
 
   /** Returns whether a write belongs to a snapshot that exists or is being taken. Never blocks. */
-  public boolean includes(Mutation write, PlanTime planned) {
-    return removedWrites().anyMatch(each -> each.includes(write, planned));
+  public boolean includes(Mutation write, long plannedEpoch) {
+    return removedWrites().anyMatch(each -> each.includes(write, plannedEpoch));
   }
 
   /**
    * Returns the name of a removed table whose undo leaves a write out, because it is too old; null
    * if there is none. Never blocks.
    */
-  public @Nullable String leavingOut(Mutation write, PlanTime planned) {
+  public @Nullable String leavingOut(Mutation write, long plannedEpoch) {
     return published.stream()
-        .filter(one -> one.removed().hasRemoved(write, planned.epoch()))
-        .filter(one -> !one.removed().includes(write, planned))
+        .filter(one -> one.removed().hasRemoved(write, plannedEpoch))
+        .filter(one -> !one.removed().includes(write, plannedEpoch))
         .flatMap(one -> one.manifest().tables().stream())
         .filter(saved -> saved.id().equals(write.tableId()))
         .map(SavedTable::name)

@@ -3,7 +3,6 @@ package io.quorate.sstable.snapshot;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.PlanTime;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -17,7 +16,7 @@ import java.util.UUID;
  *
  * <pre>
  * removed := epoch i64 | latest horizon | count u32 | (tableId 16 bytes | since i64) *
- *          | count u32 | (firstToken i64 | horizon | fenceSeconds i64) *
+ *          | count u32 | (firstToken i64 | horizon) *
  *          | count u32 | (tableId | micros i64) *
  * horizon := fenceEpoch i64 | micros i64
  * </pre>
@@ -43,37 +42,35 @@ public record RemovedWrites(
   /**
    * The purge horizon of some rows.
    *
-   * @param fence the horizon has passed no write that was planned since this time
+   * @param fence the horizon has passed no write that was planned since this epoch
    * @param micros tombstones with a lower timestamp may have been purged
    */
-  public record Horizon(PlanTime fence, long micros) {
+  public record Horizon(long fence, long micros) {
     /**
      * Returns whether a tombstone that hides a write may have been purged. A client can choose any
-     * timestamp, so the write must be old by its plan time too.
+     * timestamp, so the write must be old by its epoch too.
      */
-    public boolean hasPassed(Mutation write, PlanTime planned) {
-      return planned.isBefore(fence) && write.oldestMicros() < micros;
+    public boolean hasPassed(Mutation write, long plannedEpoch) {
+      return plannedEpoch < fence && write.oldestMicros() < micros;
     }
 
     private Horizon latest(Horizon other) {
-      return new Horizon(fence.latest(other.fence), Math.max(micros, other.micros));
+      return new Horizon(Math.max(fence, other.fence), Math.max(micros, other.micros));
     }
 
     private void write(ByteWriter out) {
-      out.putLong(fence.epoch());
+      out.putLong(fence);
       out.putLong(micros);
     }
 
-    private static Horizon read(ByteReader in, boolean hasSeconds) {
-      long epoch = in.readLong();
-      long micros = in.readLong();
-      return new Horizon(new PlanTime(epoch, hasSeconds ? in.readLong() : Long.MAX_VALUE), micros);
+    private static Horizon read(ByteReader in) {
+      return new Horizon(in.readLong(), in.readLong());
     }
   }
 
   /** Returns false also for a write so old that its deletion may have been purged. */
-  public boolean includes(Mutation write, PlanTime planned) {
-    return hasRemoved(write, planned.epoch()) && !isTooOld(write, planned);
+  public boolean includes(Mutation write, long plannedEpoch) {
+    return hasRemoved(write, plannedEpoch) && !isTooOld(write, plannedEpoch);
   }
 
   /** Returns whether the statement has removed a write, of whatever age. */
@@ -82,10 +79,10 @@ public record RemovedWrites(
     return since != null && since <= plannedEpoch && plannedEpoch < epoch;
   }
 
-  private boolean isTooOld(Mutation write, PlanTime planned) {
+  private boolean isTooOld(Mutation write, long plannedEpoch) {
     Map.Entry<Long, Horizon> range = horizons.floorEntry(write.token());
     return range != null
-        && range.getValue().hasPassed(write, planned)
+        && range.getValue().hasPassed(write, plannedEpoch)
         && write.oldestMicros() < expiredMicros.getOrDefault(write.tableId(), Long.MAX_VALUE);
   }
 
@@ -95,28 +92,26 @@ public record RemovedWrites(
 
   void write(ByteWriter out) {
     out.putLong(epoch);
-    horizons.values().stream().reduce(new Horizon(PlanTime.of(0), 0), Horizon::latest).write(out);
+    horizons.values().stream().reduce(new Horizon(0, 0), Horizon::latest).write(out);
     writeByTable(out, sinceEpochs);
     out.putInt(horizons.size());
     horizons.forEach((token, horizon) -> {
       out.putLong(token);
       horizon.write(out);
-      out.putLong(horizon.fence.seconds());
     });
     writeByTable(out, expiredMicros);
   }
 
   static RemovedWrites read(ByteReader in) {
     long epoch = in.readLong();
-    NavigableMap<Long, Horizon> horizons =
-        new TreeMap<>(Map.of(Long.MIN_VALUE, Horizon.read(in, false)));
+    NavigableMap<Long, Horizon> horizons = new TreeMap<>(Map.of(Long.MIN_VALUE, Horizon.read(in)));
     SortedMap<UUID, Long> sinceEpochs = readByTable(in);
     if (!in.hasRemaining()) {
       return new RemovedWrites(epoch, sinceEpochs, horizons, new TreeMap<>());
     }
     horizons.clear();
     for (int left = in.readInt(); left > 0; left--) {
-      horizons.put(in.readLong(), Horizon.read(in, true));
+      horizons.put(in.readLong(), Horizon.read(in));
     }
     return new RemovedWrites(epoch, sinceEpochs, horizons, readByTable(in));
   }

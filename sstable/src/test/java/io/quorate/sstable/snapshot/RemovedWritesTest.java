@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
-import io.quorate.sstable.row.PlanTime;
 import io.quorate.sstable.snapshot.RemovedWrites.Horizon;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -23,12 +22,8 @@ class RemovedWritesTest {
       new RemovedWrites(
           9,
           new TreeMap<>(Map.of(TABLE, 3L)),
-          new TreeMap<>(Map.of(Long.MIN_VALUE, horizon(5, 55, 50), 0L, horizon(7, 77, 70))),
+          new TreeMap<>(Map.of(Long.MIN_VALUE, new Horizon(5, 50), 0L, new Horizon(7, 70))),
           new TreeMap<>(Map.of(TABLE, 60L)));
-
-  private static Horizon horizon(long epoch, long seconds, long micros) {
-    return new Horizon(new PlanTime(epoch, seconds), micros);
-  }
 
   private ByteBuffer encoded() {
     ByteWriter out = new ByteWriter(16);
@@ -46,6 +41,6 @@ class RemovedWritesTest {
     RemovedWrites read = RemovedWrites.read(ByteReader.of(encoded().limit(BYTES_OF_LAST_RELEASE)));
 
     assertThat(read.sinceEpochs()).isEqualTo(removed.sinceEpochs());
-    assertThat(read.horizons()).isEqualTo(Map.of(Long.MIN_VALUE, horizon(7, Long.MAX_VALUE, 70)));
+    assertThat(read.horizons()).isEqualTo(Map.of(Long.MIN_VALUE, new Horizon(7, 70)));
   }
 }

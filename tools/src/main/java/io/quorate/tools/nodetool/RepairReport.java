@@ -51,8 +51,7 @@ final class RepairReport {
     if (Boolean.TRUE.equals(repair.waitsForHints())) {
       lines.add(
           "  waits for",
-          "hints and logged batches that a node has not delivered, or that an absent node may have."
-              + " The wait ends after hint_grace_period");
+          "hints and logged batches that a node has not delivered, or that an absent node may have");
     }
     if (repair.held() != null && repair.purgedUntilMillis() != null) {
       lines.add("  except", held(repair.held()));

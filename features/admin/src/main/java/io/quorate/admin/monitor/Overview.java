@@ -317,7 +317,8 @@ public record Overview(NodeCore node, CollectedAnswers<ReportedMetrics> heard) {
               Alert.CANARY_LATE,
               Alert.HINTS_WAITING,
               Alert.HINTS_REFUSED,
-              Alert.REPAIR_LATE);
+              Alert.REPAIR_LATE,
+              Alert.PURGE_WAITS);
       case DISK_HANGING ->
           List.of(Alert.NODE_SICK, Alert.REQUESTS_FAIL, Alert.CANARY_LATE, Alert.DISK_SLOW);
       case NODE_SICK -> List.of(Alert.CANARY_LATE, Alert.DISK_SLOW);

@@ -64,6 +64,7 @@ final class ProblemText {
       case HINTS_REFUSED -> "a node has missed writes that no hints cover";
       case WRITES_GIVEN_UP -> "writes in hints or logged batches may be lost";
       case REPAIR_LATE -> "repair is overdue";
+      case PURGE_WAITS -> "tombstones accumulate";
       case HORIZON_AHEAD -> "the purge horizon is in the future";
       case CANARY_LOST -> "an acknowledged test write was lost";
       case CANARY_LATE -> "QUORUM requests are slow or failing";

@@ -7,6 +7,7 @@ import io.quorate.gossip.Member;
 import io.quorate.hintedhandoff.HintStats.Target;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
@@ -57,6 +58,7 @@ public final class ProblemWatch {
   /** Far more than any link or sync takes. Only an alert depends on it. */
   private static final long LAG_MILLIS = TimeUnit.MINUTES.toMillis(2);
 
+  private static final long LONG_PURGE_WAIT_HOURS = 24;
   private static final long OLD_HINT_MILLIS = TimeUnit.HOURS.toMillis(1);
   private static final long FUTURE_MICROS = TimeUnit.HOURS.toMicros(1);
   private static final double LITTLE_SPACE = 0.1;
@@ -345,6 +347,7 @@ public final class ProblemWatch {
       addOldHints(problems);
       addMissedWrites(problems);
       addGivenUpWrites(problems);
+      addWaitingPurge(problems);
       addLateRepair(problems);
       addCanaries(problems);
       parts.features(MonitoredFeature.class).forEach(it -> problems.addAll(it.clusterProblems()));
@@ -425,6 +428,22 @@ public final class ProblemWatch {
           Alert.WRITES_GIVEN_UP.because(
               "writes have waited in hints or logged batches for too long, and may be lost: "
                   + SomeNames.of(tables)));
+    }
+  }
+
+  private void addWaitingPurge(List<Problem> problems) {
+    ClusterMetadata metadata = node.metadata();
+    RepairRounds rounds = metadata.repairRounds();
+    long hours = TimeUnit.SECONDS.toHours(rounds.secondsOfHintWait());
+    if (hours >= LONG_PURGE_WAIT_HOURS) {
+      List<String> absent = RepairStatus.hosts(metadata, rounds.newest().absent());
+      problems.add(
+          Alert.PURGE_WAITS.because(
+              "all nodes have kept their new tombstones for "
+                  + hours
+                  + " hours, because "
+                  + (absent.isEmpty() ? "a node" : SomeNames.of(absent))
+                  + " may have undelivered hints or logged batches"));
     }
   }
 

@@ -59,7 +59,7 @@ public final class AgingRows {
 
   private static final long LONG_REST_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  /** The age of a timestamp that a client has chosen. It is beyond every grace period. */
+  /** The age of a timestamp that a client has chosen. It is below every purge horizon. */
   private static final long BACKDATED_MICROS = TimeUnit.DAYS.toMicros(30);
 
   public final RowLives lives = new RowLives();
@@ -85,12 +85,7 @@ public final class AgingRows {
    * @param micros no timestamp of this request is lower, and those of earlier ones on its rows are
    */
   private record Request(
-      List<Operation> operations,
-      ConsistencyLevel level,
-      UUID via,
-      UUID table,
-      long sentNanos,
-      long micros) {}
+      List<Operation> operations, ConsistencyLevel level, UUID via, UUID table, long micros) {}
 
   public AgingRows(SimulatedCluster cluster, BatchCopies batchCopies, Randomness random) {
     this.cluster = cluster;
@@ -154,7 +149,6 @@ public final class AgingRows {
             level,
             cluster.node(via).core().hostId(),
             Objects.requireNonNull(cluster.metadata(via).table(KEYSPACE, "t")).id(),
-            world.elapsedNanos(),
             micros));
     unanswered++;
     client.send(
@@ -209,8 +203,8 @@ public final class AgingRows {
     }
   }
 
-  /** Notes that a node has given up a write, and how long the faults had really held it up. */
-  public void givenUp(UUID holder, Mutation mutation, Outages outages) {
+  /** Notes that a node has given up a write. */
+  public void givenUp(Mutation mutation) {
     if (requests.stream().noneMatch(request -> request.table.equals(mutation.tableId()))) {
       return; // another table
     }
@@ -218,11 +212,7 @@ public final class AgingRows {
     for (Request request : requests.reversed()) {
       for (Operation operation : request.operations) {
         if (operation.key == key && request.micros <= mutation.oldestMicros()) {
-          // A node that leaves hands its hints over to another one.
-          List<UUID> holders = List.of(holder, request.via);
-          operation.giveUp(
-              outages.millisSince(request.sentNanos, holders, mutation.token()),
-              cluster.hintGraceMillis());
+          operation.giveUp(!cluster.purgeWaitsForHints());
           story.count("given_up_writes");
           return;
         }

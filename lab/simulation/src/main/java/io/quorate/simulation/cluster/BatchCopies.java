@@ -6,7 +6,6 @@ import io.quorate.environment.Messaging;
 import io.quorate.environment.NodeAddress;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.PlanTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -24,8 +23,8 @@ public final class BatchCopies {
   private static final int BATCH_STORE = 6;
   private static final int REQUEST_ID_OFFSET = 2;
 
-  /** The bytes of a payload before its plan time. */
-  private static final int ENTRY_HEAD_BYTES = 40;
+  /** The bytes of a payload before the length of its first mutation. */
+  private static final int ENTRY_HEAD_BYTES = 52;
 
   /** A partition whose key is one {@code int}. */
   private record Row(UUID table, int key) {}
@@ -58,8 +57,6 @@ public final class BatchCopies {
       return null;
     }
     ByteBuf payload = MessageTap.payload(message).skipBytes(ENTRY_HEAD_BYTES);
-    PlanTime.read(payload::readLong);
-    payload.skipBytes(Integer.BYTES); // the number of mutations
     Mutation first = Mutation.of(Wire.readBytes32(payload));
     return first.keyLength() == Integer.BYTES
         ? new Row(first.tableId(), ByteBuffer.wrap(first.key()).getInt())

@@ -109,7 +109,7 @@ public final class SimulatedCluster {
   private @Nullable KeySource encryptionKeys;
   private BackupConfig backups = new BackupConfig(Path.of("/backups"), null, 0);
   private long hintWindowMillis = TimeUnit.HOURS.toMillis(3);
-  private long hintGraceMillis = TimeUnit.DAYS.toMillis(3);
+  private boolean purgeWaitsForHints = true;
   private long hintBytesPerSecond;
   private Diagnostics diagnostics = Diagnostics.DEFAULT;
   private long repairIntervalMillis = TimeUnit.HOURS.toMillis(1);
@@ -344,9 +344,9 @@ public final class SimulatedCluster {
     hintWindowMillis = millis;
   }
 
-  /** Sets the longest wait of the purge for hints and logged batches. */
-  public void setHintGrace(long millis) {
-    hintGraceMillis = millis;
+  /** Sets {@code purge_waits_for_hints} for the nodes that start from now on. */
+  public void setPurgeWaitsForHints(boolean waits) {
+    purgeWaitsForHints = waits;
   }
 
   /** Sets {@code hint_throughput} for the nodes that start from now on; 0 means no limit. */
@@ -359,8 +359,8 @@ public final class SimulatedCluster {
     diagnostics = new Diagnostics(0, probability, diagnostics.logLevels());
   }
 
-  long hintGraceMillis() {
-    return hintGraceMillis;
+  public boolean purgeWaitsForHints() {
+    return purgeWaitsForHints;
   }
 
   /**
@@ -652,7 +652,10 @@ public final class SimulatedCluster {
             /* writeMillis= */ 1_000L * timeFactor,
             /* metadataMillis= */ 5_000L * timeFactor),
         new NodeConfig.Hints(
-            hintWindowMillis, hintGraceMillis, hintBytesPerSecond, HintConfig.DEFAULT.maxBytes()),
+            hintWindowMillis,
+            purgeWaitsForHints,
+            hintBytesPerSecond,
+            HintConfig.DEFAULT.maxBytes()),
         new NodeConfig.Repair(repairIntervalMillis, /* streamBytesPerSecond= */ 0, transferSizes),
         backups,
         new SecurityConfig(security.access(), security.tls(), encryptionKeys),

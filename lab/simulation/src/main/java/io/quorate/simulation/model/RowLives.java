@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
  * </pre>
  *
  * <p>An operation is excused if a fault has destroyed all its copies. If no replica has
- * acknowledged it, it is also excused if a node has given it up after an outage that was longer
- * than the grace period.
+ * acknowledged it, it is also excused if a node has given it up because the operator has switched
+ * off the wait of the purge.
  */
 public final class RowLives {
   private final List<List<Operation>> rows = new ArrayList<>();
@@ -67,11 +67,11 @@ public final class RowLives {
     /**
      * Notes that a node has given up its copy of this operation, and has reported that.
      *
-     * @param outageMillis for how long the faults had kept that copy from a replica
+     * @param isAllowed true if the purge does not wait for hints
      */
-    public void giveUp(long outageMillis, long graceMillis) {
-      isRightlyGivenUp |= outageMillis > graceMillis;
-      fate += " and given up after an outage of " + outageMillis + " ms";
+    public void giveUp(boolean isAllowed) {
+      isRightlyGivenUp |= isAllowed;
+      fate += " and given up";
     }
 
     private boolean mayBeUndelivered() {

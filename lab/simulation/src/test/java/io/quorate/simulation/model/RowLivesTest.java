@@ -72,27 +72,27 @@ class RowLivesTest {
   void aReportExcusesOnlyItsOwnWrite() {
     Operation older = add(first, false, Outcome.PROMISED);
     Operation newer = add(first, false, Outcome.PROMISED);
-    add(second, false, Outcome.PROMISED).giveUp(5_000, 4_000);
+    add(second, false, Outcome.PROMISED).giveUp(true);
     assertThat(symptoms(Map.of(first, 2))).isEmpty();
     assertThat(symptoms(Map.of(second, 1))).containsExactly("a write at ANY is lost");
-    newer.giveUp(5_000, 4_000);
+    newer.giveUp(true);
     assertThat(symptoms(Map.of(first, older.number))).isEmpty();
     assertThat(symptoms(Map.of())).containsExactly("a write at ANY is lost");
   }
 
   @Test
-  void aReportExcusesNothingAfterAnOutageWithinTheGracePeriod() {
+  void aReportExcusesNothingIfThePurgeWaitsForHints() {
     Operation part = add(first, false, Outcome.UNKNOWN);
     lives.join(List.of(part, add(second, false, Outcome.UNKNOWN)));
-    part.giveUp(4_000, 4_000);
+    part.giveUp(false);
     assertThat(symptoms(Map.of(second, 1))).containsExactly("half of a batch");
-    part.giveUp(4_001, 4_000);
+    part.giveUp(true);
     assertThat(symptoms(Map.of(second, 1))).isEmpty();
   }
 
   @Test
   void aReportExcusesNoWriteThatAReplicaHasAcknowledged() {
-    add(first, false, Outcome.STORED).giveUp(5_000, 4_000);
+    add(first, false, Outcome.STORED).giveUp(true);
     assertThat(symptoms(Map.of())).containsExactly("a write is lost");
   }
 }

@@ -123,7 +123,8 @@ final class SimulatedOperations implements Dimension.Database {
   private void beginRound(Set<UUID> absent) {
     long nowSeconds = MICROSECONDS.toSeconds(node().coordinator().nextTimestampMicros());
     change(
-        new MetadataChange.BeginRound(round().number(), nowSeconds, 60, new TreeSet<>(absent), 0));
+        new MetadataChange.BeginRound(
+            round().number(), nowSeconds, 60, new TreeSet<>(absent), false));
   }
 
   private void describe() {
