@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.admin.AdminFeature;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.state.Problem;
@@ -304,6 +305,33 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
     story.start(holder);
 
     assertThat(rowsAfterDelivery()).isZero();
+  }
+
+  /** The metadata have no wait yet, and the rules of the last release would pass the writes. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUpgradeThatIsNotFinalizedLosesNoWrite(boolean isHolderDown) {
+    begin(
+        5,
+        "",
+        cluster ->
+            cluster
+                .hosts()
+                .forEach(host -> cluster.setClusterVersion(host, ClusterVersion.OLDEST)));
+    pauseHints(true);
+    insertWhileTheReplicaIsDown("");
+    if (isHolderDown) {
+      holder.kill();
+    }
+    story.start(story.last);
+    story.runFor(900);
+    if (isHolderDown) {
+      story.start(holder);
+    }
+    pauseHints(false);
+
+    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
+    runRounds(2);
   }
 
   static List<PlantedMistake> mistakes() {

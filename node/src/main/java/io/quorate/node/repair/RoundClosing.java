@@ -94,6 +94,7 @@ final class RoundClosing {
         steps()
             .then(this::awaitHintsAndRefills)
             .then(this::awaitBatches)
+            .then(this::awaitDeliveryDuringUpgrade)
             .forEach(rounds.checks(), check -> check.beforeClosingRound(this::keepHorizon))
             .then(this::flushAndReport);
     return node.settle()
@@ -156,10 +157,13 @@ final class RoundClosing {
     return undelivered;
   }
 
-  private boolean hasOldHints(ClusterMetadata metadata) {
-    return Stream.of(data.hints().undelivered(hintFiles), data.hints().withPostponed())
-        .flatMap(Set::stream)
-        .anyMatch(target -> !HintedHandoff.isOfJoin(metadata, target));
+  private boolean hasUndeliveredWrites() {
+    ClusterMetadata metadata = node.metadata();
+    return hasBatches
+        || data.batches().replay().hasIncomplete()
+        || Stream.of(data.hints().undelivered(hintFiles), data.hints().withPostponed())
+            .flatMap(Set::stream)
+            .anyMatch(target -> !HintedHandoff.isOfJoin(metadata, target));
   }
 
   /** A batch may never end by itself: its replica is down, and the window for hints is over. */
@@ -171,6 +175,12 @@ final class RoundClosing {
               hasBatches = hasSome;
               return hasSome && isInGracePeriod() ? fail("logged batches") : NOTHING;
             });
+  }
+
+  private Procedure awaitDeliveryDuringUpgrade() {
+    return rounds.waitsInPlaceOfHorizon() && hasUndeliveredWrites()
+        ? fail("the delivery of hints or batches, or 'nodetool upgrade finalize'")
+        : NOTHING;
   }
 
   private boolean isInGracePeriod() {
@@ -229,9 +239,7 @@ final class RoundClosing {
     if (mayAllLack) {
       lacking.retainAll(Set.of(node.hostId()));
     }
-    boolean hasUndelivered =
-        metadata.has(ClusterVersion.HINT_WAIT)
-            && (hasOldHints(metadata) || hasBatches || data.batches().replay().hasIncomplete());
+    boolean hasUndelivered = metadata.has(ClusterVersion.HINT_WAIT) && hasUndeliveredWrites();
     closed.accept(
         new CloseRound(
             round,

@@ -370,7 +370,7 @@ public final class RoundMember implements NodeService {
 
     if (newest.step() != RepairRound.Step.DONE) {
       leaveOutLate(metadata, now);
-    } else if (isDue(metadata, now)) {
+    } else if (isDue(metadata, now) && (services.mayLeaveOut() || metadata.missed().isEmpty())) {
       proposals.start(
           node.offer(
               new BeginRound(
@@ -427,7 +427,8 @@ public final class RoundMember implements NodeService {
     SortedSet<UUID> absent = new TreeSet<>(metadata.missed().nodes());
     for (NodeInfo each : metadata.nodes()) {
       boolean isKnown = metadata.repairRounds().absences().containsKey(each.hostId());
-      if (downtime.isAtLeast(each.hostId(), isKnown ? 0 : services.graceNanos())) {
+      if (services.mayLeaveOut()
+          && downtime.isAtLeast(each.hostId(), isKnown ? 0 : services.graceNanos())) {
         absent.add(each.hostId());
       }
     }
@@ -460,7 +461,7 @@ public final class RoundMember implements NodeService {
     // If no node is left, the round ends, and this node begins the next one.
     boolean mayAbandon =
         newest.absent().contains(node.hostId()) && metadata.has(ClusterVersion.ABANDONED_ROUNDS);
-    if (!late.isEmpty() && (late.size() < present.size() || mayAbandon)) {
+    if (!late.isEmpty() && services.mayLeaveOut() && (late.size() < present.size() || mayAbandon)) {
       log.warn(
           "repair round {} continues without {}. These nodes are down or late, and are compared when they are back. Start them again",
           newest.number(),

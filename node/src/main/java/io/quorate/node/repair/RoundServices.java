@@ -1,6 +1,7 @@
 package io.quorate.node.repair;
 
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.RepairRound;
 import io.quorate.node.core.NodeCore;
@@ -27,6 +28,20 @@ public record RoundServices(NodeCore node, DataParts data, List<? extends RoundC
     return Math.min(MAX_GRACE_NANOS, intervalNanos());
   }
 
+  /**
+   * Returns whether a round must wait for undelivered hints and batches, and for each node that may
+   * have some. Before an upgrade is finalized, the metadata cannot hold the horizon for them.
+   */
+  boolean waitsInPlaceOfHorizon() {
+    return node.config().hints().holdsPurge() && !node.metadata().has(ClusterVersion.HINT_WAIT);
+  }
+
+  /** Returns whether the present step of the round may go on without a node. */
+  boolean mayLeaveOut() {
+    RepairRound.Step step = node.metadata().repairRounds().newest().step();
+    return step == RepairRound.Step.COMPARING || !waitsInPlaceOfHorizon();
+  }
+
   /** Returns whether this node has damaged rows that it can fetch from other replicas. */
   boolean hasDamage() {
     return DamagedRows.canFetchSome(
@@ -37,7 +52,7 @@ public record RoundServices(NodeCore node, DataParts data, List<? extends RoundC
   public void leaveRound() {
     ClusterMetadata metadata = node.metadata();
     RepairRound newest = metadata.repairRounds().newest();
-    if (metadata.nodes().size() - newest.absent().size() > 1) {
+    if (mayLeaveOut() && metadata.nodes().size() - newest.absent().size() > 1) {
       SortedSet<UUID> self = new TreeSet<>(Set.of(node.hostId()));
       node.worker().start(node.offer(new MetadataChange.LeaveOutOfRound(newest.number(), self)));
     }
