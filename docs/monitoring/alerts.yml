@@ -248,7 +248,7 @@ groups:
           summary: "{{ $labels.instance }} has given up writes that waited for too long"
           description: >-
             Let the application repeat its writes at ANY and its logged batches from before the
-            outage. Set purge_waits_for_hints to true, so that no further writes are given up.
+            outage. If purge_waits_for_hints is off, switch it on.
       - alert: QuorateRepairLate
         expr: quorate_problems{problem="QuorateRepairLate"} > 0
         for: 10m

@@ -2,6 +2,7 @@ package io.quorate.coordinator.replica;
 
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.compaction.CompactionSettings;
@@ -77,6 +78,10 @@ public final class WriteCopies {
       Kind kind,
       Clock clock) {
     Fate ifTooOld = kind == Kind.ONLY_COPY ? Fate.GIVE_UP : Fate.DROP;
+    if (plannedEpoch <= metadata.epoch()
+        && metadata.holders(table.keyspace(), mutation.token()).isEmpty()) {
+      return ifTooOld; // the operator has given up the last replica, and the purge must not wait
+    }
     boolean isPassed = isBelowHorizon(metadata, table, mutation, plannedEpoch);
     if (!CompactionSettings.purgesByAge(table.options().compaction())) {
       return isPassed ? ifTooOld : Fate.APPLY;
@@ -93,6 +98,14 @@ public final class WriteCopies {
       return Fate.APPLY;
     }
     return clock.confirmedSeconds() <= graceEndSeconds ? Fate.KEEP : ifTooOld;
+  }
+
+  /**
+   * Returns whether a node that leaves may pass an only copy on. The other node may have closed the
+   * round already, so this needs the wait of the horizon, unless it is the last chance.
+   */
+  public static boolean mayHandOver(ClusterMetadata metadata, UUID leaving) {
+    return metadata.has(ClusterVersion.HINT_WAIT) || metadata.isRemoved(leaving);
   }
 
   /**

@@ -286,7 +286,8 @@ public final class HintDelivery {
     Mutation mutation = hint.mutation();
     long epoch = WriteCopies.epochOfReplay(metadata, hint.epoch());
     boolean isDown = metadata.member(target) != null && !alive.test(target);
-    if (isLeaving && (isDown || silent.contains(target))) {
+    boolean mayHandOver = !hint.isAcknowledgement() || WriteCopies.mayHandOver(metadata, hostId);
+    if (isLeaving && mayHandOver && (isDown || silent.contains(target))) {
       handOver(metadata, table, target, hint, answer);
       return;
     }
@@ -302,7 +303,7 @@ public final class HintDelivery {
         new AllOf(
             recipients.size(),
             outcome -> {
-              if (outcome == Outcome.FAILED && isLeaving) {
+              if (outcome == Outcome.FAILED && isLeaving && mayHandOver) {
                 silent.add(target);
                 handOver(metadata, table, target, hint, answer);
               } else {
@@ -460,6 +461,7 @@ public final class HintDelivery {
     List<NodeInfo> keepers =
         Stream.concat(owners.values().stream(), metadata.nodes().stream())
             .filter(owner -> !owner.hostId().equals(hostId) && metadata.isStaying(owner.hostId()))
+            .filter(owner -> metadata.node(owner.hostId()) != null) // a join can be cancelled
             .filter(owner -> !owner.hostId().equals(target) && alive.test(owner.hostId()))
             .toList();
     if (keepers.isEmpty()) {

@@ -47,8 +47,8 @@ public final class OnlyCopies {
     watcher.accept(mutation);
     if (givenUp.merge(table, 1L, Long::sum) == 1 || logLimit.permits()) {
       log.error(
-          "a write to {} is given up, and may be lost: the purge of tombstones has not waited for its"
-              + " hint or logged batch, so it could bring deleted rows back. Repeat the write, and see purge_waits_for_hints",
+          "a write to {} from a hint or a logged batch is given up, and may be lost: it could bring"
+              + " deleted rows back, or its row has no replica any more. Repeat the write",
           table);
     }
   }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.admin.AdminFeature;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.node.state.Problem;
@@ -15,9 +14,7 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
-import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedBackups;
-import io.quorate.simulation.model.History;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -231,12 +228,11 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
   void theRemovalOfADeadNodeEndsTheWait() {
     beginBeforeTheFirstRound(4, 3, "", _ -> {});
     runRounds(2);
-    NodeInfo dead = metadata().node(story.cluster.node(story.last).core().hostId());
+    NodeInfo dead = nodeOf(story.last);
     story.last.kill();
     runRounds(4);
     assertThat(metadata().repairRounds().waitsForHints()).isTrue();
-    new Registers(story.cluster, new History())
-        .change(BeginTransition.removal(List.of(dead), false, false));
+    change(BeginTransition.removal(List.of(dead), false, false));
 
     story.await(() -> !metadata().repairRounds().waitsForHints());
   }
@@ -305,33 +301,6 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
     story.start(holder);
 
     assertThat(rowsAfterDelivery()).isZero();
-  }
-
-  /** The metadata have no wait yet, and the rules of the last release would pass the writes. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void anUpgradeThatIsNotFinalizedLosesNoWrite(boolean isHolderDown) {
-    begin(
-        5,
-        "",
-        cluster ->
-            cluster
-                .hosts()
-                .forEach(host -> cluster.setClusterVersion(host, ClusterVersion.OLDEST)));
-    pauseHints(true);
-    insertWhileTheReplicaIsDown("");
-    if (isHolderDown) {
-      holder.kill();
-    }
-    story.start(story.last);
-    story.runFor(900);
-    if (isHolderDown) {
-      story.start(holder);
-    }
-    pauseHints(false);
-
-    assertThat(rowsAfterDelivery()).isEqualTo(ROWS);
-    runRounds(2);
   }
 
   static List<PlantedMistake> mistakes() {

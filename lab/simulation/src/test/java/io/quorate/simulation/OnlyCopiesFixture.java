@@ -4,14 +4,20 @@ import static io.quorate.protocol.ConsistencyLevel.ANY;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.Transition;
 import io.quorate.simulation.cluster.KeyedTables;
+import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
+import io.quorate.simulation.model.History;
 import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -67,6 +73,24 @@ abstract class OnlyCopiesFixture {
 
   NodeInfo replicaOf(int key) {
     return metadata().replicas("k", KeyedTables.token(key)).getFirst();
+  }
+
+  NodeInfo nodeOf(SimulatedHost host) {
+    return metadata().nodes().stream()
+        .filter(node -> node.internode().host().equals(host.name()))
+        .findAny()
+        .orElseThrow();
+  }
+
+  void change(MetadataChange change) {
+    new Registers(story.cluster, new History()).change(change);
+  }
+
+  UUID leave(SimulatedHost host) {
+    NodeInfo leaving = nodeOf(host);
+    change(BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
+    story.await(() -> metadata().isRemoved(leaving.hostId()));
+    return leaving.hostId();
   }
 
   void runRounds(int count) {

@@ -5,6 +5,7 @@ import static io.quorate.protocol.ConsistencyLevel.ANY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.netty.buffer.ByteBuf;
 import io.quorate.admin.AdminFeature;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.HintedMutation;
@@ -12,6 +13,7 @@ import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange.BeginTransition;
+import io.quorate.metadata.MetadataChange.CancelTransition;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Transition;
@@ -21,10 +23,8 @@ import io.quorate.protocol.Response;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
 import io.quorate.simulation.cluster.KeyedTables;
-import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
-import io.quorate.simulation.model.History;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import java.util.ArrayList;
@@ -276,8 +276,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
     NodeInfo leaving = nodeOf(holder);
     story.last.kill();
     story.runFor(10);
-    new Registers(story.cluster, new History())
-        .change(BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
+    change(BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
     for (int i = 0; !metadata().isRemoved(leaving.hostId()); i++) {
       String both = insertion(down.get(i)) + "; " + insertion(up.get(i));
       story.client.send(
@@ -316,6 +315,87 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
     holder = story.cluster.hosts().get(1);
   }
 
+  /** The joining node will be a replica of the row, but its join is cancelled. */
+  @Test
+  @Tag("soak")
+  void aNodeThatLeavesHandsNoHintToAJoiningNode() {
+    begin(6, "", cluster -> cluster.setTokensPerNode(1));
+    SimulatedHost joiner = story.cluster.addHost();
+    messages.lose((from, _, message) -> from.equals(joiner.name()) && isFetch(message));
+    story.cluster.start(joiner);
+    story.await(() -> metadata().isChanging());
+    story.runFor(10);
+    long join = metadata().transitions().getFirst().number();
+    int key =
+        IntStream.range(0, 10_000)
+            .filter(each -> !metadata().otherReplicas("k", KeyedTables.token(each)).isEmpty())
+            .findFirst()
+            .orElseThrow();
+    String replica = replicaOf(key).internode().host();
+    holder = story.cluster.hosts().get(3);
+    messages.lose((from, to, message) ->
+        (from.equals(joiner.name()) && isFetch(message))
+            || (to.equals(replica) && LostMessages.asks(message, Verb.MUTATION)));
+    SimulatedHost target =
+        story.cluster.hosts().stream()
+            .filter(each -> each.name().equals(replica))
+            .findAny()
+            .orElseThrow();
+    target.kill();
+    story.runFor(10);
+    story.run(holder, ANY, insertion(key));
+    story.start(target);
+    story.runFor(10);
+    leave(holder);
+    story.cluster.mayFail(joiner);
+    change(new CancelTransition(join, false));
+    story.runFor(5);
+    joiner.kill();
+    messages.heal();
+
+    assertThat(rowsAfterDelivery()).isOne();
+  }
+
+  private static boolean isFetch(ByteBuf message) {
+    return LostMessages.asks(
+        message,
+        Verb.READ_RANGE,
+        Verb.READ_REGISTERS,
+        Verb.OFFER_FILES,
+        Verb.READ_FILES,
+        Verb.RELEASE_FILES);
+  }
+
+  /** The only node with replicas of the keyspace dies, and is removed by force. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("soak")
+  void aWriteWhoseRowHasNoReplicaAnyMoreDoesNotHoldThePurge(boolean isBatch) {
+    begin(
+        4,
+        "",
+        cluster -> {
+          cluster.setDatacenter(cluster.hosts().getLast(), "far");
+          cluster.setHintWindow(isBatch ? 0 : 3_600_000);
+        });
+    moveRowsTo("far");
+    runRounds(4);
+    NodeInfo dead = nodeOf(story.last);
+    if (isBatch) {
+      story.last.kill();
+      String both = insertion(1) + "; " + insertion(2);
+      story.ask(holder, QueryParameters.of(ALL), "BEGIN BATCH " + both + "; APPLY BATCH");
+    } else {
+      insertWhileTheReplicaIsDown("");
+    }
+    story.runFor(30);
+    change(BeginTransition.removal(List.of(dead), true, true));
+    story.await(() -> metadata().isRemoved(dead.hostId()));
+
+    story.await(() -> !metadata().repairRounds().waitsForHints());
+    assertThat(givenUp()).containsOnlyKeys("k.t");
+  }
+
   /** The first choice for the hints has no room for them. */
   @Test
   @Tag("soak")
@@ -350,13 +430,6 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
         .execute(() -> batches.replay().hasBefore(Long.MAX_VALUE, answers::add));
     story.await(() -> !answers.isEmpty());
     return answers.getFirst();
-  }
-
-  private NodeInfo nodeOf(SimulatedHost host) {
-    return metadata().nodes().stream()
-        .filter(node -> node.internode().host().equals(host.name()))
-        .findAny()
-        .orElseThrow();
   }
 
   /** Returns whether the last node gains no range from a node that leaves. */
@@ -471,14 +544,6 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
 
     assertThat(data.hints().stats().pending()).isZero();
     assertThat(data.hints().stats().delivered()).isOne();
-  }
-
-  private UUID leave(SimulatedHost host) {
-    NodeInfo leaving = nodeOf(host);
-    new Registers(story.cluster, new History())
-        .change(BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
-    story.await(() -> metadata().isRemoved(leaving.hostId()));
-    return leaving.hostId();
   }
 
   private DataParts keepAHintForACancelledJoin() {
@@ -651,6 +716,11 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
             "repair.PURGE_IGNORES_UNDELIVERED_HINTS",
             Trial.ofTest(() -> new OnlyCopiesTest().theDeliveryIsPausedForManyRounds()),
             new Edit("metadata.RoundRules", "by.hasUndelivered()", "false")),
+        new PlantedMistake(
+            "repair.A_JOINING_NODE_TAKES_HINTS_OVER",
+            Trial.ofTest(() -> new OnlyCopiesTest().aNodeThatLeavesHandsNoHintToAJoiningNode()),
+            new Edit(
+                "coordinator.write.HintDelivery", "metadata.node(owner.hostId()) != null", "true")),
         new PlantedMistake(
             "repair.ROUNDS_LEAVE_BATCHES_TO_THE_PERIODIC_REPLAY",
             Trial.ofTest(() -> new OnlyCopiesTest().aRoundReplaysABatchBeforeThePurgePassesIt()),

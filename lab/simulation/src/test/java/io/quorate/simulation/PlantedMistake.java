@@ -96,6 +96,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             OldProposalsTest.mistakes(),
             OnlyCopiesTest.mistakes(),
             AgeOfCopiesTest.mistakes(),
+            CopiesDuringUpgradeTest.mistakes(),
             StagedMergeTest.mistakes(),
             AbsentNodesTest.mistakes(),
             DistantStreamingTest.mistakes(),

@@ -81,7 +81,7 @@ class RestoreCrashTest {
                 "backup.restore.ImportAdmission",
                 "restore.isRunning()) {\n            keep",
                 "!ON && $"),
-            // The absent node would stop the horizon too, for the grace period.
+            // The absent node would stop the horizon too.
             new Edit("metadata.RoundRules", "if (!newest.absent().isEmpty()", "$ && !ON")),
         mistake(
             "ENDS_A_STEP_AT_THE_FIRST_REPORT",

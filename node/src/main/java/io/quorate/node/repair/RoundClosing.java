@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  *   <li>It plans all new requests with the new metadata.
  *   <li>It waits until earlier writes have ended, and replays their incomplete batches.
  *   <li>It waits until their hints and batches have been delivered. Hints for absent and joining
- *       nodes are kept. It reports if any are left, so that the purge waits for them.
+ *       nodes are kept. It reports if any are left, so that the purge waits for them. Before an
+ *       upgrade is finalized, it goes on waiting instead.
  *   <li>It waits until the rows of damaged SSTables have been restored.
  *   <li>It runs the {@link RoundCheck} of each feature. These may keep the horizon of its ranges.
  *   <li>It flushes all memtables, so that no crash can lose a tombstone that other nodes purge.

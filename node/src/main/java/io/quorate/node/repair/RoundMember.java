@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
  * <p>The working node with the lowest host id begins a round every hour. It leaves out the nodes
  * that have been down or unable to store for ten minutes. Any node begins a round earlier in two
  * cases: it was left out of the last round, or it knows of a live node that may lack writes. A node
- * that is behind does not, because it stays out of the rounds until it has caught up.
+ * that is behind does not, because it stays out of the rounds until it has caught up. During an
+ * upgrade, a round {@linkplain RoundServices#waitsInPlaceOfHorizon waits} for such nodes instead.
  *
  * <p>Owned by the first shard.
  */

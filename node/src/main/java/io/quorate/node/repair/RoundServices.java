@@ -32,11 +32,11 @@ public record RoundServices(NodeCore node, DataParts data, List<? extends RoundC
    * Returns whether a round must wait for undelivered hints and batches, and for each node that may
    * have some. Before an upgrade is finalized, the metadata cannot hold the horizon for them.
    */
-  boolean waitsInPlaceOfHorizon() {
+  public boolean waitsInPlaceOfHorizon() {
     return node.config().hints().holdsPurge() && !node.metadata().has(ClusterVersion.HINT_WAIT);
   }
 
-  /** Returns whether the present step of the round may go on without a node. */
+  /** Returns whether a round may now begin or go on without a node. */
   boolean mayLeaveOut() {
     RepairRound.Step step = node.metadata().repairRounds().newest().step();
     return step == RepairRound.Step.COMPARING || !waitsInPlaceOfHorizon();

@@ -118,7 +118,7 @@ public enum Alert {
       "QuorateWritesGivenUp",
       true,
       "Let the application repeat its writes at ANY and its logged batches from before the outage."
-          + " Set purge_waits_for_hints to true, so that no further writes are given up."),
+          + " If purge_waits_for_hints is off, switch it on."),
   REPAIR_LATE(
       "QuorateRepairLate",
       false,
