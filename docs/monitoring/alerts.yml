@@ -245,7 +245,7 @@ groups:
         expr: quorate_problems{problem="QuorateWritesGivenUp"} > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has given up writes that waited for too long"
+          summary: "{{ $labels.instance }} has given up writes from hints or logged batches"
           description: >-
             Let the application repeat its writes at ANY and its logged batches from before the
             outage. If purge_waits_for_hints is off, switch it on.

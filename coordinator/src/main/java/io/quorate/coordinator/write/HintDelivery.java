@@ -102,7 +102,8 @@ public final class HintDelivery {
   private volatile boolean isHurried;
 
   /**
-   * Targets that have not taken a hint since then, and are not tried again. Owned by that shard.
+   * Targets that have not taken a hint since then. They are tried again only if no other node takes
+   * it. Owned by that shard.
    */
   private final Set<UUID> silent = new TreeSet<>();
 
@@ -465,6 +466,7 @@ public final class HintDelivery {
             .filter(owner -> !owner.hostId().equals(target) && alive.test(owner.hostId()))
             .toList();
     if (keepers.isEmpty()) {
+      silent.remove(target);
       answer.accept(Outcome.FAILED);
       return;
     }
@@ -478,7 +480,10 @@ public final class HintDelivery {
     NodeInfo keeper = keepers.get(turn % keepers.size());
     Consumer<Outcome> noted =
         outcome -> {
-          keeperTurn = outcome == Outcome.FAILED ? Math.max(keeperTurn, turn + 1) : keeperTurn;
+          if (outcome == Outcome.FAILED) {
+            keeperTurn = Math.max(keeperTurn, turn + 1);
+            silent.remove(target);
+          }
           answer.accept(outcome);
         };
     ask(keeper, Verb.HINT, payload, bytes, metadata.epoch(), new AllOf(1, noted));

@@ -31,6 +31,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -326,11 +328,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
     story.await(() -> metadata().isChanging());
     story.runFor(10);
     long join = metadata().transitions().getFirst().number();
-    int key =
-        IntStream.range(0, 10_000)
-            .filter(each -> !metadata().otherReplicas("k", KeyedTables.token(each)).isEmpty())
-            .findFirst()
-            .orElseThrow();
+    int key = movingKeys().findFirst().orElseThrow();
     String replica = replicaOf(key).internode().host();
     holder = story.cluster.hosts().get(3);
     messages.lose((from, to, message) ->
@@ -354,6 +352,64 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
     messages.heal();
 
     assertThat(rowsAfterDelivery()).isOne();
+  }
+
+  /** The joining node has fetched some ranges, and then the hints are its only way to the rows. */
+  @Test
+  @Tag("soak")
+  void thePurgeWaitsForTheHintsToAJoiningNode() {
+    begin(4, "", _ -> {});
+    runRounds(3);
+    SimulatedHost joiner = story.cluster.addHost();
+    AtomicInteger fetches = new AtomicInteger();
+    BiPredicate<String, ByteBuf> stalls =
+        (from, message) ->
+            from.equals(joiner.name())
+                && LostMessages.asks(message, Verb.READ_RANGE, Verb.OFFER_FILES)
+                && fetches.incrementAndGet() > 3;
+    messages.lose((from, _, message) -> stalls.test(from, message));
+    story.cluster.start(joiner);
+    story.await(() -> metadata().isChanging());
+    story.runFor(60);
+    cutOff(joiner);
+    story.runFor(10);
+    movingKeys()
+        .limit(40)
+        .forEach(key -> story.run(holder, ANY, insertion(key) + " USING TIMESTAMP 1"));
+    messages.lose((from, to, message) ->
+        stalls.test(from, message)
+            || (to.equals(joiner.name()) && LostMessages.asks(message, Verb.MUTATION)));
+    story.world.links().heal();
+    runRounds(5);
+    messages.heal();
+    story.await(() -> !metadata().isChanging());
+
+    assertThat(rowsAfterDelivery()).isEqualTo(40);
+  }
+
+  private IntStream movingKeys() {
+    return IntStream.range(0, 10_000)
+        .filter(key -> !metadata().otherReplicas("k", KeyedTables.token(key)).isEmpty());
+  }
+
+  /** The replica misses the first attempt, and no other node can take the hints over. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  @Tag("soak")
+  void aNodeThatLeavesTriesASilentReplicaAgain(int nodes) {
+    begin(nodes, "", _ -> {});
+    holder = story.first;
+    pauseHints(true);
+    insertWhileTheReplicaIsDown("");
+    story.start(story.last);
+    story.runFor(20);
+    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.MUTATION, Verb.HINT));
+    NodeInfo leaving = nodeOf(holder);
+    change(BeginTransition.of(Transition.Kind.LEAVE, leaving, false));
+    story.runFor(40);
+    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.HINT));
+
+    story.await(() -> story.cluster.metadata(story.last).isRemoved(leaving.hostId()));
   }
 
   private static boolean isFetch(ByteBuf message) {
@@ -721,6 +777,11 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
             Trial.ofTest(() -> new OnlyCopiesTest().aNodeThatLeavesHandsNoHintToAJoiningNode()),
             new Edit(
                 "coordinator.write.HintDelivery", "metadata.node(owner.hostId()) != null", "true")),
+        new PlantedMistake(
+            "repair.PURGE_IGNORES_HINTS_TO_A_JOINING_NODE",
+            Trial.ofTest(() -> new OnlyCopiesTest().thePurgeWaitsForTheHintsToAJoiningNode()),
+            new Edit(
+                "node.repair.RoundClosing", "metadata.member(target)", "metadata.node(target)")),
         new PlantedMistake(
             "repair.ROUNDS_LEAVE_BATCHES_TO_THE_PERIODIC_REPLAY",
             Trial.ofTest(() -> new OnlyCopiesTest().aRoundReplaysABatchBeforeThePurgePassesIt()),

@@ -247,9 +247,9 @@ public final class HintedHandoff implements Hints {
   }
 
   /**
-   * Returns whether a target has never joined, so that nothing waits for its hints. A joining node
-   * has only ranges that move. Their writes also need the old replicas, and they are compared when
-   * it has joined. The hints of a cancelled join are not needed.
+   * Returns whether a target has never joined, so that no round or undo waits for its hints. A
+   * joining node has only ranges that move, and their writes also need the old replicas. The purge
+   * does wait for these hints unless the join is cancelled, because the old replicas lose the rows.
    */
   public static boolean isOfJoin(ClusterMetadata metadata, UUID target) {
     return metadata.node(target) == null && !metadata.isRemoved(target);

@@ -164,7 +164,7 @@ final class RoundClosing {
         || data.batches().replay().hasIncomplete()
         || Stream.of(data.hints().undelivered(hintFiles), data.hints().withPostponed())
             .flatMap(Set::stream)
-            .anyMatch(target -> !HintedHandoff.isOfJoin(metadata, target));
+            .anyMatch(target -> metadata.member(target) != null || metadata.isRemoved(target));
   }
 
   /** A batch may never end by itself: its replica is down, and the window for hints is over. */

@@ -426,7 +426,7 @@ public final class ProblemWatch {
     if (!tables.isEmpty()) {
       problems.add(
           Alert.WRITES_GIVEN_UP.because(
-              "writes have waited in hints or logged batches for too long, and may be lost: "
+              "writes from hints or logged batches were given up, and may be lost: "
                   + SomeNames.of(tables)));
     }
   }
