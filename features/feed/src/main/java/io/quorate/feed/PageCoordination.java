@@ -193,13 +193,13 @@ final class PageCoordination implements NamedRows.Listener {
   }
 
   /**
-   * Once the answers cover, the other nodes get only a short time. A first page waits for all,
-   * because a node without a position counts as lost.
+   * Once the answers cover and are a quorum, the other nodes get only a short time. A first page
+   * waits for all, because a node without a position counts as lost.
    */
   private void awaitOthers() {
     if (awaited.isEmpty()) {
       useTails();
-    } else if (stragglers == null && !isFirst() && covers(this::isUsable)) {
+    } else if (stragglers == null && !isFirst() && covers(this::isUsable) && hasQuorum()) {
       List<NodeInfo> late = awaited.stream().map(coverage.nodes()::get).toList();
       long sinceNanos = replicas.nowNanos();
       stragglers =
@@ -215,6 +215,11 @@ final class PageCoordination implements NamedRows.Listener {
       }
     }
     useTails();
+  }
+
+  /** After a change of ownership, fewer nodes than a quorum can cover. */
+  private boolean hasQuorum() {
+    return coverage.unavailable(tails::containsKey).isEmpty();
   }
 
   private boolean isUsable(UUID node) {
@@ -235,7 +240,7 @@ final class PageCoordination implements NamedRows.Listener {
 
   private void useTails() {
     endWaiting();
-    if (coverage.unavailable(tails::containsKey).isPresent()) {
+    if (!hasQuorum()) {
       failed(tooFewTails());
     } else if (isFirst()) {
       finishFirst();

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -58,6 +59,25 @@ class FeedRacesTest {
     Gate gate = ofA.apply(nodes.a);
     nodes.catchUp(nodes.c);
     gate.lose();
+  }
+
+  /**
+   * After a join, three of the four nodes have all entries. But the page needs a quorum of each
+   * range too, as in seed 1799440000000001 of SWARM.
+   */
+  @Test
+  @Tag("ci")
+  void aPageWaitsForASlowNodeThatItsQuorumNeeds() {
+    FeedCluster nodes = new FeedCluster();
+    nodes.execute(nodes.a, "ALTER KEYSPACE ks" + RaceCluster.replication(2));
+    nodes.await(() -> !nodes.cluster.metadata().isChanging());
+    nodes.run(200);
+    nodes.catchUp(nodes.c);
+    nodes.join();
+    FeedCluster.Gate slow = nodes.silence(nodes.b);
+    nodes.world.after(400_000_000, slow::open);
+
+    assertThat(nodes.page(nodes.c)).isEqualTo(FeedCluster.COMPLETE);
   }
 
   @Test
