@@ -3,7 +3,7 @@ package io.quorate.node.config;
 /** The version of this build. */
 public final class ReleaseVersion {
   /** Quorate's own version. */
-  public static final String OWN = "0.5.0-SNAPSHOT";
+  public static final String OWN = "0.5.0";
 
   private ReleaseVersion() {}
 }

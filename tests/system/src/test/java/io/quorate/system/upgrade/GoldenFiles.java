@@ -57,7 +57,8 @@ import org.jspecify.annotations.Nullable;
  *                   stopped. The other nodes were killed.
  *                   Since 0.5.0 also the cluster's version, the file MARKS, an index
  *                   of stems, a confirmed restore, a cleared auto snapshot of a column, the
- *                   snapshot of a table that purges by age, and a purge that waits for hints
+ *                   snapshot of a table that purges by age, a purge that waits for hints, and
+ *                   the time in the hint of a write at ANY
  *   backups/        the plain backup "plain", the encrypted backup "encrypted", the archived logs.
  *                   Since 0.3.0, "plain" has the files of logged batches in progress
  *   keys            the encryption key
