@@ -58,7 +58,11 @@ public final class MemoryBudget {
 
     /** Returns whether this account holds more than its limit. */
     public boolean isFull() {
-      return heldBytes.get() > limitBytes();
+      return isFullWithout(0);
+    }
+
+    public boolean isFullWithout(long bytes) {
+      return heldBytes.get() - bytes > limitBytes();
     }
 
     /**

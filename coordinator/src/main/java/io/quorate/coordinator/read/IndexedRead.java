@@ -59,6 +59,7 @@ public final class IndexedRead {
   private final Replicas replicas;
   private final RequestContext context;
   private final MemoryHold held;
+  private final SearchReads searchReads;
   private final RangeRead range;
   private final List<IndexCondition> conditions;
   private final Callback<RangeRows, RequestFailure> answer;
@@ -92,10 +93,8 @@ public final class IndexedRead {
 
     @Override
     public void succeeded(ReadResult value) {
-      if (!done && hold(value.sizeBytes())) {
-        result = value;
-        advance();
-      }
+      result = value;
+      advance();
     }
 
     @Override
@@ -116,6 +115,8 @@ public final class IndexedRead {
     this.replicas = replicas;
     this.context = context;
     this.held = new MemoryHold(replicas.memory());
+    this.searchReads =
+        new SearchReads(context, replicas.memory(), held::bytes, this::hold, () -> done);
     this.range = range;
     this.conditions = conditions;
     this.answer = answer.runningFirst(this::finish);
@@ -186,7 +187,7 @@ public final class IndexedRead {
     Read read = new Read(last);
     reads.add(read);
     PartitionRead partition = new PartitionRead(range.table(), last.token(), last.key(), limits);
-    ReadCoordination.start(replicas, partition, context, read);
+    searchReads.start((its, then) -> ReadCoordination.start(replicas, partition, its, then), read);
   }
 
   /** Returns the wanted slices of a partition, without the rows before the start of the range. */
@@ -205,7 +206,6 @@ public final class IndexedRead {
     } else if (held.take(bytes)) {
       window = 1;
     } else {
-      fail(RequestFailure.noMemory(held.bytes() + bytes, replicas.memory()));
       return false;
     }
     return true;

@@ -368,7 +368,7 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
   /** The same for memory that is held beyond this round. */
   final boolean hold(MemoryHold memory, long bytes) {
     if (!memory.takeAnswer(bytes)) {
-      fail(RequestFailure.noMemory(bytes, replicas.memory()));
+      fail(RequestFailure.noMemory(context.heldBytes() + bytes, replicas.memory()));
     }
     return !isDone;
   }

@@ -73,6 +73,7 @@ public final class ViewRead {
   private final Callback<ViewRows, RequestFailure> answer;
   private final ViewRows rows;
   private final MemoryHold held;
+  private final SearchReads searchReads;
   private final ArrayDeque<byte[]> disputed = new ArrayDeque<>();
 
   /** The range of this round. */
@@ -106,6 +107,8 @@ public final class ViewRead {
             .withCells(withKey(view, wanted.cells()));
     this.answer = answer.runningFirst(this::finish);
     this.held = new MemoryHold(replicas.memory());
+    this.searchReads =
+        new SearchReads(context, replicas.memory(), held::bytes, held::take, () -> done);
     this.rows = new ViewRows(view.keys(), range);
     this.skew = 1 / ViewRequest.share(List.of(tokens));
   }
@@ -267,22 +270,12 @@ public final class ViewRead {
 
   private void read(byte[] candidate, CellSelection cells, Consumer<@Nullable ViewRow> then) {
     PartitionRead read = ofTable(view, candidate, limits.nowSeconds(), cells);
-    ReadCoordination.start(
-        replicas,
-        read,
-        context,
+    searchReads.start(
+        (its, answer) -> ReadCoordination.start(replicas, read, its, answer),
         Callback.of(
             result -> {
-              if (done) {
-                return;
-              }
-              if (held.take(result.sizeBytes())) {
-                PartitionRows stored =
-                    new PartitionRows(read.token(), read.key(), result.fragment());
-                then.accept(ViewRow.of(view.keys(), stored, limits.nowSeconds()));
-              } else {
-                fail(RequestFailure.noMemory(held.bytes() + result.sizeBytes(), replicas.memory()));
-              }
+              PartitionRows stored = new PartitionRows(read.token(), read.key(), result.fragment());
+              then.accept(ViewRow.of(view.keys(), stored, limits.nowSeconds()));
             },
             this::fail));
   }

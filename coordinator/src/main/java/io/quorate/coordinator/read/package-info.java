@@ -11,6 +11,7 @@
  *   <li>{@code IndexedRead}: one read through secondary indexes. An {@code IndexLookup} asks the
  *       replicas for candidates, and {@code CandidateLists} intersects the answers for several
  *       conditions.
+ *   <li>{@code SearchReads}: the reads of the rows that an index or a view has named.
  *   <li>{@code ReadRound}: the messages and timers of all reads.
  *   <li>{@code CandidateLookup}: the first step of an indexed read, which finds only keys.
  *   <li>{@code VectorLookup}: asks the replicas for their rows that are nearest to a vector.

@@ -13,16 +13,31 @@ import org.jspecify.annotations.Nullable;
  *     writes support it. Such a read returns nothing older than the client has read or written
  *     before
  * @param isBatch whether the role or the connection of the client is batch work
+ * @param heldBytes the memory that the statement holds while this request runs
  */
 public record RequestContext(
     ConsistencyLevel level,
     long deadlineNanos,
     @Nullable Trace trace,
     @Nullable CausalSession session,
-    boolean isBatch) {
+    boolean isBatch,
+    long heldBytes) {
+
+  public RequestContext(
+      ConsistencyLevel level,
+      long deadlineNanos,
+      @Nullable Trace trace,
+      @Nullable CausalSession session,
+      boolean isBatch) {
+    this(level, deadlineNanos, trace, session, isBatch, 0);
+  }
 
   /** Creates the context of a request without a trace and without a causal context. */
   public RequestContext(ConsistencyLevel level, long deadlineNanos) {
     this(level, deadlineNanos, null, null, false);
+  }
+
+  public RequestContext holding(long bytes) {
+    return new RequestContext(level, deadlineNanos, trace, session, isBatch, bytes);
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.cql.read;
 
+import io.quorate.coordinator.read.SearchReads;
 import io.quorate.coordinator.request.NearestRead;
 import io.quorate.coordinator.request.Neighbours;
 import io.quorate.coordinator.request.Neighbours.Neighbour;
@@ -272,30 +273,28 @@ final class NearestCursor extends SelectCursor {
   /** Reads some rows at once, and adds them when all have arrived. */
   private void readRows(List<RangePosition> rows) {
     List<PartitionRows> arrived = new ArrayList<>();
+    SelectedRows page = execution.rows;
+    SearchReads reads =
+        new SearchReads(
+            execution.request(),
+            context.memory(),
+            page::neededBytes,
+            page::tryToHold,
+            execution::isDone);
     for (RangePosition row : rows) {
       ReadLimits limits = limits(List.of(Slice.ofRow(row.afterRow())), Integer.MAX_VALUE);
       Consumer<ReadResult> take =
           result -> {
-            if (execution.isDone()) {
-              return;
-            }
-            if (!execution.rows.tryToHold(result.sizeBytes())) {
-              long neededBytes = execution.rows.neededBytes() + result.sizeBytes();
-              execution.failed(RequestFailure.noMemory(neededBytes, context.memory()));
-              return;
-            }
             arrived.add(new PartitionRows(row.token(), row.key(), result.fragment()));
             if (arrived.size() == rows.size()) {
-              execution.rows.hold(-sizeBytes(arrived));
+              page.hold(-sizeBytes(arrived));
               continueWith(() -> add(arrived, this::readNext));
             }
           };
-      context
-          .coordinator()
-          .read(
-              new PartitionRead(plan.table(), row.token(), row.key(), limits),
-              execution.request(),
-              Callback.of(take, execution::failed));
+      PartitionRead one = new PartitionRead(plan.table(), row.token(), row.key(), limits);
+      reads.start(
+          (its, answer) -> context.coordinator().read(one, its, answer),
+          Callback.of(take, execution::failed));
     }
   }
 

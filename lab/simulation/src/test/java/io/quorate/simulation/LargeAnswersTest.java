@@ -2,13 +2,20 @@ package io.quorate.simulation;
 
 import static io.quorate.protocol.ConsistencyLevel.ALL;
 import static io.quorate.protocol.ConsistencyLevel.ONE;
+import static java.util.stream.Collectors.joining;
 
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
+import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, an idle node asks a client to repeat a request that can never succeed. */
 @Tag("ci")
@@ -24,22 +31,7 @@ class LargeAnswersTest {
   /** A request can have 512 KiB on a simulated node. Each row is smaller, but not all together. */
   @Test
   void anIdleNodeIsNotOverloaded() {
-    StoryCluster nodes = new StoryCluster(3, _ -> {});
-    nodes.run("CREATE KEYSPACE k" + StoryCluster.replication(3));
-    nodes.run("CREATE TABLE k.t (k int PRIMARY KEY, v int, large text, e vector<float, 2>)");
-    nodes.run("CREATE INDEX ON k.t (v) USING 'sai'");
-    nodes.run("CREATE INDEX ON k.t (e) USING 'sai'");
-    nodes.run(
-        "CREATE MATERIALIZED VIEW k.by_v AS SELECT * FROM k.t WHERE v IS NOT NULL AND k IS NOT NULL PRIMARY KEY (v, k)");
-    nodes.runFor(10);
-    for (int k = 0; k < ROWS; k++) {
-      nodes.run(
-          nodes.first, ALL, "UPDATE k.t SET v = 1, e = [%1$d, 1] WHERE k = %1$d".formatted(k));
-      nodes.run(
-          nodes.first,
-          ALL,
-          "UPDATE k.t SET large = '%s' WHERE k = %d".formatted("x".repeat(100_000), k));
-    }
+    StoryCluster nodes = withRowsOf(100_000);
 
     SoftAssertions each = new SoftAssertions();
     for (String read : READS) {
@@ -49,5 +41,60 @@ class LargeAnswersTest {
       each.assertThat(failure.message()).as(read).contains("even while it is idle");
     }
     each.assertAll();
+  }
+
+  /** The reads of a search, and the locks of a transaction, compete with each other for memory. */
+  @ParameterizedTest
+  @ValueSource(ints = {70_000, 130_000, 200_000, 300_000})
+  void aRequestDoesNotOverloadANodeAlone(int rowBytes) {
+    StoryCluster nodes = withRowsOf(rowBytes);
+    List<String> requests = new ArrayList<>();
+    for (int limit : List.of(1, 2, 3, ROWS)) {
+      READS.forEach(read -> requests.add(read.replace(" LIMIT 8", "") + " LIMIT " + limit));
+      String keys = IntStream.range(0, limit).mapToObj(String::valueOf).collect(joining(", "));
+      requests.add(
+          "BEGIN TRANSACTION SELECT * FROM k.t WHERE k IN (%s); COMMIT TRANSACTION"
+              .formatted(keys));
+    }
+
+    SoftAssertions each = new SoftAssertions();
+    for (String request : requests) {
+      for (ConsistencyLevel level : List.of(ONE, ALL)) {
+        nodes.runFor(1);
+        if (nodes.ask(nodes.first, QueryParameters.of(level), request)
+            instanceof Response.Failure it) {
+          each.assertThat(it.code())
+              .as("%s: %s", request, it.message())
+              .isEqualTo(ErrorCode.INVALID);
+          each.assertThat(it.message()).as(request).containsAnyOf("while it is idle", "too large");
+        }
+      }
+    }
+    each.assertAll();
+    nodes.run(nodes.first, ONE, READS.getFirst() + " LIMIT 1");
+  }
+
+  private static StoryCluster withRowsOf(int bytes) {
+    StoryCluster nodes = new StoryCluster(3, _ -> {});
+    nodes.run("CREATE KEYSPACE k" + StoryCluster.replication(3));
+    nodes.run(
+        "CREATE TABLE k.t (k int PRIMARY KEY, v int, large map<int, text>, e vector<float, 2>)");
+    nodes.run("CREATE INDEX ON k.t (v) USING 'sai'");
+    nodes.run("CREATE INDEX ON k.t (e) USING 'sai'");
+    nodes.run(
+        "CREATE MATERIALIZED VIEW k.by_v AS SELECT * FROM k.t WHERE v IS NOT NULL AND k IS NOT NULL PRIMARY KEY (v, k)");
+    nodes.runFor(10);
+    for (int k = 0; k < ROWS; k++) {
+      nodes.run(
+          nodes.first, ALL, "UPDATE k.t SET v = 1, e = [%1$d, 1] WHERE k = %1$d".formatted(k));
+      for (int part = 0; part < 4; part++) {
+        nodes.run(
+            nodes.first,
+            ALL,
+            "UPDATE k.t SET large[%d] = '%s' WHERE k = %d"
+                .formatted(part, "x".repeat(bytes / 4), k));
+      }
+    }
+    return nodes;
   }
 }

@@ -60,8 +60,8 @@ final class QueryMistakes {
               "READS_CANDIDATES_FROM_ONE_REPLICA",
               1,
               "coordinator.read.IndexedRead",
-              "partition, context, read)",
-              "partition, !ON ? context : new RequestContext(io.quorate.protocol.ConsistencyLevel.ONE, context.deadlineNanos()), read)"),
+              "partition, its, then)",
+              "partition, !ON ? its : new RequestContext(io.quorate.protocol.ConsistencyLevel.ONE, its.deadlineNanos()), then)"),
           mistake(
               Scenario.QUERIES,
               "TRUSTS_THE_LONGEST_ANSWER",

@@ -353,16 +353,20 @@ public final class LockTable {
     }
   }
 
-  /** Takes a lock. Returns false if there is no memory for its rows. */
+  /**
+   * Takes a lock. Returns false if there is no memory for its rows. The rows are in memory already,
+   * and do not count here, so that the coordinator sees if they can never fit.
+   */
   boolean lock(Entry entry, StepReply.Locked grant) {
     Invariant.check(
         lockOf(entry.step.attemptId()) == null, "an attempt has one lock in a partition");
     Invariant.check(
         !(entry.isUnproven && entry.lock().readsMajority()),
         "a lock that asks for the rows of a majority gets them");
-    if (!memory.take(grant.fragment().length)) {
+    if (memory.isFullWithout(grant.fragment().length)) {
       return false;
     }
+    memory.change(grant.fragment().length);
     entry.grant = grant;
     locks.add(entry);
     return true;

@@ -3,6 +3,7 @@ package io.quorate.paxos.transaction;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.MemoryHold;
+import io.quorate.coordinator.request.Transaction;
 import io.quorate.environment.Invariant;
 import io.quorate.paxos.ForwardedSteps;
 import io.quorate.paxos.PaxosRequest.Partition;
@@ -85,9 +86,18 @@ final class AtomicCommit extends TimeoutWheel.Entry {
     return links.stream().mapToLong(ProposerLink::stepNanos).max().orElse(0);
   }
 
-  /** Reserves memory until the end of the attempt. Returns false if there is not enough. */
-  boolean hold(long totalBytes) {
-    return isOver || totalBytes <= held.bytes() || held.take(totalBytes - held.bytes());
+  /**
+   * Reserves memory until the end of the attempt. Returns null, or else the reason why it cannot.
+   *
+   * @param lockedBytes the locked rows. They count twice, because this node may have the locks too
+   */
+  @Nullable StepReply hold(long lockedBytes, long changedBytes) {
+    long more = lockedBytes + changedBytes - held.bytes();
+    if (lockedBytes > Transaction.MAX_BYTES
+        || 2 * lockedBytes + changedBytes > replicas.memory().mostBytes()) {
+      return StepReply.State.TOO_LARGE.vote();
+    }
+    return isOver || more <= 0 || held.take(more) ? null : StepReply.State.NO_MEMORY.vote();
   }
 
   private void planTick() {

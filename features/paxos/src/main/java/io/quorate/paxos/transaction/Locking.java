@@ -1,6 +1,5 @@
 package io.quorate.paxos.transaction;
 
-import io.quorate.coordinator.request.Transaction;
 import io.quorate.paxos.lock.Step;
 import io.quorate.paxos.lock.StepReply;
 import io.quorate.paxos.lock.StepReply.State;
@@ -46,6 +45,13 @@ final class Locking {
   /** The first partition that has answered BUSY in this round; negative if none has. */
   private int busy;
 
+  private int unanswered;
+
+  private boolean lacksMemory;
+
+  /** The locks of the attempt may have taken each other's memory, so it asks for one at a time. */
+  private boolean isOneAtATime;
+
   Locking(AtomicCommit attempt, Listener listener) {
     this.attempt = attempt;
     this.links = attempt.links();
@@ -65,6 +71,7 @@ final class Locking {
     }
     number++;
     busy = -1;
+    unanswered = end - first;
     for (int i = first; i < end; i++) {
       int index = i;
       links.get(i).call(listener.step(i, number, mayWait), reply -> answered(index, end, reply));
@@ -75,7 +82,18 @@ final class Locking {
     if (reply instanceof StepReply.Locked grant) {
       grants[index] = grant;
     }
+    unanswered--;
     StepReply obstacle = reply.is(State.BUSY) || grants[index] != null ? lackOfRoom() : reply;
+    lacksMemory |= !isOneAtATime && obstacle != null && obstacle.is(State.NO_MEMORY);
+    if (lacksMemory && (obstacle == null || obstacle.is(State.NO_MEMORY))) {
+      if (unanswered == 0) {
+        lacksMemory = false;
+        isOneAtATime = true;
+        releaseFrom(0);
+        ask(0, 1, true);
+      }
+      return;
+    }
     if (obstacle != null) {
       releaseFrom(0);
       listener.interrupted(obstacle);
@@ -86,7 +104,8 @@ final class Locking {
     }
     int open = Arrays.asList(grants).indexOf(null);
     if (open < 0 || open == end) {
-      ask(end, links.size(), end == links.size() - 1); // the last one has no later locks
+      int next = isOneAtATime ? Math.min(end + 1, links.size()) : links.size();
+      ask(end, next, next == end + 1); // a single request has no later locks
     } else if (open == busy) { // the answers of later partitions do not matter
       releaseFrom(busy);
       ask(busy, busy + 1, true);
@@ -99,10 +118,7 @@ final class Locking {
     for (StepReply.Locked grant : grants) {
       bytes += grant == null ? 0 : grant.fragment().length;
     }
-    if (bytes > Transaction.MAX_BYTES) {
-      return State.TOO_LARGE.vote();
-    }
-    return attempt.hold(bytes) ? null : State.NO_MEMORY.vote();
+    return attempt.hold(bytes, 0);
   }
 
   /** Gives up the locks and the requests of the partitions from an index on. */

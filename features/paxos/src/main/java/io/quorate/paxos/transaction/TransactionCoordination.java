@@ -502,12 +502,11 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
     }
 
     private void stage(List<StepReply.Locked> grants, Evaluated result, Outcome outcome) {
-      long bytes = outcome.result().length;
-      for (int i = 0; i < members.size(); i++) {
-        bytes += grants.get(i).fragment().length + result.mutations().get(i).length;
-      }
-      if (!commit.hold(bytes)) {
-        interrupted(State.NO_MEMORY.vote());
+      long lockedBytes = grants.stream().mapToLong(grant -> grant.fragment().length).sum();
+      long changedBytes = result.mutations().stream().mapToLong(each -> each.length).sum();
+      StepReply lack = commit.hold(lockedBytes, changedBytes + outcome.result().length);
+      if (lack != null) {
+        interrupted(lack);
         return;
       }
       trace.add("storing the changes as intents (Paxos)");
