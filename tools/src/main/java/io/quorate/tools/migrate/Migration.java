@@ -35,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -168,15 +169,26 @@ final class Migration implements AutoCloseable {
   /** Keeps other commands from writing to some tables, until this one ends. */
   void claim(List<MovedTable> tables) throws IOException, InterruptedException {
     if (claims == null) {
-      Path id = options.state.resolve("id");
-      if (!Files.exists(id) || Files.size(id) == 0) {
-        Files.writeString(
-            id, UUID.randomUUID().toString(), StandardOpenOption.CREATE, StandardOpenOption.SYNC);
-      }
       String place = options.state.toAbsolutePath().toString();
-      claims = new TableClaims(target.session(), Files.readString(id), place);
+      claims = new TableClaims(target.session(), stateId(options.state), place);
     }
     claims.claim(SchemaMove.names(tables));
+  }
+
+  /**
+   * Identifies a state directory by its lock file. A copy of the directory has another id, because
+   * its lock does not show whether a command still runs with the original.
+   */
+  private static String stateId(Path state) throws IOException {
+    Path id = state.resolve("id");
+    if (!Files.exists(id) || Files.size(id) == 0) {
+      Files.writeString(
+          id, UUID.randomUUID().toString(), StandardOpenOption.CREATE, StandardOpenOption.SYNC);
+    }
+    BasicFileAttributes lock =
+        Files.readAttributes(state.resolve("lock"), BasicFileAttributes.class);
+    String all = Files.readString(id) + lock.fileKey() + lock.creationTime();
+    return UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
   private void releaseClaims() {

@@ -16,9 +16,10 @@ import java.util.regex.Pattern;
  * only tables with counters or lists are claimed.
  *
  * <p>A claim is an empty table of the target, whose name has the id of the claimed table. Only one
- * command can create it. It never expires, so no pause and no clock gives a table two writers. Its
- * comment names the state directory of its command: after a kill, a run with that directory takes
- * the claim over. Used by one thread.
+ * command can create it. In Cassandra, two nodes can accept it at once, and then agree on one of
+ * the two. It never expires, so no pause and no clock gives a table two writers. Its comment names
+ * the state directory of its command: after a kill, a run with that directory takes the claim over.
+ * Used by one thread.
  */
 public final class TableClaims {
   private static final String PREFIX = "quorate_migrate_";
@@ -66,33 +67,41 @@ public final class TableClaims {
     for (TableDefinition table : schema.tables()) {
       String claim = CqlWords.name(table.keyspace(), name(table));
       if (names.contains(table.toString()) && needsClaim(table) && !held.contains(claim)) {
-        create(claim, table);
+        if (!create(claim, table) || !schema.facts().isQuorate()) {
+          new TargetChanges(target, schema.facts()).awaitAgreement();
+          checkOwner(claim, table);
+        }
         held.add(claim);
-        new TargetChanges(target, schema.facts()).awaitAgreement();
       }
     }
   }
 
-  private void create(String claim, TableDefinition table) {
+  /** Returns false if the claim exists already. */
+  private boolean create(String claim, TableDefinition table) {
     String comment = "%s is being copied with the state in %s, %s".formatted(table, place, owner);
     try {
       target.execute(
           "CREATE TABLE %s (k int PRIMARY KEY) WITH comment = '%s'"
               .formatted(claim, comment.replace("'", "''")));
+      return true;
     } catch (ServerException refused) {
       if (refused.code() != ErrorCode.ALREADY_EXISTS) {
         throw new MigrationRefused(
             "cannot create the table %s, which keeps other commands from copying %s: %s"
                 .formatted(claim, table, refused.getMessage()));
       }
-      String found = comment(table);
-      if (!found.endsWith(owner)) {
-        throw new MigrationRefused(
-            ("another migration is copying %s, and two would double its lists or counters (%s)."
-                    + " Wait until it ends. If it was killed, run it again, or run this in the"
-                    + " target: DROP TABLE %s")
-                .formatted(table, found, claim));
-      }
+      return false;
+    }
+  }
+
+  private void checkOwner(String claim, TableDefinition table) {
+    String found = comment(table);
+    if (!found.endsWith(owner)) {
+      throw new MigrationRefused(
+          ("another migration is copying %s, and two would double its lists or counters (%s)."
+                  + " Wait until it ends. If it was killed, run it again, or run this in the"
+                  + " target: DROP TABLE %s")
+              .formatted(table, found, claim));
     }
   }
 

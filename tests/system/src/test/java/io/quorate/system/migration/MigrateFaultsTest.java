@@ -2,6 +2,7 @@ package io.quorate.system.migration;
 
 import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.quorate.client.Session;
 import io.quorate.lab.AllCommands;
@@ -10,6 +11,7 @@ import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
 import io.quorate.system.features.Contents;
 import io.quorate.system.features.EveryFeature;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -244,12 +246,22 @@ class MigrateFaultsTest {
             .formatted(FROM, TO, state.resolve("second"))
             .split(" ");
     List<String> refusals = new ArrayList<>();
-    Writer startsSecond =
+    migrateAndAtTheFirstPass(() -> refusals.add(Clients.run(1, second)));
+    assertThat(refusals)
+        .singleElement()
+        .asString()
+        .contains("another migration is copying ks.counts", state.toString(), "DROP TABLE");
+    Clients.run(0, second);
+    assertEqualClusters();
+  }
+
+  private void migrateAndAtTheFirstPass(Runnable action) {
+    Writer watcher =
         new Writer() {
           @Override
           public void write(char[] text, int offset, int length) {
             if (new String(text, offset, length).contains("pass 1:")) {
-              refusals.add(Clients.run(1, second));
+              action.run();
             }
           }
 
@@ -259,25 +271,37 @@ class MigrateFaultsTest {
           @Override
           public void close() {}
         };
-    PrintWriter out = new PrintWriter(startsSecond);
+    PrintWriter out = new PrintWriter(watcher);
     assertThat(AllCommands.commandLine().setOut(out).setErr(out).execute(command(""))).isZero();
-    assertThat(refusals)
-        .singleElement()
-        .asString()
-        .contains("another migration is copying ks.counts", state.toString(), "DROP TABLE");
-    Clients.run(0, second);
-    assertEqualClusters();
   }
 
   @Test
-  void theClaimOfAKilledCommandIsTakenOverOrReleased() throws IOException {
+  void aCopyOfTheStateDoesNotTakeOverAClaim(@TempDir File copy) {
+    inBoth("CREATE TABLE ks.counts (k int PRIMARY KEY, n counter);");
+    run(source, "UPDATE ks.counts SET n = n + 5 WHERE k = 1;");
+    String[] second =
+        "migrate --from %s --to %s --state %s --overwrite --last"
+            .formatted(FROM, TO, copy)
+            .split(" ");
+    List<String> refusals = new ArrayList<>();
+    migrateAndAtTheFirstPass(() -> {
+      for (String name : List.of("id", "checkpoint")) {
+        assertThatNoException()
+            .isThrownBy(() -> Files.copy(state.resolve(name), copy.toPath().resolve(name)));
+      }
+      refusals.add(Clients.run(1, second));
+    });
+    assertThat(refusals).singleElement().asString().contains("another migration is copying");
+  }
+
+  @Test
+  void theClaimOfAKilledCommandIsTakenOverOrReleased() {
     inBoth("CREATE TABLE ks.counts (k int PRIMARY KEY, n counter);");
     run(source, "UPDATE ks.counts SET n = n + 5 WHERE k = 1;");
     String tables = "SELECT id FROM system_schema.tables WHERE keyspace_name = 'ks'";
     String id = target.execute(tables).rows().getFirst().getUuid("id").toString().replace("-", "");
     String claim =
         "CREATE TABLE ks.quorate_migrate_" + id + " (k int PRIMARY KEY) WITH comment = '%s';";
-    Files.writeString(state.resolve("id"), "ours");
 
     run(target, claim.formatted("theirs"));
     assertThat(migrate(1, "--last")).contains("another migration is copying ks.counts");
@@ -285,7 +309,12 @@ class MigrateFaultsTest {
     migrate(0, "release");
     assertThat(target.execute(tables).rows()).hasSize(1);
 
-    run(target, claim.formatted("ours"));
+    String comments = "SELECT comment FROM system_schema.tables WHERE keyspace_name = 'ks'";
+    List<String> ours = new ArrayList<>();
+    migrateAndAtTheFirstPass(
+        () -> ours.add(target.execute(comments).rows().getLast().getString("comment")));
+    run(source, "UPDATE ks.counts SET n = n + 5 WHERE k = 1;");
+    run(target, claim.formatted(ours.getFirst()));
     migrate(0, "--last");
     assertThat(target.execute(tables).rows()).hasSize(1);
     assertEqualClusters();
