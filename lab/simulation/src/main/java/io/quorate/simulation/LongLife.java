@@ -311,6 +311,11 @@ final class LongLife implements Actor {
     run.faults.network.loseWrites(RandomQuery.any(cluster.hosts(), random), random);
     run.runSeconds(3);
     pauseClients();
+    // No repair round copies these writes in time. Only the victim may have some of their parts.
+    for (int i = 0; i < 10 && cluster.serves(victim); i++) {
+      rows.sendBatch(victim);
+    }
+    pauseClients();
     rows.beforeLossOfDisk(victim);
     story.tell(victim.name() + " loses its disk");
     cluster.retire(victim);

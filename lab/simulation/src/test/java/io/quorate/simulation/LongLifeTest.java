@@ -38,7 +38,7 @@ class LongLifeTest {
         new PlantedMistake(
             "life.A_BATCH_LEAVES_THE_LOG_AT_ITS_LEVEL",
             Trial.of(
-                1,
+                19,
                 1,
                 100,
                 seed ->

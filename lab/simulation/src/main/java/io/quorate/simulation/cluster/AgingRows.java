@@ -114,13 +114,20 @@ public final class AgingRows {
   /** Sends a statement to a random node that knows the table. */
   public void send() {
     SimulatedHost via = client.anyWith(KEYSPACE, "t");
-    if (via == null) {
-      return;
+    if (via != null) {
+      ConsistencyLevel level = RandomQuery.any(LEVELS, random);
+      int kind = random.nextInt(8);
+      send(via, level, kind == 0, kind == 1 || kind == 2);
     }
-    ConsistencyLevel level = RandomQuery.any(LEVELS, random);
-    int kind = random.nextInt(8);
-    boolean isConditional = kind == 0;
-    boolean isBatch = kind == 1 || kind == 2;
+  }
+
+  /** Sends a logged batch that one replica acknowledges. The node must know the table. */
+  public void sendBatch(SimulatedHost via) {
+    send(via, ConsistencyLevel.ONE, false, true);
+  }
+
+  private void send(
+      SimulatedHost via, ConsistencyLevel level, boolean isConditional, boolean isBatch) {
     // Only the first operation of a row can have an old timestamp, and still be the newest one.
     boolean isBackdated = !isConditional && random.nextInt(8) == 0;
     long micros =
