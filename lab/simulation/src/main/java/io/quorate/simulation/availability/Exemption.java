@@ -49,7 +49,8 @@ public enum Exemption {
   CLOCK(
       "A node whose clock is seconds apart from half of the other clocks that it has heard in the"
           + " last minute, and since its start, may refuse to give timestamps. A node that hears no"
-          + " clock, and whose own is behind its last repair round, may refuse writes with a TTL",
+          + " clock may refuse writes with a TTL, if its own is behind its last repair round, or"
+          + " behind the only clock that it heard last",
       "It cannot tell which clock is right, and a timestamp from the future hides later writes");
 
   private final String rule;

@@ -9,6 +9,7 @@ import io.quorate.node.RunningNode;
 import io.quorate.node.state.NodeState;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.EngineStatus;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -109,6 +110,9 @@ final class TrueHealth {
 
     /** True while a node whose clock was behind the last repair round has heard no other one. */
     boolean hasStartedSlow;
+
+    /** The only clock that the node has heard in the end, if it was another time; else null. */
+    @Nullable Reading lastDissent;
 
     /** The error of this node's clock at the last sample. */
     long offsetMicros;
@@ -229,7 +233,18 @@ final class TrueHealth {
     } else {
       state.hasStartedSlow = false;
     }
-    if (state.hasStartedSlow || (apart > 0 && apart >= reached)) {
+    if (apart + reached > 0) {
+      state.lastDissent =
+          apart == 1 && reached == 0
+              ? Collections.max(state.readings.values(), Comparator.comparing(Reading::atNanos))
+              : null;
+    } else if (state.readings.isEmpty()) {
+      state.lastDissent = null;
+    }
+    boolean isBehind =
+        state.lastDissent != null
+            && state.lastDissent.offsetMicros - host.clockOffsetMicros() > APART_MICROS;
+    if (state.hasStartedSlow || isBehind || (apart > 0 && apart >= reached)) {
       state.clockApartAtNanos = now;
     }
   }
