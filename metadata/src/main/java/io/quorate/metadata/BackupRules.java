@@ -213,12 +213,7 @@ final class BackupRules {
     if (backup.awaited().isEmpty() && backup.exported().isEmpty()) {
       fail(backup, "no node can take part" + reasons(backup));
     } else if (!gaps.isEmpty()) {
-      fail(
-          backup,
-          "it would be missing writes that a quorum has acknowledged ("
-              + gaps
-              + ")"
-              + reasons(backup));
+      fail(backup, gaps + reasons(backup));
     } else {
       running = backup;
     }

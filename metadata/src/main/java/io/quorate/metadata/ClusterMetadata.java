@@ -505,13 +505,28 @@ public final class ClusterMetadata {
   }
 
   /**
-   * Describes the ranges in which a backup without some nodes may lack writes that were
-   * acknowledged at QUORUM or LOCAL_QUORUM; empty if there are none, or if the order accepts them.
+   * Says why a backup without some nodes is not complete: it may lack writes that were acknowledged
+   * at QUORUM or LOCAL_QUORUM, or half of a batch. Empty if it is, or if the request accepts gaps.
    */
   public String backupGaps(BackupRequest request, Set<UUID> absent) {
-    return request.acceptsGaps()
+    if (request.acceptsGaps()) {
+      return "";
+    }
+    String ranges =
+        rangesWithQuorumIn(absent, keyspaces.values().stream().filter(request::covers).toList());
+    if (!ranges.isEmpty()) {
+      return "it would be missing writes that a quorum has acknowledged (" + ranges + ")";
+    }
+    String datacenter = has(ClusterVersion.WHOLE_BATCHES) ? loggingDatacenter(absent) : null;
+    return datacenter == null
         ? ""
-        : rangesWithQuorumIn(absent, keyspaces.values().stream().filter(request::covers).toList());
+        : "it could have half of a logged batch that only missing nodes of %s have logged"
+            .formatted(datacenter);
+  }
+
+  /** Returns a data centre in which some nodes may have all copies of a logged batch, or null. */
+  public @Nullable String loggingDatacenter(Set<UUID> hosts) {
+    return hosts.isEmpty() ? null : DataLossCheck.ofBatches(this, hosts);
   }
 
   /** Describes the ranges in which some nodes alone are a quorum; empty if there are none. */

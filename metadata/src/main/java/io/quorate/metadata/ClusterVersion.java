@@ -60,7 +60,10 @@ public enum ClusterVersion {
   LUCENE_ANALYSIS(602),
 
   /** A compaction option may have each value that Cassandra accepts. */
-  COMPACTION_RANGES(603);
+  COMPACTION_RANGES(603),
+
+  /** A backup is not complete without the nodes that may have all copies of a logged batch. */
+  WHOLE_BATCHES(604);
 
   /** The number of metadata from before the last release. Only a restore reads them. */
   public static final int UNSUPPORTED = 0;

@@ -100,6 +100,30 @@ final class DataLossCheck {
   }
 
   /**
+   * Returns a data centre in which some absent nodes may have all copies of a logged batch, or
+   * null. The coordinator logs a batch on itself and, if there is one, on another node of its data
+   * centre. A node that is about to leave counts as absent beside them.
+   */
+  static @Nullable String ofBatches(ClusterMetadata metadata, Set<UUID> absent) {
+    Set<UUID> present = metadata.readingNodes();
+    present.removeAll(absent);
+    for (NodeInfo node : metadata.nodes()) {
+      if (absent.contains(node.hostId())) {
+        List<UUID> others =
+            metadata.nodes().stream()
+                .filter(
+                    other -> other.datacenter().equals(node.datacenter()) && !other.equals(node))
+                .map(NodeInfo::hostId)
+                .toList();
+        if (!present.containsAll(others) || others.stream().noneMatch(metadata::isStaying)) {
+          return node.datacenter();
+        }
+      }
+    }
+    return null;
+  }
+
+  /**
    * @param behind a live replica that lacks one of the ranges
    */
   private record Losses(String ranges, @Nullable NodeInfo behind) {}

@@ -224,7 +224,10 @@ final class PauseRules {
   private boolean hasGaps(TransactionPause pause, RunningBackup backup, Set<UUID> leftOut) {
     SortedSet<UUID> missing = new TreeSet<>(pause.absent());
     missing.addAll(leftOut);
-    return !backup.request().acceptsGaps() && !gaps(pause.withAbsent(missing)).isEmpty();
+    boolean splitsBatches =
+        metadata.has(ClusterVersion.WHOLE_BATCHES) && metadata.loggingDatacenter(missing) != null;
+    return !backup.request().acceptsGaps()
+        && (splitsBatches || !gaps(pause.withAbsent(missing)).isEmpty());
   }
 
   /** Begins to drain. Earlier reports do not count, because they have an older fence. */

@@ -27,18 +27,7 @@ class BackupRulesTest {
 
   BackupRulesTest() {
     for (long number = 1; number <= 3; number++) {
-      String host = "10.0.0." + number;
-      hosts.add(new UUID(0, number));
-      apply(
-          new MetadataChange.RegisterNode(
-              new NodeInfo(
-                  hosts.getLast(),
-                  new Endpoint(host, 7000),
-                  new Endpoint(host, 9042),
-                  "dc",
-                  "r",
-                  "5",
-                  List.of(number))));
+      hosts.add(register(number, "dc"));
     }
   }
 
@@ -78,6 +67,46 @@ class BackupRulesTest {
 
   private List<String> kept() {
     return metadata.backups().kept().stream().map(KeptBackup::name).toList();
+  }
+
+  private UUID register(long number, String datacenter) {
+    String host = "10.0.0." + number;
+    UUID id = new UUID(0, number);
+    apply(
+        new MetadataChange.RegisterNode(
+            new NodeInfo(
+                id,
+                new Endpoint(host, 7000),
+                new Endpoint(host, 9042),
+                datacenter,
+                "r",
+                "5",
+                List.of(number))));
+    return id;
+  }
+
+  /** Returns why a complete backup fails without some nodes; empty if it runs. */
+  private String failureWithout(UUID... down) {
+    BackupRequest request = new BackupRequest("b" + number(), "", "", false, false);
+    apply(new BackupChange.Begin(number(), request, MINUTE, FOLDER, new TreeSet<>(Set.of(down))));
+    if (metadata.backups().running() == null) {
+      return metadata.backups().failure().why();
+    }
+    apply(new BackupChange.Cancel(number()));
+    return "";
+  }
+
+  /** No keyspace has rows here, so no quorum is missing. Any node can coordinate a batch. */
+  @Test
+  void aCompleteBackupHasALogOfEachBatch() {
+    UUID alone = register(4, "small");
+    UUID far = register(5, "far");
+    register(6, "far");
+
+    assertThat(failureWithout(hosts.get(0), far)).isEmpty();
+    assertThat(failureWithout(hosts.get(0), hosts.get(1)))
+        .contains("half of a logged batch", "of dc");
+    assertThat(failureWithout(alone)).contains("half of a logged batch", "of small");
   }
 
   @Test

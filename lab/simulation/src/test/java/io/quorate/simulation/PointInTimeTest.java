@@ -620,7 +620,10 @@ class PointInTimeTest {
         .isInstanceOf(MissingKeyException.class);
   }
 
-  /** One node of three is a quorum, if it is the only replica in its data centre. */
+  /**
+   * One node of three is a quorum, if it is the only replica in its data centre. It also has the
+   * only log of its batches.
+   */
   @Test
   void eachDatacenterNeedsTheLogsOfItsQuorum() throws IOException {
     begin(
@@ -637,9 +640,9 @@ class PointInTimeTest {
     long time = nowMicros();
     end();
     assertThat(RestoreSource.at(folder(), instant(time), RestoreScope.ALL).problems())
-        .singleElement()
-        .asString()
-        .contains("10.0.0.3", "a quorum for rows of sites");
+        .satisfiesExactlyInAnyOrder(
+            problem -> assertThat(problem).contains("10.0.0.3", "a quorum for rows of sites"),
+            problem -> assertThat(problem).contains("10.0.0.3", "can split a batch of ks"));
   }
 
   // ---- the cluster and its clients ----

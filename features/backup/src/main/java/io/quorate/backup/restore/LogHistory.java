@@ -331,7 +331,10 @@ final class LogHistory {
     return table -> table.keyspace().equals(name);
   }
 
-  /** Returns whether the logs have all writes of a time that a quorum has acknowledged. */
+  /**
+   * Returns whether the logs have all writes of a time that a quorum has acknowledged, and whole
+   * batches.
+   */
   private boolean isArchived(long micros) {
     List<NodeInfo> lacking = coverage.lacking(metadata, micros);
     if (lacking.isEmpty()) {
@@ -346,21 +349,29 @@ final class LogHistory {
       obstacles.putIfAbsent("all", new Obstacle(micros, null, lack(lacking, micros)));
       return false;
     }
+    Set<UUID> hosts = lacking.stream().map(NodeInfo::hostId).collect(Collectors.toSet());
+    boolean splitsBatches = metadata.loggingDatacenter(hosts) != null;
     Map<Replication, Boolean> areQuorum = new HashMap<>();
+    boolean isWhole = true;
     for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
-      if (isWanted(keyspace)
-          && areQuorum.computeIfAbsent(
-              keyspace.replication(), any -> LogCoverage.areQuorum(lacking, metadata, keyspace))) {
+      if (!isWanted(keyspace)) {
+        continue;
+      }
+      boolean isQuorum =
+          areQuorum.computeIfAbsent(
+              keyspace.replication(), any -> LogCoverage.areQuorum(lacking, metadata, keyspace));
+      if (isQuorum || splitsBatches) {
+        String why =
+            isQuorum ? ", which is a quorum for rows of " : ", which can split a batch of ";
         obstacles.computeIfAbsent(
             "gap " + keyspace.name(),
             any ->
                 new Obstacle(
-                    micros,
-                    tablesOf(keyspace),
-                    lack(lacking, micros) + ", which is a quorum for rows of " + keyspace.name()));
+                    micros, tablesOf(keyspace), lack(lacking, micros) + why + keyspace.name()));
+        isWhole = false;
       }
     }
-    return !areQuorum.containsValue(true);
+    return isWhole;
   }
 
   private static String lack(List<NodeInfo> nodes, long micros) {

@@ -152,6 +152,9 @@ public final class LoggedBatches {
     Set<UUID> lacking = new HashSet<>(exports.getFirst().origin().hosts());
     exports.forEach(export -> lacking.remove(export.origin().hostId()));
     lacking.addAll(unheard.getOrDefault(backup.number(), Set.of()));
+    if (!backup.request().acceptsGaps()) {
+      lacking.retainAll(alone); // a complete backup has a log of each batch that has two
+    }
     return halves(keys).stream()
         .filter(half -> !mayBePartial(half.getFirst() / ROWS, lacking, cut, copies))
         .toList();
