@@ -61,6 +61,7 @@ public final class MemoryBudget {
       return isFullWithout(0);
     }
 
+    /** The same, as if some of its bytes were free. */
     public boolean isFullWithout(long bytes) {
       return heldBytes.get() - bytes > limitBytes();
     }

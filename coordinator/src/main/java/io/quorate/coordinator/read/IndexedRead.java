@@ -116,7 +116,8 @@ public final class IndexedRead {
     this.context = context;
     this.held = new MemoryHold(replicas.memory());
     this.searchReads =
-        new SearchReads(context, replicas.memory(), held::bytes, this::hold, () -> done);
+        new SearchReads(
+            context, replicas.memory(), held::bytes, this::hold, this::endWithFirstRead);
     this.range = range;
     this.conditions = conditions;
     this.answer = answer.runningFirst(this::finish);
@@ -187,7 +188,10 @@ public final class IndexedRead {
     Read read = new Read(last);
     reads.add(read);
     PartitionRead partition = new PartitionRead(range.table(), last.token(), last.key(), limits);
-    searchReads.start((its, then) -> ReadCoordination.start(replicas, partition, its, then), read);
+    searchReads.start(
+        (its, then) -> ReadCoordination.start(replicas, partition, its, then),
+        () -> !done && reads.contains(read),
+        read);
   }
 
   /** Returns the wanted slices of a partition, without the rows before the start of the range. */
@@ -209,6 +213,18 @@ public final class IndexedRead {
       return false;
     }
     return true;
+  }
+
+  /** Lets the result end early, so that its next read has all the memory. */
+  private void endWithFirstRead() {
+    if (reads.size() > 1 || !unread.isEmpty()) {
+      reached = reads.getFirst().lastCandidate;
+    }
+    unread.clear();
+    while (reads.size() > 1) {
+      ReadResult result = reads.removeLast().result;
+      held.add(result == null ? 0 : -result.sizeBytes());
+    }
   }
 
   private void add(RangePosition lastCandidate, ReadResult result) {

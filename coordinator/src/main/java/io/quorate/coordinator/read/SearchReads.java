@@ -25,7 +25,7 @@ public final class SearchReads {
   private final MemoryBudget.Account memory;
   private final LongSupplier heldBytes;
   private final LongPredicate tryToHold;
-  private final BooleanSupplier isDone;
+  private final Runnable relieve;
   private final ArrayDeque<Runnable> postponed = new ArrayDeque<>();
   private int running;
   private boolean isOneAtATime;
@@ -33,27 +33,36 @@ public final class SearchReads {
   /**
    * @param heldBytes returns the memory that the search holds
    * @param tryToHold keeps the memory of a result, or returns false
-   * @param isDone returns true once no read may begin or be answered any more
+   * @param relieve gives up the reads and results that the search can do without
    */
   public SearchReads(
       RequestContext context,
       MemoryBudget.Account memory,
       LongSupplier heldBytes,
       LongPredicate tryToHold,
-      BooleanSupplier isDone) {
+      Runnable relieve) {
     this.context = context;
     this.memory = memory;
     this.heldBytes = heldBytes;
     this.tryToHold = tryToHold;
-    this.isDone = isDone;
+    this.relieve = relieve;
   }
 
-  /** Runs a read. The search holds the memory of its result before it gets the answer. */
+  /**
+   * Runs a read. The search holds the memory of its result before it gets the answer.
+   *
+   * @param isWanted returns false once the read must not begin, or be answered
+   */
   public void start(
       BiConsumer<RequestContext, Callback<ReadResult, RequestFailure>> read,
+      BooleanSupplier isWanted,
       Callback<ReadResult, RequestFailure> answer) {
+    if (!isWanted.getAsBoolean()) {
+      return;
+    }
+    Runnable again = () -> start(read, isWanted, answer);
     if (isOneAtATime && running > 0) {
-      postponed.add(() -> start(read, answer));
+      postponed.add(again);
       return;
     }
     boolean isAlone = isOneAtATime;
@@ -62,33 +71,40 @@ public final class SearchReads {
           if (isAlone || failure.code() != ErrorCode.OVERLOADED) {
             answer.failed(failure);
           } else {
-            isOneAtATime = true;
-            postponed.add(() -> start(read, answer));
+            postpone(again);
           }
         };
     Consumer<ReadResult> succeeded =
         result -> {
           if (tryToHold.test(result.sizeBytes())) {
             answer.succeeded(result);
-          } else {
-            failed.accept(
+          } else if (isAlone) {
+            answer.failed(
                 RequestFailure.noMemory(heldBytes.getAsLong() + result.sizeBytes(), memory));
+          } else {
+            postpone(again);
           }
         };
     running++;
     read.accept(
         isAlone ? context.holding(heldBytes.getAsLong()) : context,
         Callback.of(
-            result -> ended(() -> succeeded.accept(result)),
-            failure -> ended(() -> failed.accept(failure))));
+            result -> ended(isWanted, () -> succeeded.accept(result)),
+            failure -> ended(isWanted, () -> failed.accept(failure))));
   }
 
-  private void ended(Runnable answer) {
+  private void postpone(Runnable read) {
+    isOneAtATime = true;
+    postponed.add(read);
+    relieve.run();
+  }
+
+  private void ended(BooleanSupplier isWanted, Runnable answer) {
     running--;
-    if (!isDone.getAsBoolean()) {
+    if (isWanted.getAsBoolean()) {
       answer.run();
     }
-    while (running == 0 && !postponed.isEmpty() && !isDone.getAsBoolean()) {
+    while (running == 0 && !postponed.isEmpty()) {
       postponed.remove().run();
     }
   }

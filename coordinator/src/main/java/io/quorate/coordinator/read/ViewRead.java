@@ -108,7 +108,7 @@ public final class ViewRead {
     this.answer = answer.runningFirst(this::finish);
     this.held = new MemoryHold(replicas.memory());
     this.searchReads =
-        new SearchReads(context, replicas.memory(), held::bytes, held::take, () -> done);
+        new SearchReads(context, replicas.memory(), held::bytes, held::take, () -> {});
     this.rows = new ViewRows(view.keys(), range);
     this.skew = 1 / ViewRequest.share(List.of(tokens));
   }
@@ -272,6 +272,7 @@ public final class ViewRead {
     PartitionRead read = ofTable(view, candidate, limits.nowSeconds(), cells);
     searchReads.start(
         (its, answer) -> ReadCoordination.start(replicas, read, its, answer),
+        () -> !done,
         Callback.of(
             result -> {
               PartitionRows stored = new PartitionRows(read.token(), read.key(), result.fragment());

@@ -37,6 +37,7 @@ public record RequestContext(
     this(level, deadlineNanos, null, null, false);
   }
 
+  /** Returns this context for a statement that holds some memory already. */
   public RequestContext holding(long bytes) {
     return new RequestContext(level, deadlineNanos, trace, session, isBatch, bytes);
   }

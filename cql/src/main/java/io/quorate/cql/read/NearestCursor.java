@@ -276,11 +276,7 @@ final class NearestCursor extends SelectCursor {
     SelectedRows page = execution.rows;
     SearchReads reads =
         new SearchReads(
-            execution.request(),
-            context.memory(),
-            page::neededBytes,
-            page::tryToHold,
-            execution::isDone);
+            execution.request(), context.memory(), page::neededBytes, page::tryToHold, () -> {});
     for (RangePosition row : rows) {
       ReadLimits limits = limits(List.of(Slice.ofRow(row.afterRow())), Integer.MAX_VALUE);
       Consumer<ReadResult> take =
@@ -294,6 +290,7 @@ final class NearestCursor extends SelectCursor {
       PartitionRead one = new PartitionRead(plan.table(), row.token(), row.key(), limits);
       reads.start(
           (its, answer) -> context.coordinator().read(one, its, answer),
+          () -> !execution.isDone(),
           Callback.of(take, execution::failed));
     }
   }

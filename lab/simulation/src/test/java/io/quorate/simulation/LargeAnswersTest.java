@@ -55,6 +55,10 @@ class LargeAnswersTest {
       requests.add(
           "BEGIN TRANSACTION SELECT * FROM k.t WHERE k IN (%s); COMMIT TRANSACTION"
               .formatted(keys));
+      requests.add(
+          IntStream.range(0, limit)
+              .mapToObj("LET r%1$d = (SELECT * FROM k.wide WHERE k = %1$d LIMIT 1);"::formatted)
+              .collect(joining(" ", "BEGIN TRANSACTION ", " SELECT r0.c; COMMIT TRANSACTION")));
     }
 
     SoftAssertions each = new SoftAssertions();
@@ -71,7 +75,9 @@ class LargeAnswersTest {
       }
     }
     each.assertAll();
-    nodes.run(nodes.first, ONE, READS.getFirst() + " LIMIT 1");
+    for (ConsistencyLevel level : List.of(ONE, ALL)) {
+      nodes.run(nodes.first, level, READS.getFirst() + " LIMIT 1");
+    }
   }
 
   private static StoryCluster withRowsOf(int bytes) {
@@ -79,6 +85,7 @@ class LargeAnswersTest {
     nodes.run("CREATE KEYSPACE k" + StoryCluster.replication(3));
     nodes.run(
         "CREATE TABLE k.t (k int PRIMARY KEY, v int, large map<int, text>, e vector<float, 2>)");
+    nodes.run("CREATE TABLE k.wide (k int, c int, large map<int, text>, PRIMARY KEY (k, c))");
     nodes.run("CREATE INDEX ON k.t (v) USING 'sai'");
     nodes.run("CREATE INDEX ON k.t (e) USING 'sai'");
     nodes.run(
@@ -88,11 +95,9 @@ class LargeAnswersTest {
       nodes.run(
           nodes.first, ALL, "UPDATE k.t SET v = 1, e = [%1$d, 1] WHERE k = %1$d".formatted(k));
       for (int part = 0; part < 4; part++) {
-        nodes.run(
-            nodes.first,
-            ALL,
-            "UPDATE k.t SET large[%d] = '%s' WHERE k = %d"
-                .formatted(part, "x".repeat(bytes / 4), k));
+        String set = "SET large[%d] = '%s' WHERE k = %d".formatted(part, "x".repeat(bytes / 4), k);
+        nodes.run(nodes.first, ALL, "UPDATE k.t " + set);
+        nodes.run(nodes.first, ALL, "UPDATE k.wide " + set + " AND c = 0");
       }
     }
     return nodes;

@@ -354,8 +354,8 @@ public final class LockTable {
   }
 
   /**
-   * Takes a lock. Returns false if there is no memory for its rows. The rows are in memory already,
-   * and do not count here, so that the coordinator sees if they can never fit.
+   * Takes a lock. Returns false if the memory is full even without its rows. Large rows are not
+   * refused for their own size, because the coordinator must see that they can never fit.
    */
   boolean lock(Entry entry, StepReply.Locked grant) {
     Invariant.check(

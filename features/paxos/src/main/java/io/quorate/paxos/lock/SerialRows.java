@@ -32,7 +32,7 @@ public final class SerialRows {
   public static final RequestFailure TOO_LARGE_FOR_TRANSACTION =
       RequestFailure.invalid(
           "The rows that the transaction reads or may write are too large together. Name fewer"
-              + " rows, or narrower ranges of rows");
+              + " rows, or narrower ranges of rows. A very small heap lowers this limit");
 
   private SerialRows() {}
 

@@ -90,11 +90,13 @@ final class AtomicCommit extends TimeoutWheel.Entry {
    * Reserves memory until the end of the attempt. Returns null, or else the reason why it cannot.
    *
    * @param lockedBytes the locked rows. They count twice, because this node may have the locks too
+   * @param changedBytes they are in the client's request too, which lowers the limit by half of
+   *     them
    */
   @Nullable StepReply hold(long lockedBytes, long changedBytes) {
     long more = lockedBytes + changedBytes - held.bytes();
     if (lockedBytes > Transaction.MAX_BYTES
-        || 2 * lockedBytes + changedBytes > replicas.memory().mostBytes()) {
+        || 2 * lockedBytes + 3 * changedBytes / 2 > replicas.memory().mostBytes()) {
       return StepReply.State.TOO_LARGE.vote();
     }
     return isOver || more <= 0 || held.take(more) ? null : StepReply.State.NO_MEMORY.vote();

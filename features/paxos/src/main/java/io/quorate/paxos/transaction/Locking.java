@@ -45,8 +45,10 @@ final class Locking {
   /** The first partition that has answered BUSY in this round; negative if none has. */
   private int busy;
 
+  /** The requests of this round that have no answer yet. */
   private int unanswered;
 
+  /** True if a lock of this round has found no memory. The round then awaits all answers. */
   private boolean lacksMemory;
 
   /** The locks of the attempt may have taken each other's memory, so it asks for one at a time. */

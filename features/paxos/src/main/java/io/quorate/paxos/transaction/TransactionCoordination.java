@@ -6,6 +6,7 @@ import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.read.ReadCoordination;
+import io.quorate.coordinator.read.SearchReads;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
@@ -175,13 +176,19 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
 
   private void findRows(ClusterMetadata metadata, Attempt attempt) {
     SortedMap<Integer, RowsToLock> found = new TreeMap<>();
+    ConsistencyLevel level =
+        serial == ConsistencyLevel.SERIAL ? ConsistencyLevel.QUORUM : ConsistencyLevel.LOCAL_QUORUM;
+    RequestContext reading =
+        new RequestContext(
+            level, context.deadlineNanos(), context.trace(), null, context.isBatch());
+    SearchReads reads = new SearchReads(reading, replicas.memory(), () -> 0, _ -> true, () -> {});
     for (int i = 0; i < members.size(); i++) {
       int position = i;
       Member member = members.get(i);
       RowsToLock.find(
           member.part(),
           misses,
-          (rows, then) -> read(member, rows, then),
+          (rows, then) -> read(reads, member, rows, then),
           rows -> {
             found.put(position, rows);
             if (found.size() == members.size() && !isAnswered) {
@@ -195,14 +202,12 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
     }
   }
 
-  private void read(Member of, ReadLimits rows, Consumer<ReadResult> then) {
-    ConsistencyLevel level =
-        serial == ConsistencyLevel.SERIAL ? ConsistencyLevel.QUORUM : ConsistencyLevel.LOCAL_QUORUM;
-    ReadCoordination.start(
-        replicas,
-        new PartitionRead(of.part().table(), of.participant().token(), of.part().key(), rows),
-        new RequestContext(
-            level, context.deadlineNanos(), context.trace(), null, context.isBatch()),
+  private void read(SearchReads reads, Member of, ReadLimits rows, Consumer<ReadResult> then) {
+    PartitionRead read =
+        new PartitionRead(of.part().table(), of.participant().token(), of.part().key(), rows);
+    reads.start(
+        (its, found) -> ReadCoordination.start(replicas, read, its, found),
+        () -> !isAnswered,
         Callback.of(then, failure -> refuse(hasStaged ? timeout() : failure)));
   }
 
