@@ -35,7 +35,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -185,9 +184,12 @@ final class Migration implements AutoCloseable {
       Files.writeString(
           id, UUID.randomUUID().toString(), StandardOpenOption.CREATE, StandardOpenOption.SYNC);
     }
-    BasicFileAttributes lock =
-        Files.readAttributes(state.resolve("lock"), BasicFileAttributes.class);
-    String all = Files.readString(id) + lock.fileKey() + lock.creationTime();
+    // The number of the device can change at a reboot.
+    Path lock = state.resolve("lock");
+    String all =
+        Files.readString(id)
+            + Files.getAttribute(lock, "unix:ino")
+            + Files.getAttribute(lock, "creationTime");
     return UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString();
   }
 

@@ -315,7 +315,7 @@ class MigrateFaultsTest {
         () -> ours.add(target.execute(comments).rows().getLast().getString("comment")));
     run(source, "UPDATE ks.counts SET n = n + 5 WHERE k = 1;");
     run(target, claim.formatted(ours.getFirst()));
-    migrate(0, "--last");
+    migrate(0, "--overwrite --last");
     assertThat(target.execute(tables).rows()).hasSize(1);
     assertEqualClusters();
   }
