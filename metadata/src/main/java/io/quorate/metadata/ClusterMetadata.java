@@ -506,7 +506,8 @@ public final class ClusterMetadata {
 
   /**
    * Says why a backup without some nodes is not complete: it may lack writes that were acknowledged
-   * at QUORUM or LOCAL_QUORUM, or half of a batch. Empty if it is, or if the request accepts gaps.
+   * at QUORUM or LOCAL_QUORUM, or half of a batch. The text is empty if the backup is complete, or
+   * if the request accepts gaps.
    */
   public String backupGaps(BackupRequest request, Set<UUID> absent) {
     if (request.acceptsGaps()) {

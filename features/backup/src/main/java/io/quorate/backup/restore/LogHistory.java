@@ -144,17 +144,31 @@ final class LogHistory {
   /** The logs cannot make up for the rows from before the backup. */
   private void findMissingSnapshots(Set<UUID> saved) {
     List<NodeInfo> missing = LogCoverage.nodesExcept(metadata, saved::contains);
-    for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
-      if (!missing.isEmpty()
-          && isWanted(keyspace)
-          && LogCoverage.areQuorum(missing, metadata, keyspace)) {
-        String why =
-            "the backup is missing %s, which is a quorum for rows of %s"
-                .formatted(addresses(missing), keyspace.name());
-        obstacles.put(
-            "backup " + keyspace.name(), new Obstacle(firstMicros, tablesOf(keyspace), why));
+    Map<KeyspaceMetadata, String> harms = missing.isEmpty() ? Map.of() : harmsWithout(missing);
+    harms.forEach((keyspace, harm) -> {
+      String why = "the backup is missing " + addresses(missing) + harm;
+      obstacles.put(
+          "backup " + keyspace.name(), new Obstacle(firstMicros, tablesOf(keyspace), why));
+    });
+  }
+
+  /** Returns the wanted keyspaces that are not whole without some nodes, each with the reason. */
+  private Map<KeyspaceMetadata, String> harmsWithout(List<NodeInfo> nodes) {
+    Set<UUID> hosts = nodes.stream().map(NodeInfo::hostId).collect(Collectors.toSet());
+    boolean splitsBatches = metadata.loggingDatacenter(hosts) != null;
+    Map<Replication, Boolean> areQuorum = new HashMap<>();
+    Map<KeyspaceMetadata, String> harms =
+        new TreeMap<>(Comparator.comparing(KeyspaceMetadata::name));
+    for (KeyspaceMetadata keyspace :
+        metadata.keyspaces().stream().filter(this::isWanted).toList()) {
+      if (areQuorum.computeIfAbsent(
+          keyspace.replication(), _ -> LogCoverage.areQuorum(nodes, metadata, keyspace))) {
+        harms.put(keyspace, ", which is a quorum for rows of " + keyspace.name());
+      } else if (splitsBatches) {
+        harms.put(keyspace, ", which can split a batch of " + keyspace.name());
       }
     }
+    return harms;
   }
 
   private void addLog(UUID host, long snapshotMicros) throws IOException {
@@ -349,29 +363,12 @@ final class LogHistory {
       obstacles.putIfAbsent("all", new Obstacle(micros, null, lack(lacking, micros)));
       return false;
     }
-    Set<UUID> hosts = lacking.stream().map(NodeInfo::hostId).collect(Collectors.toSet());
-    boolean splitsBatches = metadata.loggingDatacenter(hosts) != null;
-    Map<Replication, Boolean> areQuorum = new HashMap<>();
-    boolean isWhole = true;
-    for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
-      if (!isWanted(keyspace)) {
-        continue;
-      }
-      boolean isQuorum =
-          areQuorum.computeIfAbsent(
-              keyspace.replication(), any -> LogCoverage.areQuorum(lacking, metadata, keyspace));
-      if (isQuorum || splitsBatches) {
-        String why =
-            isQuorum ? ", which is a quorum for rows of " : ", which can split a batch of ";
+    Map<KeyspaceMetadata, String> harms = harmsWithout(lacking);
+    harms.forEach((keyspace, harm) ->
         obstacles.computeIfAbsent(
             "gap " + keyspace.name(),
-            any ->
-                new Obstacle(
-                    micros, tablesOf(keyspace), lack(lacking, micros) + why + keyspace.name()));
-        isWhole = false;
-      }
-    }
-    return isWhole;
+            _ -> new Obstacle(micros, tablesOf(keyspace), lack(lacking, micros) + harm)));
+    return harms.isEmpty();
   }
 
   private static String lack(List<NodeInfo> nodes, long micros) {
