@@ -225,6 +225,8 @@ class FeedRacesTest {
   @Test
   void aPageDoesNotPassAnEntryThatWaitsForItsSync() {
     FeedCluster nodes = new FeedCluster();
+    nodes.c.kill(); // a later page could find the entry at a replica that the first has not asked
+    nodes.run(10_000);
     nodes.catchUp(nodes.a);
     nodes.cluster.hosts().forEach(host -> host.hangDisk(300_000_000));
     nodes.beginWrite(nodes.a, 1, 1, QUORUM);

@@ -126,6 +126,7 @@ class PacedWritesTest {
     cluster.startAll();
     cql = new CqlClient(cluster);
     world.runUntil(() -> cluster.serving().size() == diskBytesPerSecond.length, 60 * SECOND);
+    world.runFor(SECOND); // the first node may not know the data centre of the last one yet
     change(
         "CREATE KEYSPACE ks WITH replication = {'class': 'NetworkTopologyStrategy', '%s': %d%s}"
             .formatted(
