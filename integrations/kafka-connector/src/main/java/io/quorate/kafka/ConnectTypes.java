@@ -37,6 +37,11 @@ import org.jspecify.annotations.Nullable;
  * of a key must not change when a table gets its first static column.
  */
 enum ConnectTypes {
+  /**
+   * The schemas of version 0.2.0, for its topics. Another schema would change the bytes of keys,
+   * and a schema registry would refuse it.
+   */
+  ORIGINAL,
   /** Collections, tuples and user types are Connect's arrays, maps and structs. */
   NESTED,
   /** These values are JSON, for sinks that have only scalar columns. */
@@ -77,7 +82,7 @@ enum ConnectTypes {
                           ? Schema.STRING_SCHEMA
                           : schema(parts.get(0), name + "_key"),
                       schema(parts.get(1), name + "_value"))
-                  .name(name);
+                  .name(this == ORIGINAL ? null : name);
           case TUPLE ->
               structSchema(
                   name, IntStream.range(0, parts.size()).mapToObj(i -> "f" + i).toList(), parts);
@@ -100,7 +105,10 @@ enum ConnectTypes {
       case SMALLINT -> SchemaBuilder.int16();
       case INT -> SchemaBuilder.int32();
       case BIGINT, COUNTER, TIME -> SchemaBuilder.int64();
-      case VARINT -> Decimal.builder(0).parameter("connect.decimal.precision", VARINT_DIGITS);
+      case VARINT ->
+          this == ORIGINAL
+              ? Decimal.builder(0)
+              : Decimal.builder(0).parameter("connect.decimal.precision", VARINT_DIGITS);
       case FLOAT -> SchemaBuilder.float32();
       case DOUBLE -> SchemaBuilder.float64();
       case BOOLEAN -> SchemaBuilder.bool();

@@ -294,8 +294,12 @@ final class ConnectorSettings {
     return !config.getString(ENVELOPE).equals(NONE);
   }
 
-  boolean publishesExpiry() {
-    return keysTable() != null && Objects.requireNonNullElse(config.getBoolean(EXPIRY), true);
+  /**
+   * @param isOriginal true for a topic of 0.2.0, whose sink may be an archive of expired rows
+   */
+  boolean publishesExpiry(boolean isOriginal) {
+    return keysTable() != null
+        && Objects.requireNonNullElse(config.getBoolean(EXPIRY), !isOriginal);
   }
 
   long expiryCheckSeconds() {

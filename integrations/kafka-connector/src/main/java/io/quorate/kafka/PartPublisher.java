@@ -134,15 +134,15 @@ final class PartPublisher {
     this.hasStoredOffset = stored != null;
     this.pace = new PartPace(settings.maxPauseNanos(), System.nanoTime());
 
+    boolean isOriginal = offset.id() == null;
+    ConnectTypes nested = isOriginal ? ConnectTypes.ORIGINAL : ConnectTypes.NESTED;
     boolean isNested = offset.format().equals(ConnectorSettings.NESTED);
-    this.schemas =
-        new RecordSchemas(
-            part.table(), settings, isNested ? ConnectTypes.NESTED : ConnectTypes.FLAT);
-    String owner = topic + " " + offset.id();
+    this.schemas = new RecordSchemas(part.table(), settings, isNested ? nested : ConnectTypes.FLAT);
+    String owner = isOriginal ? topic : topic + " " + offset.id();
     this.keys = new PublishedKeys(session, settings.keysTable(), owner);
     PublishedKeys entries = new PublishedKeys(session, settings.keysTable(), owner + " expiry");
     this.expiry =
-        settings.publishesExpiry()
+        settings.publishesExpiry(isOriginal)
             ? new ExpiryQueue(session, entries, part, settings.expiryCheckSeconds())
             : null;
 
@@ -203,27 +203,23 @@ final class PartPublisher {
     pollDueNanos = System.nanoTime() + STOPPED_RETRY_NANOS;
     String message =
         "Topic %s may lack changes of %s. %s%s"
-            .formatted(
-                topic,
-                part.table(),
-                error.getMessage(),
-                isInvalid ? howToBeginAgain(part.table()) : "");
+            .formatted(topic, part.table(), error.getMessage(), isInvalid ? howToBeginAgain() : "");
     boolean isNews = stopped == null;
     stopped = new ConnectException(message, error);
     LOG.error("{} has stopped: {}", part, message, isNews ? error : null);
     return isNews ? track(List.of(schemas.stopped(message)), offset, List.of()) : List.of();
   }
 
-  static String howToBeginAgain(String table) {
+  private String howToBeginAgain() {
     return ". For a new copy, delete the topic, empty its sinks, and give %s%s a new value"
-        .formatted(ConnectorSettings.GENERATION, table);
+        .formatted(ConnectorSettings.GENERATION, part.table());
   }
 
   private @Nullable Page nextPage() {
     if (!offset.format().equals(settings.format())) {
       throw new ConnectException(
           "The topic has the format %s, and its keys would change. Set quorate.format back%s"
-              .formatted(offset.format(), howToBeginAgain(part.table())));
+              .formatted(offset.format(), howToBeginAgain()));
     } else if (offset.cursor() == null) {
       return pageOfFeed();
     } else if (!checkStoredOffset()) {

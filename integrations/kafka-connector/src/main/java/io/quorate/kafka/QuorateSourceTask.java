@@ -86,19 +86,13 @@ public final class QuorateSourceTask extends SourceTask {
     session = opened;
     OffsetStorageReader offsets = context.offsetStorageReader();
     for (TablePart share : settings.parts()) {
-      // The names of a table's first copy have no suffix. Each later copy has names of its own.
+      // The first copy of a table has the names of 0.2.0. Each later one has names of its own.
       String copy = settings.copy(share.table());
       String suffix = "";
       Map<TablePart, PartOffset> stored = storedOffsets(settings, share.table(), suffix);
       if (stored.values().stream().anyMatch(offset -> !offset.copy().equals(copy))) {
         suffix = " " + copy;
         stored = storedOffsets(settings, share.table(), suffix);
-      }
-      if (stored.values().stream().anyMatch(offset -> offset.id() == null)) {
-        throw new ConnectException(
-            "Version 0.2.0 began the topic of "
-                + share.table()
-                + PartPublisher.howToBeginAgain(share.table()));
       }
       for (TablePart part : share.divided(stored.keySet()).toList()) {
         PartOffset offset = part.offset(stored);

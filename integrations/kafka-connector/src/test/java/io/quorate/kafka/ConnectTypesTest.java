@@ -20,9 +20,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.junit.jupiter.api.Test;
@@ -114,6 +116,16 @@ class ConnectTypesTest {
     List<Schema> schemas = schemas(ConnectTypes.NESTED);
     assertThat(schemas.get(0).parameters()).containsKey("connect.decimal.precision");
     assertThat(schemas).map(Schema::name).doesNotContainNull().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void theTopicsOfVersion020KeepTheirSchemas() {
+    assertThat(schemas(ConnectTypes.ORIGINAL))
+        .startsWith(
+            Decimal.builder(0).optional().build(),
+            SchemaBuilder.map(Schema.OPTIONAL_INT32_SCHEMA, Schema.OPTIONAL_INT32_SCHEMA)
+                .optional()
+                .build());
   }
 
   @Test

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.quorate.client.ChangeFeed;
+import io.quorate.client.PrimaryKey;
 import io.quorate.client.Session;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -207,5 +210,35 @@ class KafkaCopiesTest {
     String router = "org.apache.kafka.connect.transforms.TimestampRouter";
     configure("masked", "transforms", "mask, daily", "transforms.daily.type", router);
     awaitRows("store.masked", "{k=1, amount=0}");
+  }
+
+  @Test
+  void theOffsetAndTheKeysOfVersion020StillWork() throws Exception {
+    createWithRow("old");
+    execute("CREATE TABLE store.idle (k int PRIMARY KEY) WITH cdc = true");
+    ChangeFeed feed = session.changes("SELECT * FROM store.old").fromNow();
+    String cursor = Base64.getEncoder().encodeToString(feed.next().cursor());
+    PrimaryKey key = feed.key(2, 2);
+    session.execute(
+        "INSERT INTO store.published_keys (topic, partition_key, row_key, key_values)"
+            + " VALUES ('quorate.store.old', ?, ?, ?)",
+        key.partitionBytes(),
+        key.rowBytes(),
+        key.values());
+    execute("DELETE FROM store.old WHERE k = 2");
+    configure("old", "quorate.tables", "store.idle");
+    kafka.stop("old");
+    kafka.call(
+        "PATCH",
+        "old/offsets",
+        """
+        {"offsets": [{"partition": {"part": "store.old 0/1"}, "offset": {"cursor": "%s"}}]}
+        """
+            .formatted(cursor));
+    configure("old");
+    kafka.resume("old");
+    kafka.await().until(() -> notedKeys("store.old") == 0);
+    awaitOnlyTombstones("store.old");
+    kafka.await().until(() -> !kafka.cursors("old").get("store.old 0/1").equals(cursor));
   }
 }

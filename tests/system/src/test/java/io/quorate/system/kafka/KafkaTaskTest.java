@@ -1,7 +1,6 @@
 package io.quorate.system.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.Session;
 import io.quorate.node.TestTimeout;
@@ -134,17 +133,5 @@ class KafkaTaskTest {
     assertThat(task.rows).hasSize(1);
     start(Map.of("quorate.start", "now", "quorate.generation.store.t", "2"));
     task.pollUntil(() -> task.rows.size() == 2);
-  }
-
-  @Test
-  void aTopicOfVersion020HasToStartOver() throws Exception {
-    session.execute("UPDATE store.t SET v = 1 WHERE k = 1");
-    task.offsets.put(Map.of("part", "store.t 0/1"), Map.of("cursor", ""));
-    start(Map.of());
-    assertThatThrownBy(() -> task.pollUntil(() -> true))
-        .rootCause()
-        .hasMessageContaining("quorate.generation.store.t");
-    start(Map.of("quorate.generation.store.t", "2"));
-    task.pollUntil(() -> task.rows.size() == 1);
   }
 }
