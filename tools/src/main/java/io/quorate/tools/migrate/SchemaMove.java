@@ -166,7 +166,7 @@ final class SchemaMove {
     Set<String> names = names(tables);
     List<TableDefinition> wanted =
         schema.tables().stream().filter(table -> names.contains(table.toString())).toList();
-    new TargetChanges(target.session(), schema.facts()).run(PurgeHold.hold(wanted, schema.facts()));
+    new TargetChanges(target.session(), schema.facts()).run(PurgeHold.hold(wanted));
   }
 
   /** Drops the constraints that tables have from the source. This must precede a copy of rows. */

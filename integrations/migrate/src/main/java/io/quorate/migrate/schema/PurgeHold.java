@@ -19,10 +19,8 @@ import java.util.regex.Pattern;
  *   <li>The copy writes the older row, and nothing hides it.
  * </ol>
  *
- * <p>A held table has a {@code gc_grace_seconds} of 20 years. Quorate 0.2.0 heeds it only with
- * {@code only_purge_repaired_tombstones = false}, so it gets that too. The same statement adds the
- * old values to the comment of the table. So the hold needs no other state, and {@code DESCRIBE}
- * shows it.
+ * <p>A held table has a {@code gc_grace_seconds} of 20 years. The same statement adds the old value
+ * to the comment of the table. So the hold needs no other state, and {@code DESCRIBE} shows it.
  *
  * <p>A new table also gets its change feed only when the hold ends. Otherwise each copied row would
  * leave an entry on each replica.
@@ -32,16 +30,14 @@ public final class PurgeHold {
 
   private static final String GRACE = "gc_grace_seconds";
   private static final long HELD_SECONDS = Duration.ofDays(20 * 365).toSeconds();
-  private static final String UNSET = "unset";
   private static final String WITH_FEED = ", cdc=true";
   private static final String MARK =
-      " [tombstones are kept until quorate migrate ends; then %s=%%s, %s=%%s%%s]"
-          .formatted(GRACE, ONLY_REPAIRED);
+      " [tombstones are kept until quorate migrate ends; then " + GRACE + "=";
+
+  /** A hold of 0.5.0 or earlier has also changed {@link #ONLY_REPAIRED}, and names its old value. */
   private static final Pattern MARKED =
       Pattern.compile(
-          "\\Q"
-              + MARK.formatted("\\E(\\d{1,10})\\Q", "\\E(\\w+)\\Q", "\\E(" + WITH_FEED + ")?\\Q")
-              + "\\E");
+          "%s(\\d{1,10})(?:, %s=(\\w+))?(%s)?]".formatted(Pattern.quote(MARK), ONLY_REPAIRED, WITH_FEED));
 
   private PurgeHold() {}
 
@@ -50,18 +46,15 @@ public final class PurgeHold {
   }
 
   /** An operator may have changed an option since the table was marked. */
-  private static boolean isHeld(TableDefinition table, ClusterFacts target) {
-    return isMarked(table)
-        && table.row().number(GRACE) == HELD_SECONDS
-        && (!target.isQuorate()
-            || "false".equals(table.row().map("compaction").get(ONLY_REPAIRED)));
+  private static boolean isHeld(TableDefinition table) {
+    return isMarked(table) && table.row().number(GRACE) == HELD_SECONDS;
   }
 
   /** Returns the statements that hold tables of the target, unless they are held already. */
-  public static List<TargetStatement> hold(List<TableDefinition> tables, ClusterFacts target) {
+  public static List<TargetStatement> hold(List<TableDefinition> tables) {
     return tables.stream()
-        .filter(table -> !isHeld(table, target))
-        .map(table -> alter(table, held(released(table.row()), target)))
+        .filter(table -> !isHeld(table))
+        .map(table -> alter(table, held(released(table.row()))))
         .toList();
   }
 
@@ -79,20 +72,11 @@ public final class PurgeHold {
   }
 
   /** Returns options with a hold. They must have those that {@link #released} returns. */
-  static Map<String, Object> held(Map<String, Object> options, ClusterFacts target) {
+  static Map<String, Object> held(Map<String, Object> options) {
     Map<String, Object> held = new TreeMap<>(options);
-    Map<String, String> compaction = new Entry(new HashMap<>(options)).map("compaction");
-    String mark =
-        MARK.formatted(
-            options.get(GRACE),
-            compaction.getOrDefault(ONLY_REPAIRED, UNSET),
-            held.remove("cdc") == null ? "" : WITH_FEED);
-    held.put("comment", options.get("comment") + mark);
+    String feed = held.remove("cdc") == null ? "" : WITH_FEED;
+    held.put("comment", options.get("comment") + MARK + options.get(GRACE) + feed + "]");
     held.put(GRACE, HELD_SECONDS);
-    if (target.isQuorate()) {
-      compaction.put(ONLY_REPAIRED, "false");
-      held.put("compaction", compaction);
-    }
     return held;
   }
 
@@ -108,8 +92,10 @@ public final class PurgeHold {
       }
       // An operator may have set another time meanwhile.
       graceSeconds = graceSeconds == HELD_SECONDS ? Long.parseLong(mark.group(1)) : graceSeconds;
-      compaction.put(ONLY_REPAIRED, mark.group(2));
-      compaction.remove(ONLY_REPAIRED, UNSET);
+      if (mark.group(2) != null) {
+        compaction.put(ONLY_REPAIRED, mark.group(2));
+        compaction.remove(ONLY_REPAIRED, "unset");
+      }
     }
     options.putAll(
         Map.of("comment", mark.replaceFirst(""), GRACE, graceSeconds, "compaction", compaction));

@@ -259,7 +259,7 @@ public final class SchemaPlan {
     String ttl = "default_time_to_live";
     List<TargetStatement> parts =
         inParts(name, head + ttl + " = " + table.row().number(ttl) + " AND ", alter, options);
-    String whole = head + CqlWords.options(PurgeHold.held(options, target.facts()));
+    String whole = head + CqlWords.options(PurgeHold.held(options));
     statements.add(new TargetStatement(name, whole, false, parts));
   }
 

@@ -412,17 +412,21 @@ class MigrateSchemaTest {
     migrate(0, "--only late --no-roles --no-rows");
     assertThat(tablesWhoseRowComesBack(1)).isEmpty();
     assertThat(describe(target, "TABLE late.usual"))
-        .contains(
-            "tombstones are kept",
-            "gc_grace_seconds = 630720000",
-            "'only_purge_repaired_tombstones': 'false'");
+        .contains("tombstones are kept", "gc_grace_seconds = 630720000");
 
     // The next pass renews a hold that an operator has ended by mistake.
-    run(target, "ALTER TABLE late.usual WITH compaction = {'class': 'UnifiedCompactionStrategy'}");
+    run(target, "ALTER TABLE late.usual WITH gc_grace_seconds = 864000");
     migrate(0, "--only late --no-roles --no-rows");
     assertThat(describe(target, "TABLE late.usual"))
         .containsOnlyOnce("tombstones are kept")
-        .contains("'false'");
+        .contains("gc_grace_seconds = 630720000");
+
+    // Version 0.5.0 has left this hold.
+    target.execute(
+        "ALTER TABLE late.usual WITH compaction = {'class': 'UnifiedCompactionStrategy',"
+            + " 'only_purge_repaired_tombstones': 'false'} AND comment = ' [tombstones are kept until"
+            + " quorate migrate ends; then gc_grace_seconds=864000,"
+            + " only_purge_repaired_tombstones=unset]'");
 
     // The negative control: without the hold, the same steps bring the row back.
     assertThat(migrate(0, "release --only late")).contains("released 3 tables");
