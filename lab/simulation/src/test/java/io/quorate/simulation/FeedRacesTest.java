@@ -229,12 +229,15 @@ class FeedRacesTest {
     nodes.run(10_000);
     nodes.catchUp(nodes.a);
     nodes.cluster.hosts().forEach(host -> host.hangDisk(300_000_000));
-    nodes.beginWrite(nodes.a, 1, 1, QUORUM);
-    nodes.run(50);
+    // A simulated sync takes effect before its thread hangs, so only the second write waits.
+    for (int k = 1; k <= 2; k++) {
+      nodes.beginWrite(nodes.a, k, 1, QUORUM);
+      nodes.run(50);
+    }
     nodes.page(nodes.a);
     nodes.run(1_000);
     nodes.catchUp(nodes.a);
-    assertThat(nodes.copy).hasSize(1);
+    assertThat(nodes.copy).hasSize(2);
   }
 
   /** All replicas have a write that is not synced, and lose it with their power. */
