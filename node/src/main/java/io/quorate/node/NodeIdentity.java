@@ -245,8 +245,12 @@ public record NodeIdentity(
     int version = Integer.parseInt(first.group(1));
     if (version != VERSION) {
       throw new StartupException(
-          "data directory %s was written by %s version of Quorate: start it with that version, or use an empty directory"
-              .formatted(file.getParent(), version < VERSION ? "an earlier" : "a later"));
+          (version < VERSION
+                  ? "data directory %s was written by an earlier version of Quorate: start it with"
+                      + " that version, and copy its data to a new cluster with quorate migrate"
+                  : "data directory %s was written by a later version of Quorate: start it with"
+                      + " that version, or use an empty directory")
+              .formatted(file.getParent()));
     }
     Map<String, String> fields = new LinkedHashMap<>();
     for (String line : text.lines().toList()) {

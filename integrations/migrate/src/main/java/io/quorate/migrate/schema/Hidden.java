@@ -10,11 +10,11 @@ public enum Hidden {
   ROW_LIFETIMES(
       "CQL does not show how long a row from an INSERT stays without values. A row with only a key"
           + " never expires in the target, and any other expires with its last value. A copy from"
-          + " files (--files) is exact"),
+          + " Cassandra's files (--files) is exact"),
   ELEMENT_TIMES(
       "the server does not show the write times and TTLs of collections and user types. Their"
-          + " elements get the time of the copy, and never expire. A copy from files (--files) is"
-          + " exact"),
+          + " elements get the time of the copy, and never expire. A copy from Cassandra's files"
+          + " (--files) is exact"),
   THRIFT_COLUMNS("CQL does not show the columns that Thrift clients have added. They do not move"),
   MISSING_NODES(
       "the files may not be those of all nodes, and then rows are missing. In a small table, a node may have no rows"),

@@ -24,7 +24,7 @@ public record OwnPermissions(String role, Standing standing, Set<String> granted
   public enum Standing {
     /** Quorate without logins: the client may do everything. */
     ANONYMOUS,
-    /** Cassandra without logins or an authorizer: it may do everything but manage roles. */
+    /** A server without logins or an authorizer: the client may do everything but manage roles. */
     UNCHECKED,
     SUPERUSER,
     ORDINARY,
@@ -62,7 +62,10 @@ public record OwnPermissions(String role, Standing standing, Set<String> granted
       if (why.contains("doesn't exist")) {
         return with("", Standing.ANONYMOUS); // the server has not asked for the login
       }
-      if (why.contains("not anonymous") || why.contains("AllowAllAuthorizer")) {
+      // The first release of Quorate has no roles.
+      if (why.contains("not anonymous")
+          || why.contains("AllowAllAuthorizer")
+          || why.contains("not supported yet")) {
         return with(role, Standing.UNCHECKED);
       }
       throw refused;

@@ -2,7 +2,6 @@ package io.quorate.migrate.schema;
 
 import io.quorate.migrate.schema.Catalog.Entry;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,10 +33,13 @@ public final class PurgeHold {
   private static final String MARK =
       " [tombstones are kept until quorate migrate ends; then " + GRACE + "=";
 
-  /** A hold of 0.5.0 or earlier has also changed {@link #ONLY_REPAIRED}, and names its old value. */
+  /**
+   * A hold of 0.5.0 or earlier has also changed {@link #ONLY_REPAIRED}, and names its old value.
+   */
   private static final Pattern MARKED =
       Pattern.compile(
-          "%s(\\d{1,10})(?:, %s=(\\w+))?(%s)?]".formatted(Pattern.quote(MARK), ONLY_REPAIRED, WITH_FEED));
+          "%s(\\d{1,10})(?:, %s=(\\w+))?(%s)?]"
+              .formatted(Pattern.quote(MARK), ONLY_REPAIRED, WITH_FEED));
 
   private PurgeHold() {}
 

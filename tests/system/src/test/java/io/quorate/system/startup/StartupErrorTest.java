@@ -199,7 +199,10 @@ class StartupErrorTest {
               + data
               + " was written by "
               + (version == 6 ? "an earlier" : "a later")
-              + " version of Quorate: start it with that version, or use an empty directory");
+              + " version of Quorate: start it with that version, "
+              + (version == 6
+                  ? "and copy its data to a new cluster with quorate migrate"
+                  : "or use an empty directory"));
       assertThat(contents(data)).isEqualTo(before);
     }
   }
