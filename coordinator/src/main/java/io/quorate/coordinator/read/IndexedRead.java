@@ -10,6 +10,7 @@ import io.quorate.coordinator.request.RangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
+import io.quorate.protocol.ErrorCode;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
@@ -99,7 +100,11 @@ public final class IndexedRead {
 
     @Override
     public void failed(RequestFailure failure) {
-      fail(failure);
+      if (failure.code() == ErrorCode.INVALID && !equals(reads.peekFirst())) {
+        endWithFirstRead(); // this partition is too large, but the caller may not need it
+      } else {
+        fail(failure);
+      }
     }
   }
 
@@ -215,7 +220,7 @@ public final class IndexedRead {
     return true;
   }
 
-  /** Lets the result end early, so that its next read has all the memory. */
+  /** Lets the result end early, so that no later read takes memory from its next one. */
   private void endWithFirstRead() {
     if (reads.size() > 1 || !unread.isEmpty()) {
       reached = reads.getFirst().lastCandidate;

@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static io.quorate.protocol.ConsistencyLevel.ALL;
 import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -77,6 +78,29 @@ class LargeAnswersTest {
     each.assertAll();
     for (ConsistencyLevel level : List.of(ONE, ALL)) {
       nodes.run(nodes.first, level, READS.getFirst() + " LIMIT 1");
+    }
+  }
+
+  /** The search reads several candidates at once, also those behind the end of its page. */
+  @Test
+  void aRowThatNeverFitsDoesNotFailThePagesBeforeIt() {
+    StoryCluster nodes = new StoryCluster(3, _ -> {});
+    nodes.run("CREATE KEYSPACE k" + StoryCluster.replication(3));
+    nodes.run("CREATE TABLE k.t (k int, c int, v int, large map<int, text>, PRIMARY KEY (k, c))");
+    nodes.run("CREATE INDEX ON k.t (v) USING 'sai'");
+    nodes.runFor(10);
+    // The token of 1 is less than that of 2.
+    for (String row : List.of("1, 1", "1, 2", "2, 1")) {
+      nodes.run(nodes.first, ALL, "INSERT INTO k.t (k, c, v) VALUES (" + row + ", 1)");
+    }
+    for (int part = 0; part < 6; part++) {
+      String set = "SET large[%d] = '%s'".formatted(part, "x".repeat(100_000));
+      nodes.run(nodes.first, ALL, "UPDATE k.t " + set + " WHERE k = 2 AND c = 1");
+    }
+
+    for (ConsistencyLevel level : List.of(ONE, ALL)) {
+      Response page = nodes.run(nodes.first, level, "SELECT * FROM k.t WHERE v = 1 LIMIT 2");
+      assertThat(((Response.Rows) page).rowCount()).isEqualTo(2);
     }
   }
 
