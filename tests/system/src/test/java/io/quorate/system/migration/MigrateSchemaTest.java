@@ -154,7 +154,9 @@ class MigrateSchemaTest {
 
   @Test
   void theSchemaAndRolesOfCassandra5Move() throws Exception {
-    String remarks = move(RecordedCatalog.of("cassandra-5.0.9"), Map.of());
+    // The target accepts all options of this source, so one gets a name that it does not know.
+    RecordedCatalog recorded = RecordedCatalog.of("cassandra-5.0.9").with("bucket_low", "unknown");
+    String remarks = move(recorded, Map.of());
 
     assertThat(
             remarks

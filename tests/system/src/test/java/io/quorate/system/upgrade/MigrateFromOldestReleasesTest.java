@@ -48,8 +48,7 @@ class MigrateFromOldestReleasesTest {
     List<String> queries = new ArrayList<>();
     for (String script : scripts) {
       for (String statement : EveryFeature.split(Files.readString(SCRIPTS.resolve(script)))) {
-        (statement.startsWith("SELECT") ? queries : changes)
-            .add(statement);
+        (statement.startsWith("SELECT") ? queries : changes).add(statement);
       }
     }
     List<String> release = command(commit);
