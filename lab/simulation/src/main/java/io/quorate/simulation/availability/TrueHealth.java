@@ -236,7 +236,7 @@ final class TrueHealth {
     if (apart + reached > 0) {
       state.lastDissent =
           apart == 1 && reached == 0
-              ? Collections.max(state.readings.values(), Comparator.comparing(Reading::atNanos))
+              ? Collections.max(state.readings.values(), Comparator.comparingLong(Reading::atNanos))
               : null;
     } else if (state.readings.isEmpty()) {
       state.lastDissent = null;
