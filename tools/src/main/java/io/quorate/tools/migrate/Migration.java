@@ -175,8 +175,8 @@ final class Migration implements AutoCloseable {
   }
 
   /**
-   * Identifies a state directory by its lock file. A copy of the directory has another id, because
-   * its lock does not show whether a command still runs with the original.
+   * Identifies a state directory by its lock file. A copy of the directory must get another id,
+   * because a command may still run with the original.
    */
   private static String stateId(Path state) throws IOException {
     Path id = state.resolve("id");

@@ -90,8 +90,8 @@ final class AtomicCommit extends TimeoutWheel.Entry {
    * Reserves memory until the end of the attempt. Returns null, or else the reason why it cannot.
    *
    * @param lockedBytes the locked rows. They count twice, because this node may have the locks too
-   * @param changedBytes they are in the client's request too, which lowers the limit by half of
-   *     them
+   * @param changedBytes the changes and the result. They count one and a half times, because the
+   *     client's request holds the changes too
    */
   @Nullable StepReply hold(long lockedBytes, long changedBytes) {
     long more = lockedBytes + changedBytes - held.bytes();
