@@ -54,7 +54,10 @@ public final class IndexedRead {
    */
   private static final int MAX_SLICES = 1 << 16;
 
-  /** The result ends with the partition that reaches this size. */
+  /**
+   * The result ends with the partition that reaches this size, or a quarter of the memory that a
+   * request can have. So the largest row still fits behind the others.
+   */
   private static final int RESULT_BYTES = 1 << 20;
 
   private final Replicas replicas;
@@ -240,9 +243,10 @@ public final class IndexedRead {
     resultBytes += result.sizeBytes();
     byte[] cut = result.reached();
     boolean isLast = reads.isEmpty() && unread.isEmpty();
+    long mostBytes = Math.min(RESULT_BYTES, replicas.memory().mostBytes() / 4);
     if (cut != null && !Arrays.equals(cut, lastCandidate.afterRow())) {
       succeed(new RangePosition(token, key, cut));
-    } else if (!isLast && (rowsLeft <= 0 || resultBytes >= RESULT_BYTES)) {
+    } else if (!isLast && (rowsLeft <= 0 || resultBytes >= mostBytes)) {
       succeed(lastCandidate);
     }
   }

@@ -191,6 +191,24 @@ class IndexedReadTest {
     assertThat(nodes.memory.usedBytes()).isZero();
   }
 
+  /** A request can have 512 KiB here. The caller may need only one of these rows at a time. */
+  @Test
+  void theRowsBeforeARowDoNotTakeItsMemory() {
+    for (int key = 0; key < 8; key++) {
+      write(key, V, 5, peer(1));
+      nodes.apply(
+          new FragmentWriter()
+              .begin(TABLE_ID, token(key), key(key))
+              .beginRow(ROW_KEY)
+              .cell(W + 1, null, ++micros, new byte[200_000])
+              .endRow()
+              .finish(),
+          peer(1));
+    }
+
+    assertThat(rows(peer(1), ONE, is(V, 5))).hasSize(8).doesNotHaveDuplicates();
+  }
+
   @Test
   void aSearchNeverSkipsTokensWhoseReplicasAreDown() throws IOException {
     nodes = start(3, 1);
