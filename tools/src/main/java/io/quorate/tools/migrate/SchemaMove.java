@@ -163,6 +163,7 @@ final class SchemaMove {
   /** Makes the target keep the tombstones of tables. This must precede the first read of rows. */
   static void hold(ClusterLink target, List<MovedTable> tables) throws InterruptedException {
     ClusterSchema schema = ClusterSchema.read(target.catalog());
+    PurgeHold.requireSupport(schema.facts(), target.catalog());
     Set<String> names = names(tables);
     List<TableDefinition> wanted =
         schema.tables().stream().filter(table -> names.contains(table.toString())).toList();

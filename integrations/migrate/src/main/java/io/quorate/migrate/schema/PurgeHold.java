@@ -43,6 +43,17 @@ public final class PurgeHold {
 
   private PurgeHold() {}
 
+  /** Refuses a target that ignores a hold: Quorate before 0.3.0, which also lacks this table. */
+  public static void requireSupport(ClusterFacts target, Catalog catalog) {
+    if (target.isQuorate()
+        && catalog.table("system_virtual_schema.tables").stream()
+            .noneMatch(table -> table.text("table_name").equals("queries"))) {
+      throw new MigrationRefused(
+          "the target runs Quorate 0.2.0 or older, which could bring deleted rows back during the"
+              + " copy: upgrade it first");
+    }
+  }
+
   private static boolean isMarked(TableDefinition table) {
     return MARKED.matcher(table.row().text("comment")).find();
   }
