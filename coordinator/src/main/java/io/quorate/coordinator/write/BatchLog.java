@@ -147,7 +147,7 @@ public final class BatchLog {
     if (candidates.isEmpty()
         && self != null
         && level != ConsistencyLevel.ANY
-        && metadata.nodes().stream().anyMatch(mayStoreCopy(metadata, self))) {
+        && needsCopy(metadata, self)) {
       answer.failed(noOtherNode());
       return;
     }
@@ -181,6 +181,11 @@ public final class BatchLog {
             .unavailable(
                 BatchProgress.quorum(replicas, metadata, table.keyspace(), mutation.token()))
             .isEmpty();
+  }
+
+  /** Returns whether the batches of a node need a second log. The other nodes may be down. */
+  static boolean needsCopy(ClusterMetadata metadata, NodeInfo self) {
+    return metadata.nodes().stream().anyMatch(mayStoreCopy(metadata, self));
   }
 
   /** Selects the other nodes of this data centre, except those that are leaving. */

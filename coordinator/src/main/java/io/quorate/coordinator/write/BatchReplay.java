@@ -83,8 +83,6 @@ public final class BatchReplay {
   /** The replayed batches that are still in the log. The {@link BatchQuota} limits their number. */
   private final Map<UUID, Progress> replays = new ConcurrentHashMap<>();
 
-  private volatile boolean hasReplayedAlone;
-
   /** The results of the earlier replays of a batch. */
   private static final class Progress {
     final long firstNanos;
@@ -166,11 +164,6 @@ public final class BatchReplay {
   private boolean isForUndo(BatchEntry entry) {
     return entry.decoded().stream()
         .anyMatch(each -> snapshots().includes(Mutation.of(each), entry.epoch()));
-  }
-
-  /** Returns whether a replay since the start has found no node for a second copy. */
-  public boolean hasReplayedAlone() {
-    return hasReplayedAlone;
   }
 
   /** Replays old entries now and then periodically, if there may be any. */
@@ -506,7 +499,7 @@ public final class BatchReplay {
             .forEach(candidates::add);
       }
       if (candidates.isEmpty()) {
-        sendAlone();
+        sendIfLoggedAlone();
         return;
       }
       NodeInfo partner = partner();
@@ -530,7 +523,7 @@ public final class BatchReplay {
                     progress.isCopied = true;
                     send();
                   },
-                  _ -> sendAlone()));
+                  _ -> sendIfLoggedAlone()));
       progress.asked = logging.asked();
       logging.start();
     }
@@ -539,10 +532,18 @@ public final class BatchReplay {
       return entry.partner() == null ? null : ring.metadata().member(entry.partner());
     }
 
-    /** A part may have been applied, so the batch cannot wait for a second node. */
-    private void sendAlone() {
-      hasReplayedAlone = true;
-      send();
+    /**
+     * No second node has taken the entry. Perhaps none ever had it, and no part was sent. A backup
+     * without this node would then have only the parts that this replay sends to others.
+     */
+    private void sendIfLoggedAlone() {
+      ClusterMetadata metadata = ring.metadata();
+      NodeInfo self = metadata.member(hostId);
+      if (entry.partner() == null || self == null || !BatchLog.needsCopy(metadata, self)) {
+        send();
+      } else {
+        mutations.forEach(_ -> keep());
+      }
     }
 
     void send() {

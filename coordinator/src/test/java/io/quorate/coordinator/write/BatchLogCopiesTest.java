@@ -313,6 +313,32 @@ class BatchLogCopiesTest {
     assertThat(copies()).isOne();
   }
 
+  /** A complete backup may lack the only log, and would have the part on the other node. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFailedBatchWaitsForItsSecondLog(boolean areOthersDown) throws IOException {
+    int own = nodes.keyOf(first, 0);
+    List<Peer> others = nodes.peers.subList(1, 3);
+    others.forEach(peer -> peer.loseTable(InternalTable.BATCH_LOG.id()));
+    RecordingCallback<Done, RequestFailure> batch =
+        first.writeBatch(ConsistencyLevel.ONE, own, second);
+    nodes.run(MOMENT_NANOS);
+    assertThat(batch.hasFailed()).isTrue();
+    if (areOthersDown) {
+      others.forEach(peer -> nodes.dead.add(peer.info.hostId()));
+    }
+
+    BatchLogTest.startReplay(first);
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(List.of(first.has(own), nodes.peer(2).has(second))).containsOnly(false);
+
+    nodes.dead.clear();
+    nodes.peer(2).crashAndStart();
+    nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+    assertThat(List.of(first.has(own), nodes.peer(2).has(second))).containsOnly(true);
+    assertThat(first.loggedBatches()).isZero();
+  }
+
   /** The node would take the table for a dropped one. */
   @Test
   void aNodeWithOlderMetadataDoesNotReplayABatch() {

@@ -41,13 +41,8 @@ public final class LoggedBatches {
   /** The nodes whose batch logs a backup may lack, by its number. */
   private final Map<Long, Set<UUID>> unheard = new HashMap<>();
 
-  private final Set<Integer> acknowledged = new HashSet<>();
-
   /** The acknowledged batches of which a quorum has each part. */
   private final Set<Integer> complete = new HashSet<>();
-
-  /** The nodes that have replayed a batch without a second copy. */
-  private final Set<UUID> alone = new HashSet<>();
 
   /** The nodes that have died for good, with their batch logs. */
   private final Set<UUID> dead = new HashSet<>();
@@ -89,11 +84,8 @@ public final class LoggedBatches {
         cql.toString(),
         QueryParameters.of(level),
         response -> {
-          if (!(response instanceof Response.Failure)) {
-            acknowledged.add(batch);
-            if (level == ConsistencyLevel.QUORUM) {
-              complete.add(batch);
-            }
+          if (!(response instanceof Response.Failure) && level == ConsistencyLevel.QUORUM) {
+            complete.add(batch);
           }
           then.run();
         });
@@ -116,11 +108,7 @@ public final class LoggedBatches {
   public boolean followPause(SimulatedHost host) {
     long now = cluster.world().elapsedNanos();
     if (cluster.serves(host)) {
-      UUID id = cluster.node(host).core().hostId();
-      servedAtNanos.put(id, now);
-      if (cluster.node(host).parts().data().batches().replay().hasReplayedAlone()) {
-        alone.add(id);
-      }
+      servedAtNanos.put(cluster.node(host).core().hostId(), now);
     }
     ClusterMetadata metadata =
         cluster.serves(host) ? cluster.metadata(host) : ClusterMetadata.EMPTY;
@@ -153,7 +141,7 @@ public final class LoggedBatches {
     exports.forEach(export -> lacking.remove(export.origin().hostId()));
     lacking.addAll(unheard.getOrDefault(backup.number(), Set.of()));
     if (!backup.request().acceptsGaps()) {
-      lacking.retainAll(alone); // a complete backup has a log of each batch that has two
+      lacking.clear(); // a complete backup has a log of each batch
     }
     return halves(keys).stream()
         .filter(half -> !mayBePartial(half.getFirst() / ROWS, lacking, cut, copies))
@@ -161,16 +149,15 @@ public final class LoggedBatches {
   }
 
   /**
-   * Returns whether a backup lacks the logs of a batch. Two nodes have logged each batch, except a
-   * failed one whose replay found no second node. If both die for good before the cut, and before a
-   * quorum has each part, no node has all parts any more (promise K2c). The loss of other nodes
-   * excuses nothing, and neither does that of two copies out of three.
+   * Returns whether a backup lacks the logs of a batch. Two nodes have logged each batch that was
+   * sent. If both die for good before the cut, and before a quorum has each part, no node has all
+   * parts any more (promise K2c). The loss of other nodes excuses nothing, and neither does that of
+   * two copies out of three.
    *
    * @param lacking the nodes whose batch logs the backup lacks
    */
   public boolean mayBePartial(int batch, Set<UUID> lacking, Cut cut, BatchCopies copies) {
     UUID table = Objects.requireNonNull(cluster.metadata().table(keyspace, "batches")).id();
-    boolean hasFailed = !acknowledged.contains(batch);
     Map<UUID, Long> loggers = new HashMap<>();
     IntStream.range(batch * ROWS, (batch + 1) * ROWS)
         .forEach(key -> loggers.putAll(copies.loggersOf(table, key)));
@@ -180,8 +167,7 @@ public final class LoggedBatches {
                 lacking.contains(node) || (!complete.contains(batch) && hasDiedBefore(node, cut)))
             .toList();
     lost.forEach(loggers::remove);
-    return lost.size() >= (hasFailed && lost.stream().anyMatch(alone::contains) ? 1 : 2)
-        && loggers.values().stream().allMatch(nanos -> nanos >= cut.firstNanos);
+    return lost.size() >= 2 && loggers.values().stream().allMatch(nanos -> nanos >= cut.firstNanos);
   }
 
   private boolean hasDiedBefore(UUID node, Cut cut) {
