@@ -10,7 +10,9 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.TransactionChange;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.PauseRules;
 import io.quorate.metadata.TransactionPause;
+import io.quorate.metadata.TransitionAdvice;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -63,12 +65,12 @@ final class Drop extends TimeoutWheel.Entry {
   /** Takes the step that the metadata ask for. */
   void proceed() {
     ClusterMetadata metadata = ring.metadata();
-    if (metadata.awaitsAlteration(change)) {
+    if (TransitionAdvice.awaitsAlteration(metadata, change)) {
       awaitsAlteration = true;
       awaitChange(metadata);
     } else if (awaitsAlteration) {
       answer.succeeded(new ChangeOutcome.Conflict());
-    } else if (!metadata.needsPause(change)) {
+    } else if (!PauseRules.needsPause(metadata, change)) {
       ring.change(requested, deadlineNanos, answer.onSuccess(this::dropped));
     } else if (metadata.transactions().pauseOfDrop(keyspace, table) == null) {
       SortedSet<UUID> down =
@@ -106,7 +108,8 @@ final class Drop extends TimeoutWheel.Entry {
   }
 
   private void dropped(ChangeOutcome outcome) {
-    if (outcome instanceof ChangeOutcome.Conflict && ring.metadata().needsPause(change)) {
+    if (outcome instanceof ChangeOutcome.Conflict
+        && PauseRules.needsPause(ring.metadata(), change)) {
       proceed();
       return;
     }

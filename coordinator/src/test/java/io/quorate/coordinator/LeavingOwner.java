@@ -55,7 +55,7 @@ public final class LeavingOwner {
 
   private void announce(MetadataChange change) {
     ClusterMetadata announced = nodes.change(change);
-    assertThat(owners(announced.otherReplicas("ks", token())))
+    assertThat(owners(announced.placement().otherReplicas("ks", token())))
         .containsExactlyInAnyOrder(second, third, coming);
     adoptAll();
   }

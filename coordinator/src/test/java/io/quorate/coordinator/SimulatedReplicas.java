@@ -45,6 +45,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.ColumnMetadata;
@@ -650,7 +651,7 @@ public class SimulatedReplicas {
 
   /** Returns the metadata after a change that no node knows yet. */
   public ClusterMetadata change(MetadataChange change) {
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     assertThat(outcome).isInstanceOf(ChangeOutcome.Applied.class);
     metadata = ((ChangeOutcome.Applied) outcome).metadata();
     return metadata;

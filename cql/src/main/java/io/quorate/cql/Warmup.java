@@ -7,6 +7,7 @@ import io.quorate.cql.system.SystemTables;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.ColumnMetadata.Kind;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -56,7 +57,7 @@ public final class Warmup {
         List.of(
             new MetadataChange.CreateKeyspace(keyspace, false),
             new MetadataChange.CreateTable(table, false))) {
-      metadata = ((ChangeOutcome.Applied) metadata.apply(change)).metadata();
+      metadata = ((ChangeOutcome.Applied) MetadataRules.apply(metadata, change)).metadata();
     }
     Schema schema = new Schema(metadata, system, null);
     STATEMENTS.forEach(statement -> Planner.prepare(statement, schema, new PlanSize()));

@@ -6,6 +6,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import java.util.List;
 import java.util.UUID;
@@ -86,7 +87,8 @@ class AcceptedByCassandraTest {
     String here = "here";
     Endpoint address = new Endpoint("127.0.0.1", 7000);
     NodeInfo node = new NodeInfo(new UUID(1, 1), address, address, here, "r", "5.0", List.of(0L));
-    ChangeOutcome registered = ClusterMetadata.EMPTY.apply(new MetadataChange.RegisterNode(node));
+    ChangeOutcome registered =
+        MetadataRules.apply(ClusterMetadata.EMPTY, new MetadataChange.RegisterNode(node));
     cql.coordinator.metadata = ((ChangeOutcome.Applied) registered).metadata();
     cql.run("CREATE KEYSPACE ks WITH replication = {'class': 'SimpleStrategy'}");
     String alter = "ALTER KEYSPACE ks WITH replication = {'class': 'NetworkTopologyStrategy', ";

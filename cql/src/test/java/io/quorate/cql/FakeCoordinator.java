@@ -25,6 +25,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.schema.TableMetadata;
@@ -621,7 +622,7 @@ final class FakeCoordinator implements Coordinator, Traces {
   @Override
   public void change(
       MetadataChange change, long deadlineNanos, Callback<ChangeOutcome, RequestFailure> answer) {
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     if (outcome instanceof ChangeOutcome.Applied applied) {
       metadata = applied.metadata();
     }

@@ -7,6 +7,7 @@ import io.quorate.cql.schema.Descriptions;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.schema.TableMetadata;
 import java.lang.management.ManagementFactory;
@@ -59,7 +60,7 @@ class IndexStatementsTest {
 
     MetadataChange planned =
         new MetadataChange.AlterTable(u, u.withIndexes(table(metadata, "t").indexes()));
-    assertThat(metadata.apply(planned)).isInstanceOf(ChangeOutcome.Conflict.class);
+    assertThat(MetadataRules.apply(metadata, planned)).isInstanceOf(ChangeOutcome.Conflict.class);
   }
 
   @Test

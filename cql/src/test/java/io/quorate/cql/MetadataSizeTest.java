@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.roles.Role;
 import io.quorate.protocol.Response;
@@ -81,7 +82,7 @@ class MetadataSizeTest {
 
   private static ChangeOutcome store(ClusterMetadata metadata, int number) {
     Role role = Role.named(new UUID(0, number), "r" + number).withMembership(LONG, true);
-    return metadata.apply(
-        new MetadataChange.ChangeRoles(metadata.epoch(), List.of(role), new TreeSet<>()));
+    return MetadataRules.apply(
+        metadata, new MetadataChange.ChangeRoles(metadata.epoch(), List.of(role), new TreeSet<>()));
   }
 }

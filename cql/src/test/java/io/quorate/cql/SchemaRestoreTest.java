@@ -7,6 +7,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.restore.RestoredTable;
@@ -58,7 +59,8 @@ class SchemaRestoreTest {
   }
 
   private void apply(MetadataChange change) {
-    cql.coordinator.metadata = ((ChangeOutcome.Applied) metadata().apply(change)).metadata();
+    cql.coordinator.metadata =
+        ((ChangeOutcome.Applied) MetadataRules.apply(metadata(), change)).metadata();
   }
 
   private SchemaRestore plan() {

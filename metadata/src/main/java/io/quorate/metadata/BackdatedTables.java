@@ -49,7 +49,7 @@ public record BackdatedTables(SortedMap<UUID, List<Backdating>> byTable) {
   }
 
   /** Adds the tables of a report. */
-  BackdatedTables with(Map<UUID, Long> leastMicros, long commonMicros) {
+  public BackdatedTables with(Map<UUID, Long> leastMicros, long commonMicros) {
     SortedMap<UUID, List<Backdating>> next = new TreeMap<>(byTable);
     leastMicros.forEach((table, least) ->
         next.put(
@@ -73,7 +73,7 @@ public record BackdatedTables(SortedMap<UUID, List<Backdating>> byTable) {
   }
 
   /** Keeps the entries that comparisons from some common timestamp on can need. */
-  BackdatedTables neededFrom(long commonMicros, Predicate<UUID> exists) {
+  public BackdatedTables neededFrom(long commonMicros, Predicate<UUID> exists) {
     SortedMap<UUID, List<Backdating>> next = new TreeMap<>(byTable);
     next.replaceAll(
         (_, all) -> all.stream().filter(each -> commonMicros <= each.commonMicros).toList());

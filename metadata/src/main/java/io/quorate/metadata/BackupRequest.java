@@ -18,7 +18,7 @@ public record BackupRequest(
   }
 
   /** Returns whether the backup has a keyspace, or one of its tables. */
-  boolean covers(KeyspaceMetadata candidate) {
+  public boolean covers(KeyspaceMetadata candidate) {
     return hasAllKeyspaces() || keyspace.equals(candidate.name());
   }
 
@@ -27,7 +27,7 @@ public record BackupRequest(
   }
 
   /** Returns whether a schedule has asked for it, because no complete backup was possible. */
-  boolean isFallback() {
+  public boolean isFallback() {
     return isScheduled && acceptsGaps;
   }
 }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies one change to the {@link BackupState}. Deterministic. */
-final class BackupRules {
+public final class BackupRules {
   /** Limits the size of the metadata to about 300 KB. */
   static final int MAX_KEPT = 2_500;
 
@@ -99,6 +99,31 @@ final class BackupRules {
     return rules.outcome();
   }
 
+  /**
+   * Says why a backup without some nodes is not complete: it may lack writes that were acknowledged
+   * at QUORUM or LOCAL_QUORUM, or half of a batch. The text is empty if the backup is complete, or
+   * if the request accepts gaps.
+   */
+  public static String gaps(ClusterMetadata metadata, BackupRequest request, Set<UUID> absent) {
+    if (request.acceptsGaps()) {
+      return "";
+    }
+    String ranges =
+        DataLossCheck.ranges(
+            metadata, absent, metadata.keyspaces().stream().filter(request::covers).toList());
+    if (!ranges.isEmpty()) {
+      return "it would be missing writes that a quorum has acknowledged (" + ranges + ")";
+    }
+    String datacenter =
+        metadata.has(ClusterVersion.WHOLE_BATCHES)
+            ? DataLossCheck.ofBatches(metadata, absent)
+            : null;
+    return datacenter == null
+        ? ""
+        : "it could have half of a logged batch that only missing nodes of %s have logged"
+            .formatted(datacenter);
+  }
+
   private ChangeOutcome outcome() {
     if (refusal != null) {
       return refusal;
@@ -122,7 +147,8 @@ final class BackupRules {
             oldestWithLogs);
     return next.equals(before)
         ? new ChangeOutcome.Unchanged()
-        : new ChangeOutcome.Applied(metadata.with(next));
+        : new ChangeOutcome.Applied(
+            PauseRules.follow(metadata.next(draft -> draft.backups = next)));
   }
 
   private void refuse(String why) {
@@ -166,7 +192,7 @@ final class BackupRules {
       int attempts,
       Step step,
       Map<UUID, String> absent) {
-    SortedSet<UUID> awaited = metadata.readingNodes();
+    SortedSet<UUID> awaited = metadata.placement().readingNodes();
     SortedMap<UUID, String> leftOut = new TreeMap<>(absent);
     leftOut.keySet().retainAll(awaited);
     awaited.removeAll(leftOut.keySet());
@@ -209,7 +235,7 @@ final class BackupRules {
   }
 
   private void goOnIfEnoughNodes(RunningBackup backup) {
-    String gaps = metadata.backupGaps(backup.request(), backup.leftOut().keySet());
+    String gaps = gaps(metadata, backup.request(), backup.leftOut().keySet());
     if (backup.awaited().isEmpty() && backup.exported().isEmpty()) {
       fail(backup, "no node can take part" + reasons(backup));
     } else if (!gaps.isEmpty()) {
@@ -322,7 +348,7 @@ final class BackupRules {
     if (backup.step() == Step.CLAIMING) {
       if (backup.attempts() >= MAX_EXCUSED
           || backup.awaited().size() == 1
-          || !metadata.backupGaps(backup.request(), leftOut.keySet()).isEmpty()) {
+          || !gaps(metadata, backup.request(), leftOut.keySet()).isEmpty()) {
         fail(backup, about(host, why));
       } else {
         start(

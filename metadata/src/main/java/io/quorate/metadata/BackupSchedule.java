@@ -116,7 +116,7 @@ public record BackupSchedule(
   }
 
   /** Returns the first time of a backup that is later than a wall time. */
-  long nextAfter(long seconds) {
+  public long nextAfter(long seconds) {
     return seconds + everySeconds - Math.floorMod(seconds - offsetSeconds, everySeconds);
   }
 
@@ -126,7 +126,7 @@ public record BackupSchedule(
    * @param all oldest first
    * @param isLeased tells the backups that stay in addition to those that the schedule asks for
    */
-  List<KeptBackup> retained(List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
+  public List<KeptBackup> retained(List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
     List<KeptBackup> intact = counted(all);
     if (!isOn() || intact.size() < keep) {
       return all;
@@ -151,7 +151,7 @@ public record BackupSchedule(
    *
    * @param all oldest first
    */
-  long oldestWithLogs(List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
+  public long oldestWithLogs(List<KeptBackup> all, Predicate<KeptBackup> isLeased) {
     List<KeptBackup> intact = counted(all);
     List<Long> numbers = new ArrayList<>(firstOfPeriods(intact, keepDays, day -> day));
     if (!isOn() || intact.size() < keep || numbers.size() < keepDays) {

@@ -122,7 +122,7 @@ public record BackupState(
   }
 
   /** Returns whether a backup has a lease that has not expired at a wall time. */
-  boolean isLeased(KeptBackup backup, long wallMillis) {
+  public boolean isLeased(KeptBackup backup, long wallMillis) {
     return leases.stream()
         .anyMatch(each -> each.number() == backup.number() && each.untilMillis() > wallMillis);
   }

@@ -43,31 +43,30 @@ public record ClusterSettings(SortedMap<String, Value> values) {
   }
 
   /** Returns the reason why a change is refused; null if it is not. */
-  @Nullable String refusal(MetadataChange.ChangeSetting change) {
-    String text = change.text();
+  public @Nullable String refusal(String key, @Nullable String text) {
     if (text == null) {
       return null;
     }
-    if (change.key().equals(INIT_SCRIPTS)) {
+    if (key.equals(INIT_SCRIPTS)) {
       Value present = values.get(INIT_SCRIPTS);
       if (!text.startsWith((present == null ? 0 : present.epoch()) + " ")) {
         return "another command runs the init scripts";
       }
     }
-    if (Math.max(change.key().length(), text.length()) > MAX_LENGTH) {
+    if (Math.max(key.length(), text.length()) > MAX_LENGTH) {
       return "a setting can have at most " + MAX_LENGTH + " characters";
     }
-    return values.size() >= MAX_KEYS && !values.containsKey(change.key())
+    return values.size() >= MAX_KEYS && !values.containsKey(key)
         ? "a cluster can have at most " + MAX_KEYS + " settings"
         : null;
   }
 
-  ClusterSettings with(MetadataChange.ChangeSetting change, long epoch) {
+  public ClusterSettings with(String key, @Nullable String text, long epoch) {
     SortedMap<String, Value> changed = new TreeMap<>(values);
-    if (change.text() == null) {
-      changed.remove(change.key());
+    if (text == null) {
+      changed.remove(key);
     } else {
-      changed.put(change.key(), new Value(change.text(), epoch));
+      changed.put(key, new Value(text, epoch));
     }
     return new ClusterSettings(changed);
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -21,10 +22,23 @@ import org.jspecify.annotations.Nullable;
  * <p>A replica that has {@linkplain MissedRanges gained} the range counts as dead, because no node
  * fetches from it. It may have acknowledged writes before the change that it missed was complete.
  */
-final class DataLossCheck {
+public final class DataLossCheck {
   private static final int NAMED_KEYSPACES = 5;
 
   private DataLossCheck() {}
+
+  /**
+   * Describes the rows that may be lost with dead nodes although they were acknowledged at QUORUM;
+   * empty if there are none.
+   */
+  public static String ofDeadNodes(ClusterMetadata metadata, SortedSet<UUID> dead) {
+    Ownership other = metadata.placement().other();
+    String losses =
+        of(metadata.placement().reading(), metadata.keyspaces(), metadata.missed(), dead, 1);
+    return losses.isEmpty() && other != null
+        ? of(other, metadata.keyspaces(), metadata.missed(), dead, 1)
+        : losses;
+  }
 
   /**
    * Describes the affected ranges; empty if there are none.
@@ -53,7 +67,7 @@ final class DataLossCheck {
    * Returns the refusal of a change after which no node would own the rows of a keyspace; otherwise
    * null. Their next owner would find no source, and the cleanup would delete the only copies.
    */
-  static @Nullable String ofLastReplica(ClusterMetadata metadata, MetadataChange change) {
+  public static @Nullable String ofLastReplica(ClusterMetadata metadata, MetadataChange change) {
     if (change instanceof MetadataChange.AlterKeyspace alter) {
       KeyspaceMetadata keyspace = metadata.keyspace(alter.name());
       if (keyspace != null && isOrphaned(metadata, keyspace, alter.replication(), List.of())) {
@@ -90,13 +104,11 @@ final class DataLossCheck {
         && MissingReplicas.of(after, staying).total() == after.totalFactor();
   }
 
-  /** Describes only the affected ranges, without a remedy; empty if there are none. */
-  static String ranges(
-      Ownership owners,
-      Collection<KeyspaceMetadata> keyspaces,
-      MissedRanges missed,
-      Set<UUID> dead) {
-    return find(owners, keyspaces, missed, dead, 1).ranges();
+  /** Describes the ranges in which some nodes alone are a quorum; empty if there are none. */
+  static String ranges(ClusterMetadata metadata, Set<UUID> hosts, List<KeyspaceMetadata> within) {
+    return hosts.isEmpty()
+        ? ""
+        : find(metadata.placement().reading(), within, metadata.missed(), hosts, 1).ranges();
   }
 
   /**
@@ -104,8 +116,11 @@ final class DataLossCheck {
    * null. The coordinator logs a batch on itself and, if there is one, on another node of its data
    * centre. A node that is about to leave counts as absent beside them.
    */
-  static @Nullable String ofBatches(ClusterMetadata metadata, Set<UUID> absent) {
-    Set<UUID> present = metadata.readingNodes();
+  public static @Nullable String ofBatches(ClusterMetadata metadata, Set<UUID> absent) {
+    if (absent.isEmpty()) {
+      return null;
+    }
+    Set<UUID> present = metadata.placement().readingNodes();
     present.removeAll(absent);
     for (NodeInfo node : metadata.nodes()) {
       if (absent.contains(node.hostId())) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param ranges in the order of their tokens, without overlaps
  */
 public record HeldRanges(List<Range> ranges) {
-  static final HeldRanges NONE = new HeldRanges(List.of());
+  public static final HeldRanges NONE = new HeldRanges(List.of());
 
   /** The progress of a held range. Each further change of its holders starts it again. */
   public enum Stage {
@@ -48,7 +48,7 @@ public record HeldRanges(List<Range> ranges) {
   public record Range(TokenRange tokens, Hold hold) {}
 
   /** Computes the next state of some tokens. */
-  interface Update {
+  public interface Update {
     /**
      * @param token the first of the tokens
      * @param hold the present state; null if the tokens are not held
@@ -97,7 +97,7 @@ public record HeldRanges(List<Range> ranges) {
   }
 
   /** Updates the held ranges only. */
-  HeldRanges map(UnaryOperator<Hold> next) {
+  public HeldRanges map(UnaryOperator<Hold> next) {
     return update(token -> Long.MAX_VALUE, (token, hold) -> hold == null ? null : next.apply(hold));
   }
 
@@ -106,7 +106,7 @@ public record HeldRanges(List<Range> ranges) {
    *
    * @param lastAlike returns the last token, from a token on, for which one update holds
    */
-  HeldRanges update(LongUnaryOperator lastAlike, Update next) {
+  public HeldRanges update(LongUnaryOperator lastAlike, Update next) {
     List<Range> updated = new ArrayList<>();
     for (TokenRange tokens :
         TokenRange.ALL.split(

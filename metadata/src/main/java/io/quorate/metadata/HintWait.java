@@ -33,12 +33,12 @@ public record HintWait(
   }
 
   /** Does not end a wait at once, because a horizon may rise only together with the fence. */
-  HintWait switched(boolean on) {
+  public HintWait switched(boolean on) {
     return new HintWait(on, on ? roundsLeft : 0, horizonSeconds, fence, sinceSeconds);
   }
 
   /** Begins the wait at the present fence and horizon, or prolongs it. */
-  HintWait waiting(long presentHorizonSeconds, long presentFence, long nowSeconds) {
+  public HintWait waiting(long presentHorizonSeconds, long presentFence, long nowSeconds) {
     if (!isOn) {
       return this;
     }
@@ -48,14 +48,14 @@ public record HintWait(
   }
 
   /** Returns the wait after all nodes have closed a round. */
-  HintWait afterRound() {
+  public HintWait afterRound() {
     return roundsLeft == 0
         ? idle(isOn)
         : new HintWait(isOn, roundsLeft - 1, horizonSeconds, fence, sinceSeconds);
   }
 
   /** Lowers the horizon, because the clocks have gone back. */
-  HintWait withHorizonUpTo(long seconds) {
+  public HintWait withHorizonUpTo(long seconds) {
     return isWaiting()
         ? new HintWait(
             isOn,

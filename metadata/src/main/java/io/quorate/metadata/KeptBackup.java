@@ -38,7 +38,7 @@ public record KeptBackup(
     return request.hasAllKeyspaces() && !request.acceptsGaps() && !isDamaged;
   }
 
-  KeptBackup damaged() {
+  public KeptBackup damaged() {
     return new KeptBackup(
         number, request, createdMillis, nodes, leftOut, files, bytes, keyIds, true);
   }

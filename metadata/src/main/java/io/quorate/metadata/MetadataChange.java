@@ -122,7 +122,7 @@ public sealed interface MetadataChange {
           keyspace.onlyOptions());
     }
 
-    AlterKeyspace givingUp(SortedSet<UUID> nodes) {
+    public AlterKeyspace givingUp(SortedSet<UUID> nodes) {
       return new AlterKeyspace(name, replication, durableWrites, commitLogSync, before, nodes);
     }
 
@@ -322,7 +322,7 @@ public sealed interface MetadataChange {
           creation instanceof CreateKeyspace || creation instanceof CreateTable, "no creation");
     }
 
-    Resource created() {
+    public Resource created() {
       return creation instanceof CreateTable create
           ? Resource.table(create.table().keyspace(), create.table().name())
           : Resource.keyspace(creation.keyspaceName());
@@ -565,7 +565,7 @@ public sealed interface MetadataChange {
     record Apply(long turn, UUID hostId, MetadataChange change, List<String> notes)
         implements OfTurn {
       public Apply {
-        notes = RestoreRules.bounded(notes);
+        notes = Restore.bounded(notes);
       }
     }
 
@@ -576,14 +576,14 @@ public sealed interface MetadataChange {
         this.turn = turn;
         this.hostId = hostId;
         this.finding = finding;
-        this.notes = RestoreRules.bounded(notes);
+        this.notes = Restore.bounded(notes);
       }
     }
 
     /** A node cannot complete the step. */
     record Fail(long turn, UUID hostId, String why) implements OfTurn {
       public Fail {
-        why = RestoreRules.shortened(why);
+        why = Restore.shortened(why);
       }
     }
 

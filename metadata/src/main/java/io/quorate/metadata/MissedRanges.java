@@ -88,7 +88,7 @@ public final class MissedRanges {
   }
 
   /** Returns the nodes that have gained some token in {@code ]after, last]}, which may wrap. */
-  Set<UUID> gainingIn(String keyspace, long after, long last) {
+  public Set<UUID> gainingIn(String keyspace, long after, long last) {
     Set<UUID> found = new TreeSet<>();
     for (Missed missed : byKeyspace.getOrDefault(keyspace, List.of())) {
       boolean endsLater = missed.tokens.last() > after;
@@ -122,55 +122,13 @@ public final class MissedRanges {
   }
 
   /** Returns the last token, from {@code token} on, that the same nodes have lost and gained. */
-  long lastTokenOfRange(long token) {
+  public long lastTokenOfRange(long token) {
     Long last = all.isEmpty() ? null : boundaries.ceiling(token);
     return last == null ? Long.MAX_VALUE : last;
   }
 
-  /**
-   * Records the ranges of a change whose reads move to the new replicas.
-   *
-   * @param absent nodes that may not know this step
-   * @param unfilled those of them that have not fetched their new ranges
-   */
-  MissedRanges after(List<MovingRange> moving, Set<UUID> absent, Set<UUID> unfilled) {
-    List<Missed> next = new ArrayList<>(all);
-    for (MovingRange range : moving) {
-      for (NodeInfo giver : range.givers()) {
-        UUID hostId = giver.hostId();
-        if (range.lacking().contains(hostId)) {
-          removeGained(next, hostId, range);
-        } else if (absent.contains(hostId)
-            && !lostBy(range.keyspace(), range.tokens().first()).contains(hostId)) {
-          next.add(new Missed(hostId, range.keyspace(), range.tokens(), false));
-        }
-      }
-      for (NodeInfo taker : range.takers()) {
-        if (unfilled.contains(taker.hostId())) {
-          next.add(new Missed(taker.hostId(), range.keyspace(), range.tokens(), true));
-        }
-      }
-    }
-    return new MissedRanges(next);
-  }
-
-  private static void removeGained(List<Missed> all, UUID hostId, MovingRange range) {
-    List<TokenRange> outside = TokenRange.complement(List.of(range.tokens()));
-    for (Missed missed : List.copyOf(all)) {
-      if (missed.isGained
-          && missed.hostId.equals(hostId)
-          && missed.keyspace.equals(range.keyspace())
-          && missed.tokens.contains(range.tokens().first())) {
-        all.remove(missed);
-        for (TokenRange rest : TokenRange.intersection(List.of(missed.tokens), outside)) {
-          all.add(new Missed(hostId, missed.keyspace, rest, true));
-        }
-      }
-    }
-  }
-
   /** Returns the remedy for a change that is refused because a node lacks rows. */
-  static String catchUpFirst(NodeInfo behind) {
+  public static String catchUpFirst(NodeInfo behind) {
     return behind.internode()
         + " has to catch up first, which it does when it is up and no other change runs";
   }

@@ -1,10 +1,12 @@
 package io.quorate.metadata;
 
+import io.quorate.metadata.MissedRanges.Missed;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
@@ -197,5 +199,53 @@ record MovingRange(
       }
     }
     return rest;
+  }
+
+  /**
+   * Records the ranges of a change whose reads move to the new replicas.
+   *
+   * @param absent nodes that may not know this step
+   * @param unfilled those of them that have not fetched their new ranges
+   */
+  static MissedRanges missedAfter(
+      MissedRanges before, List<MovingRange> moving, Set<UUID> absent, Set<UUID> unfilled) {
+    List<Missed> next = new ArrayList<>(before.all());
+    for (MovingRange range : moving) {
+      for (NodeInfo giver : range.givers()) {
+        UUID hostId = giver.hostId();
+        if (range.lacking().contains(hostId)) {
+          removeGained(next, hostId, range);
+        } else if (absent.contains(hostId)
+            && !before.lostBy(range.keyspace(), range.tokens().first()).contains(hostId)) {
+          next.add(new Missed(hostId, range.keyspace(), range.tokens(), false));
+        }
+      }
+      for (NodeInfo taker : range.takers()) {
+        if (unfilled.contains(taker.hostId())) {
+          next.add(new Missed(taker.hostId(), range.keyspace(), range.tokens(), true));
+        }
+      }
+    }
+    return new MissedRanges(next);
+  }
+
+  private static void removeGained(List<Missed> all, UUID hostId, MovingRange range) {
+    List<TokenRange> outside = TokenRange.complement(List.of(range.tokens()));
+    for (Missed missed : List.copyOf(all)) {
+      if (missed.isGained()
+          && missed.hostId().equals(hostId)
+          && missed.keyspace().equals(range.keyspace())
+          && missed.tokens().contains(range.tokens().first())) {
+        all.remove(missed);
+        for (TokenRange rest : TokenRange.intersection(List.of(missed.tokens()), outside)) {
+          all.add(new Missed(hostId, missed.keyspace(), rest, true));
+        }
+      }
+    }
+  }
+
+  /** Returns the old and the new replicas of some ranges. */
+  static Stream<UUID> hostIds(List<MovingRange> moving) {
+    return moving.stream().flatMap(range -> range.hostIds());
   }
 }

@@ -101,7 +101,7 @@ public record NodeInfo(
   }
 
   /** Returns whether {@code other} has the same tokens, data centre and rack. */
-  boolean samePlacement(NodeInfo other) {
+  public boolean samePlacement(NodeInfo other) {
     return tokens.equals(other.tokens)
         && datacenter.equals(other.datacenter)
         && rack.equals(other.rack);

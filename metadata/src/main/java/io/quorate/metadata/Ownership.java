@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for concurrent use. Two threads may compute the same value; it is immutable and has only
  * final fields, so a plain write publishes it safely.
  */
-final class Ownership {
+public final class Ownership {
   private final Nodes nodes;
   private final Map<Replication, Placement> byReplication = new HashMap<>();
   private final Map<String, Placement> byKeyspace = new HashMap<>();
@@ -75,7 +75,7 @@ final class Ownership {
     }
   }
 
-  Ownership(Collection<NodeInfo> nodes, Collection<KeyspaceMetadata> keyspaces) {
+  public Ownership(Collection<NodeInfo> nodes, Collection<KeyspaceMetadata> keyspaces) {
     this(new Nodes(nodes), Map.of(), keyspaces);
   }
 
@@ -92,7 +92,7 @@ final class Ownership {
   }
 
   /** Returns the ownership of the same nodes for other keyspaces. */
-  Ownership in(Collection<KeyspaceMetadata> keyspaces) {
+  public Ownership in(Collection<KeyspaceMetadata> keyspaces) {
     return new Ownership(nodes, byReplication, keyspaces);
   }
 
@@ -100,14 +100,14 @@ final class Ownership {
     return nodes.all.size() == others.size() && nodes.all.equals(List.copyOf(others));
   }
 
-  TokenRing ring() {
+  public TokenRing ring() {
     return nodes.ring();
   }
 
   /**
    * Returns the replicas of a token in a keyspace, primary first; none if the keyspace is unknown.
    */
-  List<NodeInfo> replicas(String keyspace, long token) {
+  public List<NodeInfo> replicas(String keyspace, long token) {
     Placement placement = byKeyspace.get(keyspace);
     TokenRing ring = ring();
     return placement == null || ring.isEmpty()
@@ -131,7 +131,7 @@ final class Ownership {
   }
 
   /** Returns whether two lists have the same nodes in the same order, ignoring their attributes. */
-  static boolean isSame(List<NodeInfo> some, List<NodeInfo> others) {
+  public static boolean isSame(List<NodeInfo> some, List<NodeInfo> others) {
     if (some.size() != others.size()) {
       return false;
     }
@@ -144,7 +144,7 @@ final class Ownership {
   }
 
   /** Returns whether all ranges of a keyspace have the same replicas in both, on the same ring. */
-  boolean isSameIn(String keyspace, Ownership other) {
+  public boolean isSameIn(String keyspace, Ownership other) {
     TokenRing ring = ring();
     for (int range = 0; range < ring.rangeCount(); range++) {
       long token = ring.token(range);
@@ -156,7 +156,8 @@ final class Ownership {
   }
 
   /** Returns whether the replicas of each range of some tokens meet a condition. */
-  boolean allReplicas(String keyspace, TokenRange tokens, Predicate<List<NodeInfo>> condition) {
+  public boolean allReplicas(
+      String keyspace, TokenRange tokens, Predicate<List<NodeInfo>> condition) {
     for (TokenRange range : tokens.split(ring()::lastTokenOfRange)) {
       if (!condition.test(replicas(keyspace, range.first()))) {
         return false;

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Applies one change to the {@link TransactionState}. Deterministic. */
-final class PauseRules {
+public final class PauseRules {
   private static final int MAX_PAUSES = 100;
 
   private final ClusterMetadata metadata;
@@ -47,20 +47,31 @@ final class PauseRules {
     };
   }
 
-  /** Returns the state that fits metadata whose tables or running backup may have changed. */
-  static TransactionState follow(ClusterMetadata changed) {
+  /** Lets the pauses follow a change of the tables or of the running backup. */
+  static ClusterMetadata follow(ClusterMetadata changed) {
     PauseRules rules = new PauseRules(changed, changed.epoch());
     rules.tables.removeIf(id -> changed.table(id) == null);
     rules.pauses.removeIf(pause -> pause.backup() == 0 && rules.keyspacesOf(pause).isEmpty());
     rules.followBackup();
-    return rules.state();
+    return rules.state().equals(changed.transactions()) ? changed : rules.at(changed.epoch());
+  }
+
+  /** Returns whether a change ends in a conflict now, because it needs a drained pause. */
+  public static boolean needsPause(ClusterMetadata metadata, MetadataChange change) {
+    return switch (change) {
+      case MetadataChange.DropTable drop -> holdsUpDrop(metadata, drop.keyspace(), drop.name());
+      case MetadataChange.DropKeyspace drop -> holdsUpDrop(metadata, drop.name(), "");
+      case MetadataChange.AlterKeyspace alter ->
+          dropsDatacenter(metadata, alter) && holdsUpDrop(metadata, "", "");
+      default -> false;
+    };
   }
 
   /**
    * Returns whether a {@code DROP} has to wait for a pause. It could delete the only commit record
    * of a transaction, whose other partitions would then abort.
    */
-  static boolean holdsUpDrop(ClusterMetadata metadata, String keyspace, String table) {
+  private static boolean holdsUpDrop(ClusterMetadata metadata, String keyspace, String table) {
     PauseRules rules = new PauseRules(metadata, metadata.epoch() + 1);
     TransactionPause pause = metadata.transactions().pauseOfDrop(keyspace, table);
     return !rules.keyspacesOf(rules.created(0, keyspace, table)).isEmpty()
@@ -72,7 +83,8 @@ final class PauseRules {
    * the transactions of this data centre at LOCAL_SERIAL. They may span keyspaces, so the change
    * needs a pause of all tables. A data centre that is still being added has had no transactions.
    */
-  static boolean dropsDatacenter(ClusterMetadata metadata, MetadataChange.AlterKeyspace alter) {
+  private static boolean dropsDatacenter(
+      ClusterMetadata metadata, MetadataChange.AlterKeyspace alter) {
     KeyspaceMetadata old = metadata.keyspace(alter.name());
     Transition running = metadata.alterationOf(alter.name());
     Transition.Alteration replaced =
@@ -118,15 +130,18 @@ final class PauseRules {
     return new TransactionState(tables, pauses, fence);
   }
 
+  private ClusterMetadata at(long newEpoch) {
+    return metadata.at(newEpoch, draft -> draft.transactions = state());
+  }
+
   private ChangeOutcome applied() {
-    return new ChangeOutcome.Applied(metadata.with(state(), epoch));
+    return new ChangeOutcome.Applied(at(epoch));
   }
 
   /** Gives a backup a new number. It then gets a new pause, and takes all snapshots again. */
   private ChangeOutcome restarted(RunningBackup backup) {
     return BackupRules.apply(
-        metadata.with(state(), metadata.epoch()),
-        new MetadataChange.BackupChange.Restart(backup.number()));
+        at(metadata.epoch()), new MetadataChange.BackupChange.Restart(backup.number()));
   }
 
   private @Nullable RunningBackup uploading() {
@@ -207,7 +222,7 @@ final class PauseRules {
 
   /** Describes the ranges whose intents the nodes that are not absent may not know. */
   private String gaps(TransactionPause pause) {
-    return metadata.rangesWithQuorumIn(pause.absent(), keyspacesOf(pause));
+    return DataLossCheck.ranges(metadata, pause.absent(), keyspacesOf(pause));
   }
 
   /**
@@ -225,7 +240,8 @@ final class PauseRules {
     SortedSet<UUID> missing = new TreeSet<>(pause.absent());
     missing.addAll(leftOut);
     boolean splitsBatches =
-        metadata.has(ClusterVersion.WHOLE_BATCHES) && metadata.loggingDatacenter(missing) != null;
+        metadata.has(ClusterVersion.WHOLE_BATCHES)
+            && DataLossCheck.ofBatches(metadata, missing) != null;
     return !backup.request().acceptsGaps()
         && (splitsBatches || !gaps(pause.withAbsent(missing)).isEmpty());
   }

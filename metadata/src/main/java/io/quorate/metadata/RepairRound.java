@@ -15,7 +15,7 @@ import java.util.UUID;
  * @param awaited nodes that have not completed the step
  * @param absent nodes that were left out of the round
  * @param startSeconds wall time at the start of the round, by the clock that is furthest behind
- * @param marginSeconds see {@link MetadataChange.BeginRound}
+ * @param marginSeconds the clocks of nodes and clients may differ by less than this
  * @param leastMicros least timestamp of the data that the nodes have received since the last round;
  *     {@link Long#MAX_VALUE} if there is none
  * @param lacking nodes that may lack some of this data
@@ -57,22 +57,16 @@ public record RepairRound(
   }
 
   /** Begins a round. The reports of a round that was given up are kept. */
-  RepairRound next(long epoch, MetadataChange.BeginRound begin, Collection<UUID> nodes) {
+  public RepairRound next(
+      long epoch, Collection<UUID> nodes, SortedSet<UUID> down, long wallSeconds, long margin) {
     SortedSet<UUID> participants = new TreeSet<>(nodes);
-    participants.removeAll(begin.absent());
+    participants.removeAll(down);
     return new RepairRound(
-        epoch,
-        Step.CLOSING,
-        epoch,
-        participants,
-        begin.absent(),
-        begin.wallSeconds(),
-        begin.marginSeconds(),
-        leastMicros,
-        lacking);
+        epoch, Step.CLOSING, epoch, participants, down, wallSeconds, margin, leastMicros, lacking);
   }
 
-  RepairRound closedBy(UUID hostId, long wallSeconds, long micros, Collection<UUID> mayLack) {
+  public RepairRound closedBy(
+      UUID hostId, long wallSeconds, long micros, Collection<UUID> mayLack) {
     SortedSet<UUID> stillAwaited = Persistent.set(awaited).minus(hostId);
     SortedSet<UUID> more = Persistent.set(lacking).plusAll(mayLack);
     return new RepairRound(
@@ -88,7 +82,7 @@ public record RepairRound(
   }
 
   /** Begins a step, and removes the reports of the last step. */
-  RepairRound at(Step next, long epoch, Collection<UUID> nowAwaited) {
+  public RepairRound at(Step next, long epoch, Collection<UUID> nowAwaited) {
     return new RepairRound(
         number,
         next,
@@ -102,19 +96,19 @@ public record RepairRound(
   }
 
   /** Returns this round with a start that is not after a time. */
-  RepairRound begunBy(long wallSeconds) {
+  public RepairRound begunBy(long wallSeconds) {
     long start = Math.min(startSeconds, wallSeconds);
     return new RepairRound(
         number, step, stepEpoch, awaited, absent, start, marginSeconds, leastMicros, lacking);
   }
 
-  RepairRound endedBy(UUID hostId) {
+  public RepairRound endedBy(UUID hostId) {
     SortedSet<UUID> stillAwaited = Persistent.set(awaited).minus(hostId);
     return with(step, stepEpoch, stillAwaited, absent);
   }
 
   /** Continues without some of the nodes. */
-  RepairRound without(Collection<UUID> hosts, long epoch, Collection<UUID> nowAwaited) {
+  public RepairRound without(Collection<UUID> hosts, long epoch, Collection<UUID> nowAwaited) {
     SortedSet<UUID> more = new TreeSet<>(absent);
     more.addAll(hosts);
     SortedSet<UUID> stillAwaited = new TreeSet<>(nowAwaited);
@@ -123,7 +117,7 @@ public record RepairRound(
   }
 
   /** Forgets the nodes that have left the cluster. */
-  RepairRound among(Set<UUID> nodes) {
+  public RepairRound among(Set<UUID> nodes) {
     SortedSet<UUID> stillAwaited = new TreeSet<>(awaited);
     stillAwaited.retainAll(nodes);
     SortedSet<UUID> stillAbsent = new TreeSet<>(absent);
@@ -132,7 +126,7 @@ public record RepairRound(
   }
 
   /** Ends the round early. The next round uses its reports. */
-  RepairRound givenUp() {
+  public RepairRound givenUp() {
     return with(Step.DONE, stepEpoch, new TreeSet<>(), absent);
   }
 

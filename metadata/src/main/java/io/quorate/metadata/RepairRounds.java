@@ -125,7 +125,7 @@ public record RepairRounds(
   private static final int SLICES = 512;
 
   /** The first half of each {@link #undoKey}: "UNDO". */
-  static final long UNDO_PREFIX = 0x554E_444FL;
+  public static final long UNDO_PREFIX = 0x554E_444FL;
 
   /**
    * A node that may lack tombstones.
@@ -136,15 +136,15 @@ public record RepairRounds(
    * @param closedRound the node has closed this round, or a later one
    */
   public record Absence(long horizonSeconds, long sinceMicros, boolean isBack, long closedRound) {
-    Absence lackingSince(long micros) {
+    public Absence lackingSince(long micros) {
       return new Absence(horizonSeconds, Math.min(micros, sinceMicros), isBack, closedRound);
     }
 
-    Absence withHorizonUpTo(long seconds) {
+    public Absence withHorizonUpTo(long seconds) {
       return new Absence(Math.min(horizonSeconds, seconds), sinceMicros, isBack, closedRound);
     }
 
-    Absence back(boolean back) {
+    public Absence back(boolean back) {
       return new Absence(horizonSeconds, sinceMicros, back, closedRound);
     }
   }
@@ -201,7 +201,7 @@ public record RepairRounds(
   }
 
   /** Returns the least horizon of the absent nodes among some; {@link Long#MAX_VALUE} if none. */
-  static long horizonOfAbsent(Map<UUID, Absence> absences, Collection<UUID> nodes) {
+  public static long horizonOfAbsent(Map<UUID, Absence> absences, Collection<UUID> nodes) {
     long horizon = Long.MAX_VALUE;
     for (UUID node : nodes) {
       Absence absence = absences.get(node);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The running restore, or the last one. It waits for some nodes to take its step. Their reports
@@ -40,6 +41,10 @@ public record Restore(
     List<String> failures) {
 
   public static final String OWNERS_HAVE_CHANGED = "the owners of rows have changed meanwhile";
+
+  private static final int MAX_NOTES = 200;
+  private static final int MAX_SENTENCE_LENGTH = 2_000;
+  private static final String MORE_NOTES = "further notes are left out";
 
   /** The steps, in their order. Each of them can be repeated. */
   public enum Step {
@@ -93,7 +98,7 @@ public record Restore(
       SortedMap<UUID, String> expected,
       boolean isPartial)
       implements Finding {
-    static final Found NOTHING =
+    public static final Found NOTHING =
         new Found(
             Collections.emptySortedSet(),
             Collections.emptySortedSet(),
@@ -149,8 +154,22 @@ public record Restore(
    * Returns whether a change of ownership spoils the restore. A new owner may fetch its rows from
    * the old ones before these have imported theirs.
    */
-  public boolean hasLostItsOwners(ClusterMetadata metadata) {
+  public boolean hasLostItsOwners(Topology topology) {
     return step.compareTo(Step.IMPORTING) <= 0
-        && (metadata.isChanging() || metadata.ownershipEpoch() > number);
+        && (!topology.transitions().isEmpty() || topology.ownershipEpoch() > number);
+  }
+
+  /** Returns notes without repetitions, and within the limits of their number and length. */
+  public static List<String> bounded(List<String> notes) {
+    List<String> all = notes.stream().map(Restore::shortened).distinct().toList();
+    return all.size() <= MAX_NOTES
+        ? all
+        : Stream.concat(all.stream().limit(MAX_NOTES), Stream.of(MORE_NOTES)).toList();
+  }
+
+  public static String shortened(String sentence) {
+    return sentence.length() <= MAX_SENTENCE_LENGTH
+        ? sentence
+        : sentence.substring(0, MAX_SENTENCE_LENGTH - 3) + "...";
   }
 }

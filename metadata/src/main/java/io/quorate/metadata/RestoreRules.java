@@ -15,15 +15,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies one change to the {@link Restore}. Deterministic. */
 final class RestoreRules {
-  private static final int MAX_NOTES = 200;
   private static final int MAX_FAILURES = 5;
-  private static final int MAX_SENTENCE_LENGTH = 2_000;
-  private static final String MORE_NOTES = "further notes are left out";
 
   private final ClusterMetadata metadata;
   private final long epoch;
@@ -81,7 +77,7 @@ final class RestoreRules {
   private static ChangeOutcome begin(ClusterMetadata metadata, RestoreChange.Begin begin) {
     Restore last = metadata.restore();
     RestoreRequest request = begin.request();
-    SortedSet<UUID> nodes = metadata.readingNodes();
+    SortedSet<UUID> nodes = metadata.placement().readingNodes();
     nodes.removeIf(host -> request.isLocal() && !host.equals(begin.asked()));
     SortedSet<UUID> down = new TreeSet<>(begin.down());
     down.retainAll(nodes);
@@ -111,7 +107,7 @@ final class RestoreRules {
             new TreeSet<>(),
             List.of(),
             List.of());
-    return new ChangeOutcome.Applied(metadata.with(begun, epoch));
+    return new ChangeOutcome.Applied(metadata.next(draft -> draft.restore = begun));
   }
 
   private static @Nullable String refusal(
@@ -140,7 +136,7 @@ final class RestoreRules {
   }
 
   private ChangeOutcome advance(RestoreChange.OfTurn change) {
-    if (before.hasLostItsOwners(metadata)) {
+    if (before.hasLostItsOwners(metadata.topology())) {
       return cancel(Restore.OWNERS_HAVE_CHANGED);
     }
     UUID host = change.hostId();
@@ -178,7 +174,7 @@ final class RestoreRules {
         && (step != Step.ALTERING || isTruncated(truncate.table()))) {
       return new ChangeOutcome.Conflict();
     }
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     if (!(outcome instanceof ChangeOutcome.Applied applied)) {
       return outcome;
     }
@@ -276,7 +272,7 @@ final class RestoreRules {
 
   private void fail(String why) {
     if (failures.size() < MAX_FAILURES) {
-      failures.add(shortened(why));
+      failures.add(Restore.shortened(why));
     }
   }
 
@@ -295,25 +291,11 @@ final class RestoreRules {
         plan,
         losses,
         emptied,
-        bounded(notes),
+        Restore.bounded(notes),
         failures);
   }
 
   private ChangeOutcome outcome(ClusterMetadata changed) {
-    return new ChangeOutcome.Applied(changed.with(state(), epoch));
-  }
-
-  /** Returns notes without repetitions, and within the limits of their number and length. */
-  static List<String> bounded(List<String> notes) {
-    List<String> all = notes.stream().map(RestoreRules::shortened).distinct().toList();
-    return all.size() <= MAX_NOTES
-        ? all
-        : Stream.concat(all.stream().limit(MAX_NOTES), Stream.of(MORE_NOTES)).toList();
-  }
-
-  static String shortened(String sentence) {
-    return sentence.length() <= MAX_SENTENCE_LENGTH
-        ? sentence
-        : sentence.substring(0, MAX_SENTENCE_LENGTH - 3) + "...";
+    return new ChangeOutcome.Applied(changed.at(epoch, draft -> draft.restore = state()));
   }
 }

@@ -190,7 +190,9 @@ final class RoundRules {
     if (!newest.absent().containsAll(begin.absent())) {
       unreported = UNREPORTED_ROUNDS;
     }
-    newest = newest.next(epoch, begin, owners(metadata));
+    newest =
+        newest.next(
+            epoch, owners(metadata), begin.absent(), begin.wallSeconds(), begin.marginSeconds());
     hintWait = hintWait.switched(begin.waitsForHints());
     begin.absent().forEach(this::mayLackTombstones);
     updateHolds(hold ->
@@ -313,7 +315,7 @@ final class RoundRules {
       String name = keyspace.name();
       HeldRanges.Update next = (token, hold) -> afterComparison(name, token, hold);
       HeldRanges ranges = held.getOrDefault(name, HeldRanges.NONE);
-      held.put(name, ranges.update(metadata::lastTokenOfRange, next));
+      held.put(name, ranges.update(metadata.placement()::lastTokenOfRange, next));
     }
   }
 
@@ -344,7 +346,7 @@ final class RoundRules {
     if (hold != null && hold.stage() != Stage.COMPARED) {
       return hold;
     }
-    Set<UUID> holders = metadata.holders(keyspace, token);
+    Set<UUID> holders = metadata.placement().holders(keyspace, token);
     long ofAbsent = RepairRounds.horizonOfAbsent(absences, holders);
     if (hold != null) {
       boolean areAllReplicas = holders.size() == metadata.replicas(keyspace, token).size();
@@ -449,7 +451,9 @@ final class RoundRules {
                 .held(name)
                 .update(
                     token ->
-                        Math.min(old.lastTokenOfRange(token), metadata.lastTokenOfRange(token)),
+                        Math.min(
+                            old.placement().lastTokenOfRange(token),
+                            metadata.placement().lastTokenOfRange(token)),
                     (token, hold) -> afterChange(old, name, token, hold)));
       }
     }
@@ -457,15 +461,15 @@ final class RoundRules {
 
   private @Nullable Hold afterChange(
       ClusterMetadata old, String keyspace, long token, @Nullable Hold hold) {
-    boolean isMoving = !metadata.otherReplicas(keyspace, token).isEmpty();
+    boolean isMoving = !metadata.placement().otherReplicas(keyspace, token).isEmpty();
     if (!isMoving && isUntouched(old, keyspace, token)) {
       return hold;
     }
-    Set<UUID> holders = old.holders(keyspace, token);
+    Set<UUID> holders = old.placement().holders(keyspace, token);
     // The order of the replicas counts, because the first one compares the range.
     boolean isSame =
-        holders.equals(metadata.holders(keyspace, token))
-            && isMoving == !old.otherReplicas(keyspace, token).isEmpty()
+        holders.equals(metadata.placement().holders(keyspace, token))
+            && isMoving == !old.placement().otherReplicas(keyspace, token).isEmpty()
             && Ownership.isSame(old.replicas(keyspace, token), metadata.replicas(keyspace, token));
     if (isSame || (old.keyspace(keyspace) == null && !isMoving)) {
       return hold;
@@ -486,7 +490,7 @@ final class RoundRules {
    * A quick check for most ranges of a large ring, which a change of ownership does not concern.
    */
   private boolean isUntouched(ClusterMetadata old, String keyspace, long token) {
-    return old.otherReplicas(keyspace, token).isEmpty()
+    return old.placement().otherReplicas(keyspace, token).isEmpty()
         && old.missed().equals(metadata.missed())
         && Ownership.isSame(old.replicas(keyspace, token), metadata.replicas(keyspace, token));
   }

@@ -19,9 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules by which {@link ClusterMetadata#apply} changes keyspaces, tables and user types. A
- * change that was planned with an outdated definition ends in a conflict, and is planned again.
- * Immutable.
+ * The rules by which {@link MetadataRules} changes keyspaces, tables and user types. A change that
+ * was planned with an outdated definition ends in a conflict, and is planned again. Immutable.
  */
 final class SchemaRules {
   private final ClusterMetadata metadata;
@@ -29,9 +28,9 @@ final class SchemaRules {
   private final Topology topology;
   private final long nextEpoch;
 
-  SchemaRules(ClusterMetadata metadata, SortedMap<String, KeyspaceMetadata> keyspaces) {
+  SchemaRules(ClusterMetadata metadata) {
     this.metadata = metadata;
-    this.keyspaces = keyspaces;
+    this.keyspaces = metadata.keyspacesByName();
     this.topology = metadata.topology();
     this.nextEpoch = metadata.epoch() + 1;
   }
@@ -79,10 +78,10 @@ final class SchemaRules {
       SortedMap<String, KeyspaceMetadata> changed) {
     Replication before = Objects.requireNonNull(running.alteration()).before();
     boolean mayReplace = metadata.has(ClusterVersion.LASTING_REPLICATION);
-    if (topology.cancel(running.number(), false, nextEpoch)
-        instanceof Topology.Outcome.Changed cancelled) {
+    if (new NodeRules(topology, nextEpoch).cancel(running.number(), false)
+        instanceof RingOutcome.Changed cancelled) {
       if (before.equals(alter.replication())) {
-        return metadata.withSchema(changed, cancelled.topology());
+        return withSchema(changed, cancelled.topology());
       } else if (mayReplace) {
         return alterReplication(alter, before, changed, cancelled.topology());
       }
@@ -104,15 +103,14 @@ final class SchemaRules {
       Topology owners) {
     Transition running = owners.alterationOf(alter.name());
     if (running == null || alter.givenUp().isEmpty()) {
-      return metadata.withSchema(changed, owners);
+      return withSchema(changed, owners);
     }
     TransitionRules rules =
         new TransitionRules(owners, changed.values(), nextEpoch, metadata.version());
     return switch (rules.giveUp(running, alter.givenUp(), alter.replication())) {
-      case Topology.Outcome.Changed next -> metadata.withSchema(changed, next.topology());
-      case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
-      case Topology.Outcome.Unchanged _, Topology.Outcome.Conflict _ ->
-          metadata.withSchema(changed, owners);
+      case RingOutcome.Changed next -> withSchema(changed, next.topology());
+      case RingOutcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
+      case RingOutcome.Unchanged _, RingOutcome.Conflict _ -> withSchema(changed, owners);
     };
   }
 
@@ -129,16 +127,15 @@ final class SchemaRules {
     KeyspaceMetadata keyspace = Objects.requireNonNull(changed.get(alter.name()));
     if (keyspace.tables().isEmpty()) {
       ChangeOutcome.@Nullable Invalid overlap = overlapIn(keyspace, owners);
-      return overlap == null ? metadata.withSchema(changed, owners.ownedSince(nextEpoch)) : overlap;
+      return overlap == null ? withSchema(changed, owners.ownedSince(nextEpoch)) : overlap;
     }
     TransitionRules rules =
         new TransitionRules(owners, changed.values(), nextEpoch, metadata.version());
     return switch (rules.alter(new Transition.Alteration(alter.name(), before))) {
-      case Topology.Outcome.Changed begun -> givingUp(alter, changed, begun.topology());
-      case Topology.Outcome.Unchanged unchanged ->
-          metadata.withSchema(changed, owners.ownedSince(nextEpoch));
-      case Topology.Outcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
-      case Topology.Outcome.Conflict conflict -> new ChangeOutcome.Conflict();
+      case RingOutcome.Changed begun -> givingUp(alter, changed, begun.topology());
+      case RingOutcome.Unchanged unchanged -> withSchema(changed, owners.ownedSince(nextEpoch));
+      case RingOutcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
+      case RingOutcome.Conflict conflict -> new ChangeOutcome.Conflict();
     };
   }
 
@@ -167,7 +164,7 @@ final class SchemaRules {
     }
     SortedMap<String, KeyspaceMetadata> kept = new TreeMap<>(keyspaces);
     kept.remove(drop.name());
-    return metadata.withSchema(kept, topology.withoutKeyspace(drop.name()));
+    return withSchema(kept, topology.withoutKeyspace(drop.name()));
   }
 
   ChangeOutcome annotate(MetadataChange.Annotate annotate) {
@@ -357,6 +354,10 @@ final class SchemaRules {
     Annotations followed = keyspace.annotations().mapped(key -> key.following(before, keyspace));
     SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);
     changed.put(keyspace.name(), keyspace.withAnnotations(followed));
-    return metadata.withSchema(changed, topology);
+    return withSchema(changed, topology);
+  }
+
+  private ChangeOutcome withSchema(SortedMap<String, KeyspaceMetadata> changed, Topology owned) {
+    return new MetadataRules(metadata).withSchema(changed, owned);
   }
 }

@@ -59,11 +59,11 @@ public record TransactionPause(
         && (table.isEmpty() || table.equals(candidate.name()));
   }
 
-  TransactionPause at(Step next, long epoch, SortedSet<UUID> nowAwaited) {
+  public TransactionPause at(Step next, long epoch, SortedSet<UUID> nowAwaited) {
     return new TransactionPause(number, backup, keyspace, table, next, epoch, nowAwaited, absent);
   }
 
-  TransactionPause withAbsent(SortedSet<UUID> hosts) {
+  public TransactionPause withAbsent(SortedSet<UUID> hosts) {
     return new TransactionPause(number, backup, keyspace, table, step, stepEpoch, awaited, hosts);
   }
 }

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +89,7 @@ public record Transition(
    * @param before the replication until now
    */
   public record Alteration(String keyspace, Replication before) {
-    KeyspaceMetadata undoneIn(KeyspaceMetadata altered) {
+    public KeyspaceMetadata undoneIn(KeyspaceMetadata altered) {
       return altered.name().equals(keyspace) ? altered.withReplication(before) : altered;
     }
   }
@@ -108,7 +109,7 @@ public record Transition(
   }
 
   /** Creates a transition at its first step, which waits for no node yet. */
-  Transition(
+  public Transition(
       long number,
       Kind kind,
       List<NodeInfo> nodes,
@@ -161,7 +162,7 @@ public record Transition(
   }
 
   /** Returns the nodes that the change concerns. */
-  SortedSet<UUID> subjects() {
+  public SortedSet<UUID> subjects() {
     SortedSet<UUID> subjects = new TreeSet<>(dead);
     nodes.forEach(node -> subjects.add(node.hostId()));
     return subjects;
@@ -173,7 +174,7 @@ public record Transition(
   }
 
   /** Returns the members of the cluster after the change. */
-  SortedMap<UUID, NodeInfo> nodesAfter(SortedMap<UUID, NodeInfo> before) {
+  public SortedMap<UUID, NodeInfo> nodesAfter(SortedMap<UUID, NodeInfo> before) {
     SortedMap<UUID, NodeInfo> after = new TreeMap<>(before);
     after.keySet().removeAll(leaving());
     for (NodeInfo node : nodes) {
@@ -187,10 +188,10 @@ public record Transition(
     return after;
   }
 
-  /** Returns this transition at the beginning of a step. */
-  Transition at(Step next, List<MovingRange> moving) {
+  /** Returns this transition at the beginning of a step, which some replicas must acknowledge. */
+  public Transition at(Step next, Stream<UUID> replicas) {
     NavigableSet<UUID> participants = new TreeSet<>(subjects());
-    moving.stream().flatMap(MovingRange::hostIds).forEach(participants::add);
+    replicas.forEach(participants::add);
     participants.removeIf(hostId -> !takesPart(hostId));
     return with(next, participants, receivers, absent);
   }
@@ -205,23 +206,23 @@ public record Transition(
     return step == Step.WRITE_BOTH && !awaited.isEmpty();
   }
 
-  Transition awaiting(SortedSet<UUID> hostIds) {
+  public Transition awaiting(SortedSet<UUID> hostIds) {
     return with(step, hostIds, receivers, absent);
   }
 
-  Transition acknowledgedBy(Set<UUID> hostIds) {
+  public Transition acknowledgedBy(Set<UUID> hostIds) {
     return with(step, without(awaited, hostIds), receivers, absent);
   }
 
-  Transition fetchedBy(UUID hostId) {
+  public Transition fetchedBy(UUID hostId) {
     return receivedBy(without(receivers, Set.of(hostId)));
   }
 
-  Transition receivedBy(SortedSet<UUID> fetching) {
+  public Transition receivedBy(SortedSet<UUID> fetching) {
     return with(step, awaited, fetching, absent);
   }
 
-  Transition leavingOut(UUID hostId) {
+  public Transition leavingOut(UUID hostId) {
     SortedSet<UUID> more = new TreeSet<>(absent);
     more.add(hostId);
     return with(step, without(awaited, more), without(receivers, more), more);

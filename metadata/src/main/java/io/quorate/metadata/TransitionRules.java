@@ -2,7 +2,6 @@ package io.quorate.metadata;
 
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.Receivers.Fetch;
-import io.quorate.metadata.Topology.Outcome;
 import io.quorate.metadata.Transition.Kind;
 import io.quorate.metadata.Transition.Step;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -44,6 +43,12 @@ final class TransitionRules {
     this.version = version;
   }
 
+  /** Returns the rules for the next change of some metadata. */
+  static TransitionRules of(ClusterMetadata metadata) {
+    return new TransitionRules(
+        metadata.topology(), metadata.keyspaces(), metadata.epoch() + 1, metadata.version());
+  }
+
   private TransitionRules on(Topology changed) {
     return new TransitionRules(changed, keyspaces, epoch, version);
   }
@@ -52,14 +57,15 @@ final class TransitionRules {
   // The beginning
 
   /** Starts a change of nodes. Changes that give way to it are cancelled. */
-  Outcome begin(MetadataChange.BeginTransition change) {
+  RingOutcome begin(MetadataChange.BeginTransition change) {
     Transition begun = new Transition(epoch, change.kind(), change.nodes(), change.dead(), null);
     TransitionRules cleared = clearedFor(begun);
     Overlaps.Blocker blocker = cleared.blocker(begun);
     if (blocker != null) {
-      return new Outcome.Refused("another change of ownership is under way: " + blocker.describe());
+      return new RingOutcome.Refused(
+          "another change of ownership is under way: " + blocker.describe());
     }
-    Outcome rejection = cleared.rejection(begun, change);
+    RingOutcome rejection = cleared.rejection(begun, change);
     return rejection != null ? rejection : cleared.started(begun);
   }
 
@@ -67,13 +73,13 @@ final class TransitionRules {
    * Starts to change the replication of a keyspace, which has its new replication already. The
    * result is unchanged if each range keeps its replicas.
    */
-  Outcome alter(Transition.Alteration alteration) {
+  RingOutcome alter(Transition.Alteration alteration) {
     Transition begun =
         new Transition(epoch, Kind.REPLICATION, List.of(), new TreeSet<>(), alteration);
     TransitionRules cleared = clearedFor(begun);
     Overlaps.Blocker blocker = cleared.blocker(begun);
     if (blocker != null) {
-      return new Outcome.Refused(
+      return new RingOutcome.Refused(
           "the replication of keyspace "
               + alteration.keyspace()
               + " cannot be changed before another change of ownership has ended: "
@@ -84,7 +90,7 @@ final class TransitionRules {
     boolean hasNodeChanges =
         topology.transitions().stream().anyMatch(each -> each.alteration() == null);
     return !hasNodeChanges && after.isSameIn(alteration.keyspace(), before)
-        ? new Outcome.Unchanged()
+        ? new RingOutcome.Unchanged()
         : cleared.started(begun);
   }
 
@@ -139,17 +145,17 @@ final class TransitionRules {
         && version >= ClusterVersion.LASTING_REPLICATION.number();
   }
 
-  private Outcome started(Transition begun) {
+  private RingOutcome started(Transition begun) {
     List<MovingRange> moving = moving(begun);
     NodeInfo behind = neededBehind(begun, moving);
     if (behind != null) {
-      return new Outcome.Refused(
+      return new RingOutcome.Refused(
           "too few replicas would have the rows: " + MissedRanges.catchUpFirst(behind));
     }
     SortedSet<UUID> receivers = new TreeSet<>();
     fetches(begun, moving).forEach(fetch -> receivers.add(fetch.receiver()));
-    Transition first = begun.at(Step.WRITE_BOTH, moving).receivedBy(receivers);
-    return new Outcome.Changed(on(topology.with(first).ownedSince(epoch)).waitingFor(first));
+    Transition first = begun.at(Step.WRITE_BOTH, MovingRange.hostIds(moving)).receivedBy(receivers);
+    return new RingOutcome.Changed(on(topology.with(first).ownedSince(epoch)).waitingFor(first));
   }
 
   /**
@@ -181,20 +187,20 @@ final class TransitionRules {
     return staying.isEmpty() ? advanced(next) : topology.with(next.awaiting(staying));
   }
 
-  private @Nullable Outcome rejection(Transition begun, MetadataChange.BeginTransition change) {
+  private @Nullable RingOutcome rejection(Transition begun, MetadataChange.BeginTransition change) {
     for (NodeInfo node : begun.nodes()) {
-      Outcome rejection = rejection(begun, node);
+      RingOutcome rejection = rejection(begun, node);
       if (rejection != null) {
         return rejection;
       }
     }
     for (UUID dead : begun.dead()) {
       if (!nodes.containsKey(dead)) {
-        return new Outcome.Refused("node " + dead + " is not in the cluster");
+        return new RingOutcome.Refused("node " + dead + " is not in the cluster");
       }
     }
     boolean leaves = begun.kind() == Kind.LEAVE || begun.kind() == Kind.REMOVE;
-    Outcome tooFew = leaves && !change.forced() ? tooFew(begun) : null;
+    RingOutcome tooFew = leaves && !change.forced() ? tooFew(begun) : null;
     if (tooFew != null || begun.dead().isEmpty() || (leaves && change.acceptsLoss())) {
       return tooFew;
     }
@@ -205,29 +211,29 @@ final class TransitionRules {
             topology.missed(),
             begun.dead(),
             change.acceptsLoss() ? 2 : 1);
-    return losses.isEmpty() ? null : new Outcome.Refused(losses);
+    return losses.isEmpty() ? null : new RingOutcome.Refused(losses);
   }
 
-  private @Nullable Outcome rejection(Transition begun, NodeInfo node) {
+  private @Nullable RingOutcome rejection(Transition begun, NodeInfo node) {
     NodeInfo known = nodes.get(node.hostId());
     if (known == null) {
       return begun.addsNodes()
           ? rejectionOfNew(begun, node)
-          : new Outcome.Refused("node " + node.hostId() + " is not in the cluster");
+          : new RingOutcome.Refused("node " + node.hostId() + " is not in the cluster");
     }
     return switch (begun.kind()) {
       case JOIN, REPLACE ->
-          new Outcome.Refused("node " + node.hostId() + " is already in the cluster");
+          new RingOutcome.Refused("node " + node.hostId() + " is already in the cluster");
       case MOVE -> rejectionOfMove(known, node);
       case CATCH_UP ->
-          topology.missed().nodes().contains(node.hostId()) ? null : new Outcome.Unchanged();
+          topology.missed().nodes().contains(node.hostId()) ? null : new RingOutcome.Unchanged();
       case LEAVE, REMOVE, REPLICATION -> null;
     };
   }
 
-  private @Nullable Outcome rejectionOfNew(Transition begun, NodeInfo node) {
+  private @Nullable RingOutcome rejectionOfNew(Transition begun, NodeInfo node) {
     if (node.isWitness()) {
-      return new Outcome.Refused(
+      return new RingOutcome.Refused(
           "a witness needs no transition: it owns no ranges and joins by registration");
     }
     boolean fits = false;
@@ -239,26 +245,26 @@ final class TransitionRules {
                   && dead.datacenter().equals(node.datacenter()));
     }
     return begun.kind() == Kind.REPLACE && !fits
-        ? new Outcome.Conflict()
-        : topology.rejection(node, begun.dead());
+        ? new RingOutcome.Conflict()
+        : new NodeRules(topology, epoch).rejection(node, begun.dead());
   }
 
-  private @Nullable Outcome rejectionOfMove(NodeInfo known, NodeInfo moved) {
+  private @Nullable RingOutcome rejectionOfMove(NodeInfo known, NodeInfo moved) {
     if (known.isWitness() || moved.isWitness()) {
-      return new Outcome.Refused("a witness cannot be moved: it owns no ranges");
+      return new RingOutcome.Refused("a witness cannot be moved: it owns no ranges");
     }
     if (!known.datacenter().equals(moved.datacenter())) {
-      return new Outcome.Refused(
+      return new RingOutcome.Refused(
           "a node cannot move to another data centre: let a new node join there");
     }
     if (known.samePlacement(moved)) {
-      return new Outcome.Refused(
+      return new RingOutcome.Refused(
           "node " + moved.hostId() + " already has this rack and these tokens");
     }
-    return topology.rejection(moved, Set.of());
+    return new NodeRules(topology, epoch).rejection(moved, Set.of());
   }
 
-  private @Nullable Outcome tooFew(Transition begun) {
+  private @Nullable RingOutcome tooFew(Transition begun) {
     SortedSet<UUID> gone = new TreeSet<>(begun.leaving());
     topology.transitions().forEach(transition -> gone.addAll(transition.leaving()));
     // Joining nodes do not count, since their transitions may be cancelled.
@@ -286,7 +292,7 @@ final class TransitionRules {
                 case Replication.Local local -> true;
               };
       if (!enough) {
-        return new Outcome.Refused(
+        return new RingOutcome.Refused(
             "too few nodes would be left for the replicas of keyspace "
                 + keyspace.name()
                 + " ("
@@ -304,15 +310,15 @@ final class TransitionRules {
   // The steps
 
   /** Records that a node has applied a step. */
-  Outcome acknowledge(MetadataChange.AcknowledgeStep change) {
+  RingOutcome acknowledge(MetadataChange.AcknowledgeStep change) {
     Transition now = topology.transition(change.transition());
     return now == null || now.step() != change.step() || !now.awaited().contains(change.hostId())
-        ? new Outcome.Unchanged()
-        : new Outcome.Changed(advanced(now.acknowledgedBy(Set.of(change.hostId()))));
+        ? new RingOutcome.Unchanged()
+        : new RingOutcome.Changed(advanced(now.acknowledgedBy(Set.of(change.hostId()))));
   }
 
   /** Records that a receiver has fetched all its ranges. */
-  Outcome finish(MetadataChange.FinishStreaming change) {
+  RingOutcome finish(MetadataChange.FinishStreaming change) {
     Transition now = topology.transition(change.transition());
     boolean counts =
         now != null
@@ -320,22 +326,22 @@ final class TransitionRules {
             && now.receivers().contains(change.hostId())
             && now.absent().size() == change.absentCount();
     return counts
-        ? new Outcome.Changed(advanced(Objects.requireNonNull(now).fetchedBy(change.hostId())))
-        : new Outcome.Unchanged();
+        ? new RingOutcome.Changed(advanced(Objects.requireNonNull(now).fetchedBy(change.hostId())))
+        : new RingOutcome.Unchanged();
   }
 
   /** Continues a transition without a node that is down. */
-  Outcome leaveOut(MetadataChange.LeaveOutOfTransition change) {
+  RingOutcome leaveOut(MetadataChange.LeaveOutOfTransition change) {
     Transition now = topology.transition(change.transition());
     UUID hostId = change.hostId();
     if (now == null || !now.takesPart(hostId)) {
-      return new Outcome.Unchanged();
+      return new RingOutcome.Unchanged();
     }
     List<MovingRange> moving = moving(now);
     String refusal =
         maySpareNewcomer(now, hostId, moving) ? null : refusalToLeaveOut(now, hostId, moving);
     if (refusal != null) {
-      return new Outcome.Refused(now.name() + " " + refusal);
+      return new RingOutcome.Refused(now.name() + " " + refusal);
     }
     return without(now, Set.of(hostId), moving);
   }
@@ -345,7 +351,7 @@ final class TransitionRules {
    * keyspace. The other replicas may lack writes that these nodes have acknowledged. The nodes hand
    * such writes over if they come back ({@link MissedRanges}).
    */
-  Outcome giveUp(Transition now, Set<UUID> hostIds, Replication after) {
+  RingOutcome giveUp(Transition now, Set<UUID> hostIds, Replication after) {
     Set<UUID> given = new TreeSet<>(hostIds);
     given.removeIf(hostId -> {
       NodeInfo node = nodes.get(hostId);
@@ -356,24 +362,24 @@ final class TransitionRules {
       if (range.present(range.old(), now).stream()
           .map(NodeInfo::hostId)
           .allMatch(given::contains)) {
-        return new Outcome.Refused(
+        return new RingOutcome.Refused(
             "all replicas of some rows of keyspace "
                 + range.keyspace()
                 + " are down, so the new replicas would be empty. Start these nodes, or remove them"
                 + " before the replication changes (nodetool removenode --force --accept-data-loss)");
       }
     }
-    return given.isEmpty() ? new Outcome.Unchanged() : without(now, given, moving);
+    return given.isEmpty() ? new RingOutcome.Unchanged() : without(now, given, moving);
   }
 
-  private Outcome without(Transition now, Set<UUID> hostIds, List<MovingRange> moving) {
+  private RingOutcome without(Transition now, Set<UUID> hostIds, List<MovingRange> moving) {
     Transition next = now;
     for (UUID hostId : hostIds) {
       next = next.leavingOut(hostId);
     }
     if (now.step() == Step.READ_NEW) {
-      MissedRanges missed = topology.missed().after(moving, hostIds, Set.of());
-      return new Outcome.Changed(on(topology.with(missed)).advanced(next));
+      MissedRanges missed = MovingRange.missedAfter(topology.missed(), moving, hostIds, Set.of());
+      return new RingOutcome.Changed(on(topology.with(missed)).advanced(next));
     }
     // A receiver that has finished fetches again if it has to stand in for the absent node.
     Set<Fetch> known = new HashSet<>(fetches(now, moving));
@@ -383,7 +389,7 @@ final class TransitionRules {
         receivers.add(fetch.receiver());
       }
     }
-    return new Outcome.Changed(advanced(next.receivedBy(receivers)));
+    return new RingOutcome.Changed(advanced(next.receivedBy(receivers)));
   }
 
   /** A newcomer is like any other absent receiver, if the join still serves another one. */
@@ -496,8 +502,9 @@ final class TransitionRules {
       return ended(next);
     }
     List<MovingRange> moving = moving(next);
-    MissedRanges missed = topology.missed().after(moving, next.absent(), next.absent());
-    Transition reading = next.at(Step.READ_NEW, moving);
+    MissedRanges missed =
+        MovingRange.missedAfter(topology.missed(), moving, next.absent(), next.absent());
+    Transition reading = next.at(Step.READ_NEW, MovingRange.hostIds(moving));
     return on(topology.with(reading).with(missed).ownedSince(epoch)).waitingFor(reading);
   }
 

@@ -34,7 +34,7 @@ class BackupRulesTest {
   /** Returns the reason of a refusal; empty if there is none. */
   private String apply(MetadataChange change) {
     assertThat(MetadataCodec.decodeChange(MetadataCodec.encode(change))).isEqualTo(change);
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     if (outcome instanceof ChangeOutcome.Applied applied) {
       metadata = MetadataCodec.decode(MetadataCodec.encode(applied.metadata()));
       assertThat(metadata.backups()).isEqualTo(applied.metadata().backups());

@@ -81,7 +81,8 @@ class ChangeFeedsTest {
   }
 
   private long apply(MetadataChange change) {
-    ClusterMetadata next = ((ChangeOutcome.Applied) metadata.apply(change)).metadata();
+    ClusterMetadata next =
+        ((ChangeOutcome.Applied) MetadataRules.apply(metadata, change)).metadata();
     metadata = MetadataCodec.decode(MetadataCodec.encode(next));
     assertThat(metadata.feeds()).isEqualTo(next.feeds());
     return metadata.epoch();
@@ -96,7 +97,7 @@ class ChangeFeedsTest {
   }
 
   private String interruption(String datacenter, long since) {
-    return ChangeFeeds.interruption(metadata, TABLE, datacenter, since);
+    return FeedHistory.interruption(metadata, TABLE, datacenter, since);
   }
 
   @Test

@@ -140,9 +140,9 @@ class ClusterMetadataTest {
   @Test
   void concurrentCreatesMakeOneTable() {
     ClusterMetadata metadata = schema();
-    assertThat(metadata.apply(new MetadataChange.CreateTable(TABLE, true)))
+    assertThat(MetadataRules.apply(metadata, new MetadataChange.CreateTable(TABLE, true)))
         .isEqualTo(new ChangeOutcome.Unchanged());
-    assertThat(metadata.apply(new MetadataChange.CreateTable(TABLE, false)))
+    assertThat(MetadataRules.apply(metadata, new MetadataChange.CreateTable(TABLE, false)))
         .isInstanceOf(ChangeOutcome.AlreadyExists.class);
   }
 
@@ -152,7 +152,7 @@ class ClusterMetadataTest {
     TableMetadata first = TABLE.withColumn("x", Scalar.INT, Kind.REGULAR);
     TableMetadata second = TABLE.withColumn("y", Scalar.INT, Kind.REGULAR);
     metadata = applied(metadata, new MetadataChange.AlterTable(TABLE, first));
-    assertThat(metadata.apply(new MetadataChange.AlterTable(TABLE, second)))
+    assertThat(MetadataRules.apply(metadata, new MetadataChange.AlterTable(TABLE, second)))
         .isEqualTo(new ChangeOutcome.Conflict());
   }
 
@@ -167,7 +167,7 @@ class ClusterMetadataTest {
     ColumnMetadata column = table.column("a");
     assertThat(column).isNotNull();
     assertThat(column.type()).isEqualTo(longer.freeze());
-    assertThat(metadata.apply(new MetadataChange.DropType("ks", "address", false)))
+    assertThat(MetadataRules.apply(metadata, new MetadataChange.DropType("ks", "address", false)))
         .isInstanceOf(ChangeOutcome.Invalid.class);
   }
 
@@ -191,10 +191,10 @@ class ClusterMetadataTest {
                 phone, phone.withFields(List.of("digits"), phone.fieldTypes())));
 
     for (MetadataChange use : uses) {
-      assertThat(planned.apply(use)).isInstanceOf(ChangeOutcome.Applied.class);
+      assertThat(MetadataRules.apply(planned, use)).isInstanceOf(ChangeOutcome.Applied.class);
       for (MetadataChange rival : rivals) {
         ClusterMetadata changed = applied(planned, rival);
-        assertThat(changed.apply(use)).isEqualTo(new ChangeOutcome.Conflict());
+        assertThat(MetadataRules.apply(changed, use)).isEqualTo(new ChangeOutcome.Conflict());
       }
     }
   }
@@ -219,10 +219,10 @@ class ClusterMetadataTest {
             1,
             TableOptions.DEFAULT);
     ClusterMetadata metadata = schema();
-    assertThat(metadata.apply(new MetadataChange.AlterType(ADDRESS, longer)))
+    assertThat(MetadataRules.apply(metadata, new MetadataChange.AlterType(ADDRESS, longer)))
         .isInstanceOf(ChangeOutcome.Applied.class);
     metadata = applied(metadata, new MetadataChange.CreateTable(byAddress, false));
-    assertThat(metadata.apply(new MetadataChange.AlterType(ADDRESS, longer)))
+    assertThat(MetadataRules.apply(metadata, new MetadataChange.AlterType(ADDRESS, longer)))
         .isEqualTo(new ChangeOutcome.Conflict());
   }
 
@@ -232,12 +232,12 @@ class ClusterMetadataTest {
     ClusterMetadata one =
         applied(empty, new MetadataChange.RegisterNode(node(1, "dc1", "r1", 5, -7)));
     MetadataChange second = new MetadataChange.RegisterNode(node(2, "dc1", "r1", 6));
-    assertThat(one.apply(second)).isInstanceOf(ChangeOutcome.Applied.class);
+    assertThat(MetadataRules.apply(one, second)).isInstanceOf(ChangeOutcome.Applied.class);
     ClusterMetadata withTable = applied(one, new MetadataChange.CreateKeyspace(KEYSPACE, false));
     withTable = applied(withTable, new MetadataChange.CreateType(ADDRESS, false));
     withTable = applied(withTable, new MetadataChange.CreateTable(TABLE, false));
-    assertThat(withTable.apply(second)).isEqualTo(new ChangeOutcome.Conflict());
-    assertThat(one.apply(new MetadataChange.RegisterNode(node(3, "dc1", "r1", 5))))
+    assertThat(MetadataRules.apply(withTable, second)).isEqualTo(new ChangeOutcome.Conflict());
+    assertThat(MetadataRules.apply(one, new MetadataChange.RegisterNode(node(3, "dc1", "r1", 5))))
         .as("a token chosen from an older ring")
         .isEqualTo(new ChangeOutcome.Conflict());
   }
@@ -308,12 +308,14 @@ class ClusterMetadataTest {
       for (long token : new long[] {-2_000, -100, -50, 0, 6, 77, 90, 250, 1_000}) {
         for (String keyspace : List.of("ks", "other")) {
           assertThat(metadata.replicas(keyspace, token)).isEqualTo(anew.replicas(keyspace, token));
-          assertThat(metadata.otherReplicas(keyspace, token))
-              .isEqualTo(anew.otherReplicas(keyspace, token));
+          assertThat(metadata.placement().otherReplicas(keyspace, token))
+              .isEqualTo(anew.placement().otherReplicas(keyspace, token));
         }
       }
     }
-    assertThat(metadata.otherReplicas("other", 77)).as("a change is under way").isNotEmpty();
+    assertThat(metadata.placement().otherReplicas("other", 77))
+        .as("a change is under way")
+        .isNotEmpty();
   }
 
   @Test
@@ -372,11 +374,11 @@ class ClusterMetadataTest {
     ClusterMetadata metadata = applied(ClusterMetadata.EMPTY, new MetadataChange.RegisterNode(old));
     assertThat(metadata.version()).as("that of the first node").isEqualTo(last);
     metadata = applied(metadata, new MetadataChange.RegisterNode(at(node(1, "dc", "r", 1), next)));
-    assertThat(metadata.apply(new MetadataChange.RaiseVersion(next)))
+    assertThat(MetadataRules.apply(metadata, new MetadataChange.RaiseVersion(next)))
         .isEqualTo(
             new ChangeOutcome.Invalid(
                 "n2:1 runs version " + old.releaseVersion() + ": upgrade it first"));
-    assertThat(metadata.apply(new MetadataChange.RaiseVersion(last)))
+    assertThat(MetadataRules.apply(metadata, new MetadataChange.RaiseVersion(last)))
         .isInstanceOf(ChangeOutcome.Unchanged.class);
     assertThat(metadata.has(ClusterVersion.values()[0])).isFalse();
 
@@ -384,12 +386,14 @@ class ClusterMetadataTest {
     metadata = applied(metadata, new MetadataChange.RegisterNode(upgraded));
     metadata = applied(metadata, new MetadataChange.RaiseVersion(next));
     NodeInfo late = at(node(3, "dc", "r", 3), last);
-    assertThat(metadata.apply(new MetadataChange.RegisterNode(late)))
+    assertThat(MetadataRules.apply(metadata, new MetadataChange.RegisterNode(late)))
         .isEqualTo(
             new ChangeOutcome.Invalid(
                 "the build of n3:1 is too old for this cluster: its cluster version is 400, and not"
                     + " 601. Upgrade that node"));
-    assertThat(metadata.apply(MetadataChange.BeginTransition.of(Transition.Kind.JOIN, late, false)))
+    assertThat(
+            MetadataRules.apply(
+                metadata, MetadataChange.BeginTransition.of(Transition.Kind.JOIN, late, false)))
         .isInstanceOf(ChangeOutcome.Invalid.class);
     ClusterMetadata back = MetadataCodec.decode(MetadataCodec.encode(metadata));
     assertThat(back.version()).isEqualTo(next);
@@ -425,7 +429,8 @@ class ClusterMetadataTest {
         .containsExactly(data.hostId());
     applied(joining, new MetadataChange.RegisterNode(node(8, "dc", "r8")));
 
-    assertThat(metadata.apply(new MetadataChange.RegisterNode(node(9, "dc", "r9", 3))))
+    assertThat(
+            MetadataRules.apply(metadata, new MetadataChange.RegisterNode(node(9, "dc", "r9", 3))))
         .as("its role stays")
         .isInstanceOf(ChangeOutcome.Invalid.class);
     // A witness can leave, regardless of the replication of keyspaces.
@@ -503,7 +508,7 @@ class ClusterMetadataTest {
     ClusterMetadata dropped =
         applied(truncated, new MetadataChange.DropTable("ks", TABLE.name(), false));
     assertThat(dropped.truncatedAt(TABLE)).isZero();
-    assertThat(dropped.apply(truncation)).isInstanceOf(ChangeOutcome.Conflict.class);
+    assertThat(MetadataRules.apply(dropped, truncation)).isInstanceOf(ChangeOutcome.Conflict.class);
   }
 
   private static MetadataChange.BeginTransition removal(
@@ -536,7 +541,7 @@ class ClusterMetadataTest {
     assertThat(begun.dead()).containsExactly(new UUID(0, 1), new UUID(0, 4));
     assertThat(begun.awaited())
         .containsExactly(new UUID(0, 2), new UUID(0, 3), new UUID(0, 5), new UUID(0, 6));
-    assertThat(rackGone.fetches(begun))
+    assertThat(TransitionAdvice.fetches(rackGone, begun))
         .isNotEmpty()
         .allSatisfy(fetch -> {
           assertThat(fetch.sources()).isNotEmpty().doesNotContain(nodes.get(0), nodes.get(3));
@@ -546,17 +551,18 @@ class ClusterMetadataTest {
     assertThat(MetadataCodec.decode(bytes).transitions()).containsExactly(begun);
     assertThat(MetadataCodec.encode(MetadataCodec.decode(bytes))).isEqualTo(bytes);
 
-    assertThat(metadata.apply(removal(nodes.get(0), false, nodes.get(1))))
+    assertThat(MetadataRules.apply(metadata, removal(nodes.get(0), false, nodes.get(1))))
         .isInstanceOfSatisfying(
             ChangeOutcome.Invalid.class,
             invalid ->
                 assertThat(invalid.message())
                     .contains("may be lost", "keyspace ks: ", " of 12 ranges", "accept"));
     applied(metadata, removal(nodes.get(0), true, nodes.get(1)));
-    assertThat(metadata.apply(removal(nodes.get(0), true, node(9, "dc", "r", 7))))
+    assertThat(MetadataRules.apply(metadata, removal(nodes.get(0), true, node(9, "dc", "r", 7))))
         .isInstanceOf(ChangeOutcome.Invalid.class);
     assertThat(
-            metadata.apply(removal(nodes.get(0), true, nodes.get(1), nodes.get(2), nodes.get(3))))
+            MetadataRules.apply(
+                metadata, removal(nodes.get(0), true, nodes.get(1), nodes.get(2), nodes.get(3))))
         .as("two nodes are too few for three replicas")
         .isInstanceOf(ChangeOutcome.Invalid.class);
   }
@@ -569,7 +575,7 @@ class ClusterMetadataTest {
   }
 
   private static ClusterMetadata applied(ClusterMetadata metadata, MetadataChange change) {
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     assertThat(outcome).isInstanceOf(ChangeOutcome.Applied.class);
     return ((ChangeOutcome.Applied) outcome).metadata();
   }

@@ -77,7 +77,7 @@ class HeldRangesTest {
   }
 
   private void change(MetadataChange change) {
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     assertThat(outcome).as(change.toString()).isInstanceOf(ChangeOutcome.Applied.class);
     metadata = ((ChangeOutcome.Applied) outcome).metadata();
   }
@@ -137,7 +137,8 @@ class HeldRangesTest {
   }
 
   private long horizonHours(long token) {
-    return rounds().purgeableBeforeSeconds("ks", token, metadata.holders("ks", token)) / HOUR;
+    return rounds().purgeableBeforeSeconds("ks", token, metadata.placement().holders("ks", token))
+        / HOUR;
   }
 
   @Test
@@ -292,7 +293,8 @@ class HeldRangesTest {
     List<TokenRange> checked = new ArrayList<>();
     for (int round = 0; round < 512; round++) {
       for (NodeInfo node : metadata.nodes()) {
-        List<TokenRange> own = metadata.tokensOfFirstReplica(node.hostId(), "ks", Set.of());
+        List<TokenRange> own =
+            metadata.placement().tokensOfFirstReplica(node.hostId(), "ks", Set.of());
         List<TokenRange> slice = rounds().completelyCompared(own);
         assertThat(size(slice)).isCloseTo(size(own) / 512, withinPercentage(0.01));
         checked.addAll(slice);

@@ -85,13 +85,15 @@ class MissedRangesTest {
   }
 
   private void change(MetadataChange change) {
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     assertThat(outcome).as(change.toString()).isInstanceOf(ChangeOutcome.Applied.class);
     metadata = ((ChangeOutcome.Applied) outcome).metadata();
   }
 
   private String refusal(MetadataChange change) {
-    return metadata.apply(change) instanceof ChangeOutcome.Invalid invalid ? invalid.message() : "";
+    return MetadataRules.apply(metadata, change) instanceof ChangeOutcome.Invalid invalid
+        ? invalid.message()
+        : "";
   }
 
   private Transition running() {
@@ -150,7 +152,7 @@ class MissedRangesTest {
 
     change(of(Kind.CATCH_UP, 4));
 
-    assertThat(metadata.fetches(running()))
+    assertThat(TransitionAdvice.fetches(metadata, running()))
         .isNotEmpty()
         .allMatch(fetch -> Set.of(id(3), id(6)).contains(fetch.receiver()));
   }
@@ -162,7 +164,8 @@ class MissedRangesTest {
     complete(of(Kind.LEAVE, 4), 5);
     assertThat(metadata.missed().gainedBy("ks", TOKEN)).containsExactly(id(5));
 
-    assertThat(metadata.obstacle(of(Kind.CATCH_UP, 5), id(1)::equals)).isNull();
-    assertThat(metadata.obstacle(of(Kind.CATCH_UP, 5), id(3)::equals)).contains("10.0.0.3");
+    assertThat(TransitionAdvice.obstacle(metadata, of(Kind.CATCH_UP, 5), id(1)::equals)).isNull();
+    assertThat(TransitionAdvice.obstacle(metadata, of(Kind.CATCH_UP, 5), id(3)::equals))
+        .contains("10.0.0.3");
   }
 }

@@ -58,13 +58,13 @@ class OverlapsTest {
   }
 
   private static ClusterMetadata applied(ClusterMetadata metadata, MetadataChange change) {
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     assertThat(outcome).isInstanceOf(ChangeOutcome.Applied.class);
     return ((ChangeOutcome.Applied) outcome).metadata();
   }
 
   private static String refusal(ClusterMetadata metadata, MetadataChange change) {
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     assertThat(outcome).isInstanceOf(ChangeOutcome.Invalid.class);
     return ((ChangeOutcome.Invalid) outcome).message();
   }
@@ -198,8 +198,10 @@ class OverlapsTest {
         .contains("they share ", " % of the ring, the first range ]", "of keyspace both");
     assertThat(refusal(metadata, begin(Kind.MOVE, nodes.get(0).movedTo("r9", List.of(7L)))))
         .contains("it concerns the same node");
-    assertThat(metadata.waitsFor(begin(Kind.LEAVE, nodes.get(1)))).contains("they share ");
-    assertThat(metadata.settled().waitsFor(begin(Kind.LEAVE, nodes.get(1)))).isNull();
+    assertThat(TransitionAdvice.waitsFor(metadata, begin(Kind.LEAVE, nodes.get(1))))
+        .contains("they share ");
+    assertThat(TransitionAdvice.waitsFor(metadata.settled(), begin(Kind.LEAVE, nodes.get(1))))
+        .isNull();
   }
 
   private static MetadataChange alter(KeyspaceMetadata keyspace, int factor) {
@@ -225,7 +227,7 @@ class OverlapsTest {
     assertThat(metadata.transitions()).hasSize(2);
     assertThat(metadata.isMoving("first")).isTrue();
     assertThat(metadata.replicas("first", 0)).isEqualTo(before.replicas("first", 0));
-    assertThat(metadata.otherReplicas("first", 0)).hasSize(4);
+    assertThat(metadata.placement().otherReplicas("first", 0)).hasSize(4);
     assertThat(applied(metadata, alter(FIRST, 3)).transitions()).as("it replaces one").hasSize(2);
     assertThat(refusal(metadata, begin(Kind.LEAVE, nodes.get(0))))
         .contains("(REPLICATION of keyspace ");
@@ -242,7 +244,7 @@ class OverlapsTest {
       ClusterMetadata undone = applied(metadata, undo);
       assertThat(undone.isMoving("first")).isFalse();
       assertThat(undone.keyspace("first")).isEqualTo(before.keyspace("first"));
-      assertThat(undone.otherReplicas("first", 0)).isEmpty();
+      assertThat(undone.placement().otherReplicas("first", 0)).isEmpty();
     }
     ClusterMetadata dropped = applied(metadata, new MetadataChange.DropKeyspace("first", false));
     assertThat(dropped.transitions()).hasSize(1);
@@ -270,7 +272,7 @@ class OverlapsTest {
     List<NodeInfo> nodes = List.of(node(1, "dc1", "r", 1), node(2, "dc1", "r", 2));
     ClusterMetadata metadata = cluster(nodes, keyspace("lone", Map.of("dc1", 1)));
     metadata = applied(metadata, begin(Kind.LEAVE, nodes.get(0)));
-    assertThat(metadata.apply(begin(Kind.LEAVE, nodes.get(1))))
+    assertThat(MetadataRules.apply(metadata, begin(Kind.LEAVE, nodes.get(1))))
         .isInstanceOf(ChangeOutcome.Invalid.class);
   }
 
@@ -344,7 +346,7 @@ class OverlapsTest {
                 replication(datacenters),
                 true,
                 SyncMode.DEFAULT);
-        if (now.apply(alter) instanceof ChangeOutcome.Applied applied) {
+        if (MetadataRules.apply(now, alter) instanceof ChangeOutcome.Applied applied) {
           take(applied.metadata());
         }
         return;
@@ -369,7 +371,7 @@ class OverlapsTest {
             }
           };
       if (obeysTheRule) {
-        if (now.apply(change) instanceof ChangeOutcome.Applied applied) {
+        if (MetadataRules.apply(now, change) instanceof ChangeOutcome.Applied applied) {
           take(applied.metadata());
         }
         return;
@@ -378,7 +380,7 @@ class OverlapsTest {
       ClusterMetadata alone = metadata(now.epoch(), List.of());
       boolean isNew =
           now.transitions().stream().noneMatch(each -> each.subjects().contains(one.hostId()));
-      if (isNew && alone.apply(change) instanceof ChangeOutcome.Applied applied) {
+      if (isNew && MetadataRules.apply(alone, change) instanceof ChangeOutcome.Applied applied) {
         List<Transition> both = new ArrayList<>(now.transitions());
         both.addAll(applied.metadata().transitions());
         take(metadata(now.epoch() + 1, both));
@@ -437,7 +439,7 @@ class OverlapsTest {
         }
       }
       for (Transition transition : next.transitions()) {
-        for (Receivers.Fetch fetch : next.fetches(transition)) {
+        for (Receivers.Fetch fetch : TransitionAdvice.fetches(next, transition)) {
           for (Transition other : next.transitions()) {
             boolean takesOut =
                 other.number() != transition.number()
@@ -457,7 +459,7 @@ class OverlapsTest {
         ClusterMetadata metadata, String keyspace, long token) {
       List<SortedSet<UUID>> sets = new ArrayList<>();
       sets.add(ids(metadata.replicas(keyspace, token)));
-      List<NodeInfo> others = metadata.otherReplicas(keyspace, token);
+      List<NodeInfo> others = metadata.placement().otherReplicas(keyspace, token);
       if (!others.isEmpty()) {
         sets.add(ids(others));
       }

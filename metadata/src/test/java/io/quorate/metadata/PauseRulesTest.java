@@ -68,7 +68,7 @@ class PauseRulesTest {
 
   private ChangeOutcome apply(MetadataChange change) {
     assertThat(MetadataCodec.decodeChange(MetadataCodec.encode(change))).isEqualTo(change);
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     if (outcome instanceof ChangeOutcome.Applied applied) {
       assertThat(applied.metadata().epoch()).isEqualTo(metadata.epoch() + 1);
       metadata = MetadataCodec.decode(MetadataCodec.encode(applied.metadata()));
@@ -135,8 +135,9 @@ class PauseRulesTest {
     create(ACCOUNTS, "accounts");
     apply(new TransactionChange.Admit(ids(ACCOUNTS)));
 
-    assertThat(metadata.needsPause(alter(inDatacenters(Map.of("dc", 1, "far", 1))))).isFalse();
-    assertThat(metadata.needsPause(alter(new Replication.Simple(1)))).isTrue();
+    assertThat(PauseRules.needsPause(metadata, alter(inDatacenters(Map.of("dc", 1, "far", 1)))))
+        .isFalse();
+    assertThat(PauseRules.needsPause(metadata, alter(new Replication.Simple(1)))).isTrue();
     MetadataChange withoutFar = alter(inDatacenters(Map.of("dc", 1)));
     assertThat(apply(withoutFar)).isInstanceOf(ChangeOutcome.Conflict.class);
 

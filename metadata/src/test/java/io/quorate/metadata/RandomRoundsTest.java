@@ -175,7 +175,7 @@ class RandomRoundsTest {
   }
 
   private void attempt(MetadataChange change) {
-    if (metadata.apply(change) instanceof ChangeOutcome.Applied applied) {
+    if (MetadataRules.apply(metadata, change) instanceof ChangeOutcome.Applied applied) {
       ClusterMetadata before = metadata;
       metadata = applied.metadata();
       proofs.forEach((token, proof) -> check(before, token, proof));
@@ -185,10 +185,10 @@ class RandomRoundsTest {
   private void check(ClusterMetadata before, long token, Proof proof) {
     RepairRounds old = before.repairRounds();
     RepairRound round = rounds().newest();
-    Set<UUID> holders = metadata.holders("ks", token);
+    Set<UUID> holders = metadata.placement().holders("ks", token);
     proof.isSteady |= round.number() != old.newest().number();
     proof.isSteady &=
-        holders.equals(before.holders("ks", token))
+        holders.equals(before.placement().holders("ks", token))
             && holders.size() == metadata.replicas("ks", token).size()
             && Collections.disjoint(holders, round.absent())
             && !rounds().skips("ks", token);

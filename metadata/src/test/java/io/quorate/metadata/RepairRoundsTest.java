@@ -51,7 +51,7 @@ class RepairRoundsTest {
   }
 
   private void change(MetadataChange change) {
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     assertThat(outcome).as(change.toString()).isInstanceOf(ChangeOutcome.Applied.class);
     metadata = ((ChangeOutcome.Applied) outcome).metadata();
     assertThat(MetadataCodec.decodeChange(MetadataCodec.encode(change))).isEqualTo(change);
@@ -101,7 +101,7 @@ class RepairRoundsTest {
         new BeginRound(rounds().newest().number(), 2 * HOUR, MARGIN, new TreeSet<>(), false);
     completeRound(3 * HOUR);
 
-    assertThat(metadata.apply(late)).isInstanceOf(ChangeOutcome.Conflict.class);
+    assertThat(MetadataRules.apply(metadata, late)).isInstanceOf(ChangeOutcome.Conflict.class);
   }
 
   private void completeRound(long seconds) {
@@ -188,7 +188,7 @@ class RepairRoundsTest {
     begin(3 * HOUR);
     close(A, 500);
     change(BeginTransition.of(Transition.Kind.LEAVE, node(C), false));
-    while (hasLeft ? metadata.isChanging() : metadata.readingNodes().contains(C)) {
+    while (hasLeft ? metadata.isChanging() : metadata.placement().readingNodes().contains(C)) {
       Transition leave = metadata.transitions().getFirst();
       change(new AcknowledgeStep(leave.number(), leave.step(), leave.awaited().first()));
     }
@@ -326,7 +326,7 @@ class RepairRoundsTest {
     end(A);
     change(new LeaveOutOfRound(rounds().newest().number(), new TreeSet<>(List.of(B))));
     assertThat(rounds().newest().awaited()).containsExactly(A, C);
-    assertThat(metadata.apply(new EndComparison(before, C)))
+    assertThat(MetadataRules.apply(metadata, new EndComparison(before, C)))
         .as("a result of the comparison before")
         .isInstanceOf(ChangeOutcome.Conflict.class);
     end(A, C);
@@ -353,10 +353,13 @@ class RepairRoundsTest {
   void aRoundCannotGoOnWithoutAllNodes() {
     begin(10 * HOUR);
     long round = rounds().newest().number();
-    assertThat(metadata.apply(new LeaveOutOfRound(round, new TreeSet<>(List.of(A, B, C)))))
+    assertThat(
+            MetadataRules.apply(
+                metadata, new LeaveOutOfRound(round, new TreeSet<>(List.of(A, B, C)))))
         .isInstanceOf(ChangeOutcome.Conflict.class);
     assertThat(
-            metadata.apply(
+            MetadataRules.apply(
+                metadata,
                 new BeginRound(
                     rounds().newest().number(), 11 * HOUR, MARGIN, new TreeSet<>(), false)))
         .as("one round at a time")

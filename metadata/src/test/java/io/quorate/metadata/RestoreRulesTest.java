@@ -63,7 +63,7 @@ class RestoreRulesTest {
 
   private ChangeOutcome apply(MetadataChange change) {
     assertThat(MetadataCodec.decodeChange(MetadataCodec.encode(change))).isEqualTo(change);
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     if (outcome instanceof ChangeOutcome.Applied applied) {
       assertThat(applied.metadata().epoch()).isEqualTo(metadata.epoch() + 1);
       metadata = MetadataCodec.decode(MetadataCodec.encode(applied.metadata()));

@@ -70,7 +70,8 @@ class RolesTest {
   private void change(MetadataChange change) {
     MetadataChange decoded = MetadataCodec.decodeChange(MetadataCodec.encode(change));
     assertThat(decoded).isEqualTo(change);
-    ClusterMetadata next = ((ChangeOutcome.Applied) metadata.apply(decoded)).metadata();
+    ClusterMetadata next =
+        ((ChangeOutcome.Applied) MetadataRules.apply(metadata, decoded)).metadata();
     metadata = MetadataCodec.decode(MetadataCodec.encode(next));
     assertThat(metadata.roles().all()).containsExactlyElementsOf(next.roles().all());
     assertThat(metadata.keyspaces()).containsExactlyElementsOf(next.keyspaces());
@@ -136,7 +137,7 @@ class RolesTest {
     Function<Role, ChangeOutcome> outcomeWith =
         role -> {
           change(new MetadataChange.ChangeRoles(metadata.epoch(), List.of(role), new TreeSet<>()));
-          return metadata.apply(create);
+          return MetadataRules.apply(metadata, create);
         };
 
     assertThat(outcomeWith.apply(ANNA.withPermissionsOn(Resource.ALL_KEYSPACES, Set.of())))
@@ -165,11 +166,11 @@ class RolesTest {
   void aChangeThatWasAuthorizedByOutdatedRolesOrSchemaConflicts() {
     ChangeRoles late = store(ANNA.withStatus(true, true));
     change(store(ANNA.withStatus(false, false)));
-    assertThat(metadata.apply(late)).isInstanceOf(ChangeOutcome.Conflict.class);
+    assertThat(MetadataRules.apply(metadata, late)).isInstanceOf(ChangeOutcome.Conflict.class);
 
     late = store(ANNA);
     change(new MetadataChange.CreateKeyspace(SHOP, false));
-    assertThat(metadata.apply(late)).isInstanceOf(ChangeOutcome.Conflict.class);
+    assertThat(MetadataRules.apply(metadata, late)).isInstanceOf(ChangeOutcome.Conflict.class);
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.quorate.environment.FileSystem;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterVersion;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.node.config.StartupException;
 import io.quorate.raft.LogCorruption;
@@ -45,7 +46,7 @@ final class OldDirectory {
             : MetadataCodec.decode(stored.snapshot());
     for (byte[] command : stored.commands()) {
       if (metadata.members().isEmpty()
-          && metadata.apply(MetadataCodec.decodeChange(command))
+          && MetadataRules.apply(metadata, MetadataCodec.decodeChange(command))
               instanceof ChangeOutcome.Applied applied) {
         metadata = applied.metadata();
       }

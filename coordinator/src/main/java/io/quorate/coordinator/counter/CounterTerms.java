@@ -111,8 +111,12 @@ final class CounterTerms {
       String name = keyspace.name();
       if (newer.keyspace(name) != null
           && keyspace.tables().values().stream().anyMatch(TableMetadata::isCounter)
-          && old.ownedTokens(hostId, name).equals(newer.ownedTokens(hostId, name))
-          && old.readTokens(hostId, name).equals(newer.readTokens(hostId, name))) {
+          && old.placement()
+              .ownedTokens(hostId, name)
+              .equals(newer.placement().ownedTokens(hostId, name))
+          && old.placement()
+              .readTokens(hostId, name)
+              .equals(newer.placement().readTokens(hostId, name))) {
         epochs.put(name, state.epochOf(name));
       }
     }

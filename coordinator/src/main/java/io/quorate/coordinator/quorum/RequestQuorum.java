@@ -118,7 +118,12 @@ public final class RequestQuorum {
       ConsistencyLevel level,
       String localDatacenter) {
     return byFactor(
-        metadata, keyspace, token, level, metadata.otherReplicas(keyspace, token), localDatacenter);
+        metadata,
+        keyspace,
+        token,
+        level,
+        metadata.placement().otherReplicas(keyspace, token),
+        localDatacenter);
   }
 
   /**
@@ -153,8 +158,8 @@ public final class RequestQuorum {
       ConsistencyLevel level,
       List<NodeInfo> others,
       String localDatacenter) {
-    MissingReplicas missing = metadata.missingReplicas(keyspace);
-    MissingReplicas ofOthers = metadata.otherMissingReplicas(keyspace);
+    MissingReplicas missing = metadata.placement().missingReplicas(keyspace);
+    MissingReplicas ofOthers = metadata.placement().otherMissingReplicas(keyspace);
     List<NodeInfo> replicas = metadata.replicas(keyspace, token);
     RequestQuorum quorum =
         new RequestQuorum(
@@ -210,7 +215,7 @@ public final class RequestQuorum {
             ConsistencyLevel.ALL,
             remaining(metadata.replicas(keyspace, token), without),
             MissingReplicas.NONE,
-            remaining(metadata.otherReplicas(keyspace, token), without),
+            remaining(metadata.placement().otherReplicas(keyspace, token), without),
             MissingReplicas.NONE,
             localDatacenter);
     quorum.lacking = metadata.missed().gainedBy(keyspace, token);
@@ -238,14 +243,14 @@ public final class RequestQuorum {
         level,
         metadata.replicas(keyspace, token),
         MissingReplicas.NONE,
-        metadata.otherReplicas(keyspace, token),
+        metadata.placement().otherReplicas(keyspace, token),
         MissingReplicas.NONE,
         localDatacenter);
   }
 
   private static List<NodeInfo> othersOfRead(
       ClusterMetadata metadata, String keyspace, long token, ConsistencyLevel level) {
-    return findsWrites(level) ? metadata.otherReplicas(keyspace, token) : List.of();
+    return findsWrites(level) ? metadata.placement().otherReplicas(keyspace, token) : List.of();
   }
 
   /** Returns whether a read at a level finds all that was written at a level that matches it. */
@@ -297,7 +302,7 @@ public final class RequestQuorum {
     List<NodeInfo> replicas = metadata.replicas(keyspace, token);
     return QuorumTracker.isOfOne(level, replicas, reader.localDatacenter())
         && othersOfRead(metadata, keyspace, token, level).isEmpty()
-        && (!findsWrites(level) || metadata.missingReplicas(keyspace).total() == 0)
+        && (!findsWrites(level) || metadata.placement().missingReplicas(keyspace).total() == 0)
         && contains(replicas, reader.localHostId())
         && metadata.missed().gainedBy(keyspace, token).isEmpty()
         && metadata.missed().lostBy(keyspace, token).isEmpty();

@@ -188,7 +188,9 @@ public final class RangeCoordination {
       return;
     }
     long last =
-        metadata.lastWithSameReplicas(read.table().keyspace(), from.token(), read.lastToken());
+        metadata
+            .placement()
+            .lastWithSameReplicas(read.table().keyspace(), from.token(), read.lastToken());
     RangeRead piece = read.within(from, last, rowsLeft);
     new PieceRead(piece, quorum).begin();
   }

@@ -145,7 +145,8 @@ abstract class RingLookup<A, R> extends ReadRound<R> {
   final Optional<RequestFailure> split(TableMetadata table, TokenRange tokens, int mostPieces) {
     String keyspace = table.keyspace();
     for (TokenRange range :
-        tokens.split(first -> metadata.lastWithSameReplicas(keyspace, first, tokens.last()))) {
+        tokens.split(
+            first -> metadata.placement().lastWithSameReplicas(keyspace, first, tokens.last()))) {
       long first = range.first();
       RequestQuorum quorum =
           RequestQuorum.ofRead(

@@ -271,15 +271,15 @@ public final class TableRepair {
     replicas.removeIf(replica -> scope.absent.contains(replica.hostId()));
     List<NodeInfo> mustBeHere =
         scope.onlyFirstReplica ? replicas.stream().limit(1).toList() : replicas;
-    metadata.otherReplicas(keyspace, first).stream()
+    metadata.placement().otherReplicas(keyspace, first).stream()
         .filter(replica -> !replicas.contains(replica) && !scope.absent.contains(replica.hostId()))
         .forEach(replicas::add);
     boolean isWanted = mustBeHere.stream().anyMatch(cluster::isLocal);
     // The first replica can change where the set of replicas does not.
     long last =
         scope.onlyFirstReplica
-            ? Math.min(metadata.lastTokenOfRange(first), range.last())
-            : metadata.lastWithSameReplicas(keyspace, first, range.last());
+            ? Math.min(metadata.placement().lastTokenOfRange(first), range.last())
+            : metadata.placement().lastWithSameReplicas(keyspace, first, range.last());
     RepairRounds rounds = metadata.repairRounds();
     last = Math.min(last, rounds.held(keyspace).lastTokenOfRange(first));
     boolean isSkipped = scope.kind != Kind.COMPLETE && rounds.skips(keyspace, first);

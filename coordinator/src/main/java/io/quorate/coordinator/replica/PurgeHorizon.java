@@ -253,7 +253,7 @@ public final class PurgeHorizon implements PurgeRule {
     if (rounds.absences().isEmpty() && rounds.held().isEmpty()) {
       return least;
     }
-    for (TokenRange owned : metadata.ownedTokens(hostId, keyspace)) {
+    for (TokenRange owned : metadata.placement().ownedTokens(hostId, keyspace)) {
       for (TokenRange range : metadata.rangesOfOneHorizon(keyspace, owned)) {
         least = Math.min(least, horizonSeconds(metadata, keyspace, range.first()));
       }
@@ -264,7 +264,7 @@ public final class PurgeHorizon implements PurgeRule {
   private static long horizonSeconds(ClusterMetadata metadata, String keyspace, long token) {
     return metadata
         .repairRounds()
-        .purgeableBeforeSeconds(keyspace, token, metadata.holders(keyspace, token));
+        .purgeableBeforeSeconds(keyspace, token, metadata.placement().holders(keyspace, token));
   }
 
   /**

@@ -213,7 +213,9 @@ public final class ReplicaService {
       why = "table " + asked.table() + " no longer exists";
     } else if (epoch < metadata.fence()) {
       why = "requests from before epoch " + metadata.fence() + " are refused";
-    } else if (!metadata.ownsAll(hostId, table.keyspace(), asked.first(), asked.last())) {
+    } else if (!metadata
+        .placement()
+        .ownsAll(hostId, table.keyspace(), asked.first(), asked.last())) {
       why = "this node does not own the requested range at epoch " + metadata.epoch();
     } else if (asked.isFenced() && epoch < metadata.truncatedAt(table)) {
       why = "the table was truncated";

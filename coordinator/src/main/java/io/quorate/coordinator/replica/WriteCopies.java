@@ -79,7 +79,7 @@ public final class WriteCopies {
       Clock clock) {
     Fate ifTooOld = kind == Kind.ONLY_COPY ? Fate.GIVE_UP : Fate.DROP;
     if (plannedEpoch <= metadata.epoch()
-        && metadata.holders(table.keyspace(), mutation.token()).isEmpty()) {
+        && metadata.placement().holders(table.keyspace(), mutation.token()).isEmpty()) {
       return ifTooOld; // the operator has given up the last replica, and the purge must not wait
     }
     boolean isPassed = isBelowHorizon(metadata, table, mutation, plannedEpoch);
@@ -123,7 +123,8 @@ public final class WriteCopies {
 
   private static Horizon horizon(ClusterMetadata owners, String keyspace, long token) {
     RepairRounds rounds = owners.repairRounds();
-    long seconds = rounds.purgeableBeforeSeconds(keyspace, token, owners.holders(keyspace, token));
+    long seconds =
+        rounds.purgeableBeforeSeconds(keyspace, token, owners.placement().holders(keyspace, token));
     return horizon(rounds, seconds);
   }
 

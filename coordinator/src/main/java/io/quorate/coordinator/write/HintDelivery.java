@@ -419,7 +419,7 @@ public final class HintDelivery {
       ClusterMetadata metadata, UUID target, String keyspace, HintedMutation hint) {
     long token = hint.mutation().token();
     Map<UUID, NodeInfo> reading = byId(metadata.replicas(keyspace, token));
-    Map<UUID, NodeInfo> others = byId(metadata.otherReplicas(keyspace, token));
+    Map<UUID, NodeInfo> others = byId(metadata.placement().otherReplicas(keyspace, token));
     Map<UUID, NodeInfo> all = new TreeMap<>(reading);
     all.putAll(others);
     NodeInfo owner = all.get(target);
@@ -462,7 +462,7 @@ public final class HintDelivery {
       Consumer<Outcome> answer) {
     long token = hint.mutation().token();
     Map<UUID, NodeInfo> owners = byId(metadata.replicas(table.keyspace(), token));
-    owners.putAll(byId(metadata.otherReplicas(table.keyspace(), token)));
+    owners.putAll(byId(metadata.placement().otherReplicas(table.keyspace(), token)));
     List<NodeInfo> keepers =
         Stream.concat(owners.values().stream(), metadata.nodes().stream())
             .filter(owner -> !owner.hostId().equals(hostId) && metadata.isStaying(owner.hostId()))

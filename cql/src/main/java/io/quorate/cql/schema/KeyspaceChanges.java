@@ -6,8 +6,10 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.cql.request.Schema;
 import io.quorate.cql.system.SystemTables;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.DataLossCheck;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TransitionAdvice;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.SchemaChange;
@@ -85,7 +87,9 @@ final class KeyspaceChanges {
             options.durableWrites() == null ? old.durableWrites() : options.durableWrites(),
             Objects.requireNonNullElse(options.commitLogSync(), old.commitLogSync()),
             old.onlyOptions());
-    change = schema.metadata().withoutDeadDatacenters(change, node -> !cluster.isAlive(node));
+    change =
+        TransitionAdvice.withoutDeadDatacenters(
+            schema.metadata(), change, node -> !cluster.isAlive(node));
     checkNodes(schema.metadata(), change);
     List<String> ofReplicas = new ArrayList<>(options.warnings(alter.name(), schema.metadata()));
     warnOfDeadNodes(schema.metadata(), old.replication(), change.replication(), ofReplicas);
@@ -152,11 +156,12 @@ final class KeyspaceChanges {
 
   /** Refuses a change that loses rows, or could not go on without the nodes that are down. */
   private void checkNodes(ClusterMetadata metadata, MetadataChange.AlterKeyspace change) {
-    String loss = metadata.lossOfLastReplica(change); // the ring checks it only after an upgrade
+    String loss =
+        DataLossCheck.ofLastReplica(metadata, change); // the ring checks it only after an upgrade
     if (loss != null) {
       throw RequestException.invalid(loss);
     }
-    String obstacle = metadata.obstacle(change, node -> !cluster.isAlive(node));
+    String obstacle = TransitionAdvice.obstacle(metadata, change, node -> !cluster.isAlive(node));
     if (obstacle != null) {
       throw RequestException.invalid(
           "The replicas of keyspace "

@@ -17,6 +17,7 @@ import io.quorate.environment.Randomness;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.TransitionAdvice;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -217,7 +218,7 @@ public final class SchemaChanges {
             + " shows the progress.";
     List<String> all = new ArrayList<>(planned.warnings());
     if (!alter.givenUp().isEmpty()) {
-      all.add(now.describeGivenUp(alter));
+      all.add(TransitionAdvice.describeGivenUp(now, alter));
     }
     all.add(moving);
     return all;

@@ -90,7 +90,8 @@ final class ViewChanges {
     PlannedChange planned = changing(table, views, Change.CREATED, name);
     boolean isCostly =
         table.withViews(views).views().stream()
-            .anyMatch(view -> view.name().equals(name) && schema.metadata().isCostly(view));
+            .anyMatch(
+                view -> view.name().equals(name) && schema.metadata().placement().isCostly(view));
     String warning = "Materialized view " + name + ": " + ViewCost.WARNING + ". " + ViewCost.REMEDY;
     return isCostly
         ? new PlannedChange(planned.change(), planned.told(), List.of(warning))

@@ -10,6 +10,7 @@ import io.quorate.environment.FileFailure;
 import io.quorate.environment.Procedure;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.BackupRequest;
+import io.quorate.metadata.BackupRules;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.TransactionPause;
@@ -146,10 +147,10 @@ final class BackupCut implements RaftMetadataRing.Cut {
     if (now == null) {
       return fail("the backup has ended");
     }
-    Set<UUID> lacking = metadata.readingNodes();
+    Set<UUID> lacking = metadata.placement().readingNodes();
     lacking.removeAll(now.awaited());
     return now.leftOut().keySet().containsAll(lacking)
-            && metadata.backupGaps(now.request(), lacking).isEmpty()
+            && BackupRules.gaps(metadata, now.request(), lacking).isEmpty()
         ? NOTHING
         : fail("other nodes own rows now");
   }

@@ -1,6 +1,7 @@
 package io.quorate.backup;
 
 import io.quorate.metadata.BackupRequest;
+import io.quorate.metadata.BackupRules;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.RunningBackup;
@@ -73,7 +74,7 @@ public final class BackupLeader implements NodeService {
   }
 
   private static SortedSet<UUID> withoutRows(NodeCore node) {
-    SortedSet<UUID> nodes = node.metadata().readingNodes();
+    SortedSet<UUID> nodes = node.metadata().placement().readingNodes();
     nodes.removeIf(node::storesRows);
     return nodes;
   }
@@ -132,7 +133,7 @@ public final class BackupLeader implements NodeService {
 
   private static boolean hasGaps(
       ClusterMetadata metadata, BackupRequest request, Set<UUID> absent) {
-    return !metadata.backupGaps(request.acceptingGaps(false), absent).isEmpty();
+    return !BackupRules.gaps(metadata, request.acceptingGaps(false), absent).isEmpty();
   }
 
   private void propose(BackupChange change) {

@@ -8,6 +8,7 @@ import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -75,7 +76,7 @@ public final class BackupFixture {
     changes.add(new MetadataChange.CreateTable(ORDERS, false));
     ClusterMetadata metadata = ClusterMetadata.EMPTY;
     for (MetadataChange change : changes) {
-      metadata = ((ChangeOutcome.Applied) metadata.apply(change)).metadata();
+      metadata = ((ChangeOutcome.Applied) MetadataRules.apply(metadata, change)).metadata();
     }
     return metadata;
   }

@@ -73,7 +73,7 @@ final class Coverage {
 
   Owners owners() {
     int quorum = quorumOf(metadata.replicas(keyspace, tokens.first()));
-    List<NodeInfo> others = metadata.otherReplicas(keyspace, tokens.first());
+    List<NodeInfo> others = metadata.placement().otherReplicas(keyspace, tokens.first());
     return new Owners(
         metadata.ownershipEpoch(),
         metadata.feeds().removedIn(datacenter),
@@ -87,7 +87,7 @@ final class Coverage {
   /** Returns the error for a client if some range has no quorum among the present nodes. */
   Optional<RequestFailure> unavailable(Predicate<UUID> isPresent) {
     boolean areAllPresent = nodes.keySet().stream().allMatch(isPresent);
-    for (TokenRange range : metadata.ranges(tokens)) {
+    for (TokenRange range : metadata.placement().ranges(tokens)) {
       Optional<RequestFailure> unavailable =
           quorum(range.first()).unavailable(node -> isPresent.test(node.hostId()));
       if (unavailable.isPresent() || areAllPresent) {

@@ -8,6 +8,7 @@ import io.quorate.coordinator.request.ChangeRead;
 import io.quorate.environment.Crc32c;
 import io.quorate.metadata.ChangeFeeds;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.FeedHistory;
 import io.quorate.protocol.types.RowKey;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.RangePosition;
@@ -63,7 +64,7 @@ record FeedCursor(
    */
   record Origin(long consumer, UUID table, long since, String datacenter, TokenRange tokens) {
     @Nullable String interruption(ClusterMetadata metadata) {
-      return ChangeFeeds.interruption(metadata, table, datacenter, since);
+      return FeedHistory.interruption(metadata, table, datacenter, since);
     }
 
     void write(ByteBuf out) {

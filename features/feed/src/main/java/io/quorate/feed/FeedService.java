@@ -23,6 +23,7 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ChangeFeeds;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.FeedHistory;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
@@ -259,7 +260,7 @@ public final class FeedService implements FeedCoordinator {
     TableMetadata table = metadata.table(read.table().id());
     ChangeFeeds.Feed feed = metadata.feeds().byTable().get(read.table().id());
     if (table == null || feed == null) {
-      String why = table == null ? "it was dropped" : ChangeFeeds.whyNone(metadata, table);
+      String why = table == null ? "it was dropped" : FeedHistory.whyNone(metadata, table);
       return RequestFailure.invalid("Table " + read.table() + " has no change feed: " + why);
     }
     return null;

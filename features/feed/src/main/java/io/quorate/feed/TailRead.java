@@ -6,8 +6,8 @@ import io.quorate.coordinator.replica.AwaitedRange;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
-import io.quorate.metadata.ChangeFeeds;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.FeedHistory;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.Murmur3;
@@ -145,7 +145,7 @@ final class TailRead {
         schema == null
             ? List.of()
             : TokenRange.intersection(
-                metadata.ownedTokens(request.node(), schema.keyspace()), List.of(part));
+                metadata.placement().ownedTokens(request.node(), schema.keyspace()), List.of(part));
     List<Boolean> outcomes = new ArrayList<>();
     Consumer<Boolean> ended =
         isApplied -> {
@@ -184,7 +184,7 @@ final class TailRead {
           new Tail(List.of(), feed.log.series(), start, false, false, state.floor() > start));
       return;
     }
-    historyEpoch = ChangeFeeds.historyEpoch(metadata, table);
+    historyEpoch = FeedHistory.historyEpoch(metadata, table);
     // An old entry may have expired. Without it, a copy ends so early that FeedLog.knows tells.
     long entry = request.lastEntry();
     boolean isRecent = entry > Math.max(0, request.position() - FeedState.MARGIN_NANOS);

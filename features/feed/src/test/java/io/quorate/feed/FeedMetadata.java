@@ -5,6 +5,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -46,7 +47,7 @@ final class FeedMetadata {
   }
 
   static ClusterMetadata applied(ClusterMetadata metadata, MetadataChange change) {
-    return ((ChangeOutcome.Applied) metadata.apply(change)).metadata();
+    return ((ChangeOutcome.Applied) MetadataRules.apply(metadata, change)).metadata();
   }
 
   static ClusterMetadata create() {

@@ -124,7 +124,7 @@ public final class Acceptor implements RegisterStore {
     TableMetadata table = metadata.table(partition.table());
     UUID hostId = replicas.localHostId();
     return (table == null
-            || (metadata.isKnownReplica(hostId, table.keyspace(), partition.token())
+            || (metadata.placement().isKnownReplica(hostId, table.keyspace(), partition.token())
                 && !metadata.isAbsentFromPause(hostId, table.id())))
         && !local.guard().mayHaveOutdatedRegisters(partition.table(), partition.token());
   }
@@ -139,7 +139,8 @@ public final class Acceptor implements RegisterStore {
     TableMetadata table = metadata.table(partition.table());
     long token = partition.token();
     boolean isOwner =
-        table != null && metadata.ownsAll(replicas.localHostId(), table.keyspace(), token, token);
+        table != null
+            && metadata.placement().ownsAll(replicas.localHostId(), table.keyspace(), token, token);
     return partition.isDecidedIn(replicas.localDatacenter())
         && (isOwner || metadata.epoch() < register.epoch());
   }

@@ -198,7 +198,7 @@ final class RegisterSweep {
     String keyspace = table.keyspace();
     long token = partition.token();
     String scope = partition.scope();
-    return !metadata.holders(keyspace, token).contains(replicas.localHostId())
+    return !metadata.placement().holders(keyspace, token).contains(replicas.localHostId())
         || (!scope.isEmpty()
             && !metadata.isMoving(keyspace)
             && metadata.replicas(keyspace, token).stream()

@@ -227,7 +227,10 @@ public final class SerialService {
     ClusterMetadata metadata = ring.metadata();
     TableMetadata table = metadata.table(partition.table());
     return table != null
-        && metadata.holders(table.keyspace(), partition.token()).contains(replicas.localHostId());
+        && metadata
+            .placement()
+            .holders(table.keyspace(), partition.token())
+            .contains(replicas.localHostId());
   }
 
   /** Lists the partitions with locks or waiting requests at this proposer, in the same way. */

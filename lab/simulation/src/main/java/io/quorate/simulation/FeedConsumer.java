@@ -425,9 +425,9 @@ final class FeedConsumer {
       ring.members().stream()
           .filter(node -> !isNear(node))
           .forEach(far -> suspects.remove(far.hostId()));
-      for (TokenRange range : ring.ranges(tokens)) {
+      for (TokenRange range : ring.placement().ranges(tokens)) {
         replicaSets.add(near(ring.replicas(FeedTable.KEYSPACE, range.last())));
-        replicaSets.add(near(ring.otherReplicas(FeedTable.KEYSPACE, range.last())));
+        replicaSets.add(near(ring.placement().otherReplicas(FeedTable.KEYSPACE, range.last())));
       }
     }
     replicaSets.removeIf(Set::isEmpty);

@@ -7,6 +7,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.BackupRequest;
+import io.quorate.metadata.BackupRules;
 import io.quorate.metadata.BackupState;
 import io.quorate.metadata.RunningBackup;
 import io.quorate.metadata.Transition;
@@ -162,7 +163,7 @@ final class HalfAliveNode {
     }
     Set<UUID> absent = new HashSet<>(earlier.leftOut().keySet());
     absent.add(node);
-    if (!cluster.metadata().backupGaps(earlier.request(), absent).isEmpty()) {
+    if (!BackupRules.gaps(cluster.metadata(), earlier.request(), absent).isEmpty()) {
       run.await(
           NEEDED_NODE_SECONDS + Simulation.PROGRESS_SECONDS,
           () -> {

@@ -181,8 +181,12 @@ final class LongLife implements Actor {
     }
     UUID hostId = cluster.node(host).core().hostId();
     IntStream.range(0, 20)
-        .filter(
-            key -> cluster.metadata(host).holders(TRICKLE, KeyedTables.token(key)).contains(hostId))
+        .filter(key ->
+            cluster
+                .metadata(host)
+                .placement()
+                .holders(TRICKLE, KeyedTables.token(key))
+                .contains(hostId))
         .findFirst()
         .ifPresent(key ->
             new CqlClient(cluster)

@@ -79,7 +79,10 @@ final class OwnershipFaults {
           victim,
           node,
           TokenAllocation.chooseForWeight(
-              metadata.nodes(), node, count, metadata.allocationGoal(node.datacenter())),
+              metadata.nodes(),
+              node,
+              count,
+              metadata.placement().allocationGoal(node.datacenter())),
           random);
     }
   }

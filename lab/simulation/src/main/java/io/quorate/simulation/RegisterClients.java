@@ -87,7 +87,7 @@ final class RegisterClients implements Actor {
       long token = KeyedTables.token(register);
       Stream.of(
               metadata.replicas(Registers.KEYSPACE, token),
-              metadata.otherReplicas(Registers.KEYSPACE, token))
+              metadata.placement().otherReplicas(Registers.KEYSPACE, token))
           .flatMap(List::stream)
           .map(run.cluster::hostOf)
           .forEach(holders.computeIfAbsent(register, _ -> new HashSet<>())::add);

@@ -50,6 +50,7 @@ class BlockedTransactionTest {
         rounds.key(k ->
             rounds
                 .metadata()
+                .placement()
                 .holders("solo", KeyedTables.token(k))
                 .contains(cluster.node(lonely).core().hostId()));
     execute(transaction(1));

@@ -7,6 +7,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BeginTransition;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.Transition;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.KeyedTables;
@@ -34,7 +35,7 @@ class CatchUpTest {
         .filter(node -> !node.internode().host().equals(nodes.first.name()))
         .map(node -> BeginTransition.of(Transition.Kind.LEAVE, node, false))
         .filter(leave ->
-            metadata.apply(leave) instanceof ChangeOutcome.Applied applied
+            MetadataRules.apply(metadata, leave) instanceof ChangeOutcome.Applied applied
                 && applied.metadata().transitions().getFirst().receivers().contains(behindId))
         .findFirst()
         .orElseThrow();
@@ -125,7 +126,7 @@ class CatchUpTest {
     int key =
         nodes.key(each ->
             nodes.holds(behind, each)
-                && !before.holders("ks", KeyedTables.token(each)).contains(behindId));
+                && !before.placement().holders("ks", KeyedTables.token(each)).contains(behindId));
     nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL);
     behind.kill();
     nodes.fetches.stall(0);
@@ -150,8 +151,10 @@ class CatchUpTest {
     int gained =
         nodes.key(each ->
             nodes.holds(behind, each)
-                && !before.holders("ks", KeyedTables.token(each)).contains(behindId));
-    int own = nodes.key(each -> before.holders("ks", KeyedTables.token(each)).contains(behindId));
+                && !before.placement().holders("ks", KeyedTables.token(each)).contains(behindId));
+    int own =
+        nodes.key(
+            each -> before.placement().holders("ks", KeyedTables.token(each)).contains(behindId));
 
     assertThat(isOldWriteAcknowledged(nodes.first, gained, ConsistencyLevel.ALL)).isFalse();
     assertThat(isOldWriteAcknowledged(behind, gained, ConsistencyLevel.ALL)).isFalse();

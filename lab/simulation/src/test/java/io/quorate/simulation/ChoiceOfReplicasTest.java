@@ -38,7 +38,13 @@ class ChoiceOfReplicasTest {
     Set<UUID> both = Set.of(id(story, slow), id(story, story.last));
     List<Integer> keys =
         IntStream.range(0, 100)
-            .filter(k -> story.cluster.metadata().holders("k", KeyedTables.token(k)).equals(both))
+            .filter(k ->
+                story
+                    .cluster
+                    .metadata()
+                    .placement()
+                    .holders("k", KeyedTables.token(k))
+                    .equals(both))
             .boxed()
             .toList();
     assertThat(keys).isNotEmpty();

@@ -18,7 +18,7 @@ final class FeedMistakes {
   private static final String PAGE = "feed.PageCoordination";
   private static final String ROWS = "feed.NamedRows";
   private static final String COVERAGE = "feed.Coverage";
-  private static final String FEEDS = "metadata.ChangeFeeds";
+  private static final String FEEDS = "metadata.FeedHistory";
   private static final String SCAN = "coordinator.read.RangeCoordination";
   private static final FeedRacesTest RACES = new FeedRacesTest();
   private static final FeedGapsTest GAPS = new FeedGapsTest();
@@ -280,7 +280,7 @@ final class FeedMistakes {
           byStory(
               "PAST_RINGS_FORGOTTEN",
               COPIES::theReplacementOfTwoReplicasEndsASleepingCursor,
-              new Edit("metadata.PastRings", "change.nodeCount() == 0", "true")),
+              new Edit("metadata.FeedRules", "change.nodeCount() == 0", "true")),
           byStory(
               "TRUNCATED_KEYS_SHOWN",
               COPIES::noCursorSeesTruncatedKeys,
@@ -293,7 +293,7 @@ final class FeedMistakes {
           byStory(
               "TIME_WITHOUT_FEED_IGNORED",
               GAPS::aTimeWithoutTheFeedEndsTheCursor,
-              new Edit(FEEDS, "feed.since > since", "false")),
+              new Edit(FEEDS, "feed.since() > since", "false")),
           byStory(
               "REPLICATION_IGNORED",
               GAPS::anotherReplicationEndsTheCursor,

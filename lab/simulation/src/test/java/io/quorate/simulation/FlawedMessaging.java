@@ -131,7 +131,7 @@ final class FlawedMessaging extends MessageTap {
       return true;
     }
     List<NodeInfo> reading = metadata.replicas(table.keyspace(), mutation.token());
-    List<NodeInfo> others = metadata.otherReplicas(table.keyspace(), mutation.token());
+    List<NodeInfo> others = metadata.placement().otherReplicas(table.keyspace(), mutation.token());
     boolean readsOwnersBefore = steps(metadata).contains(Transition.Step.WRITE_BOTH);
     List<NodeInfo> counted = readsOwnersBefore == countsBefore ? reading : others;
     return others.isEmpty() || counted.stream().anyMatch(node -> node.internode().equals(to));

@@ -103,7 +103,7 @@ class GainedRangesTest {
     awaitEnd();
     int key =
         nodes.key(each ->
-            before.holders("ks", KeyedTables.token(each)).contains(hostId(last))
+            before.placement().holders("ks", KeyedTables.token(each)).contains(hostId(last))
                 && !nodes.holds(last, each));
     assertThat(key).isLessThan(ROWS);
     nodes.write(nodes.first, key, 0, ConsistencyLevel.ALL);
@@ -270,7 +270,10 @@ class GainedRangesTest {
         nodes.key(each ->
             each >= ROWS
                 && nodes.holds(last, each)
-                && !before.holders("ks", KeyedTables.token(each)).contains(hostId(last)));
+                && !before
+                    .placement()
+                    .holders("ks", KeyedTables.token(each))
+                    .contains(hostId(last)));
 
     String other =
         " KEYSPACE other WITH replication = {'class': 'SimpleStrategy', 'replication_factor': %d}";

@@ -15,6 +15,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.MetadataChange.CancelTransition;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RepairRounds;
 import io.quorate.metadata.Transition;
@@ -390,7 +391,8 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
 
   private IntStream movingKeys() {
     return IntStream.range(0, 10_000)
-        .filter(key -> !metadata().otherReplicas("k", KeyedTables.token(key)).isEmpty());
+        .filter(
+            key -> !metadata().placement().otherReplicas("k", KeyedTables.token(key)).isEmpty());
   }
 
   /** The replica misses the first attempt, and no other node can take the hints over. */
@@ -492,7 +494,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   /** Returns whether the last node gains no range from a node that leaves. */
   private boolean canLeaveAlone(SimulatedHost host) {
     BeginTransition leave = BeginTransition.of(Transition.Kind.LEAVE, nodeOf(host), false);
-    return metadata().apply(leave) instanceof ChangeOutcome.Applied applied
+    return MetadataRules.apply(metadata(), leave) instanceof ChangeOutcome.Applied applied
         && !applied
             .metadata()
             .transitions()

@@ -317,7 +317,7 @@ class OutdatedRightsTest {
     SnapshotImport.Target target =
         new SnapshotImport.Target(
             node.metadata().table("k", "t").id(),
-            node.metadata().ownedTokens(node.hostId(), "k"),
+            node.metadata().placement().ownedTokens(node.hostId(), "k"),
             SnapshotImport.PurgedTombstones.IGNORED);
     Exports folder = BackupFeature.of(cluster.node(victim).parts()).restore().imports().folder("d");
     SnapshotImport.Request request =

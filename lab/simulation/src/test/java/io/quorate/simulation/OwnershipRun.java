@@ -178,7 +178,10 @@ final class OwnershipRun {
         node.movedTo(
             rack,
             TokenAllocation.chooseForWeight(
-                metadata().nodes(), node, tokens, metadata().allocationGoal(node.datacenter())));
+                metadata().nodes(),
+                node,
+                tokens,
+                metadata().placement().allocationGoal(node.datacenter())));
     registers.attempt(
         cluster.hosts().getFirst(),
         MetadataChange.BeginTransition.of(Transition.Kind.MOVE, moved, false),

@@ -117,7 +117,7 @@ class RareCasesTest {
     int key =
         nodes.key(each ->
             nodes.holders(each).size() == 4
-                && settled.holders("ks", KeyedTables.token(each)).contains(hostId));
+                && settled.placement().holders("ks", KeyedTables.token(each)).contains(hostId));
     nodes.runRounds(1);
     nodes.write(nodes.first, key, 1, ConsistencyLevel.ALL);
     nodes.first.disk().fail(Operation.WRITE, "hints");

@@ -7,6 +7,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.Transition;
 import io.quorate.node.ownership.NextChange;
@@ -64,7 +65,7 @@ class ReplicationFactorTest {
         new MetadataChange.BeginTransition(
             Transition.Kind.LEAVE, metadata.replicas("k", 0), new TreeSet<>(), true, false);
 
-    assertThat(metadata.apply(leave))
+    assertThat(MetadataRules.apply(metadata, leave))
         .isInstanceOfSatisfying(
             ChangeOutcome.Invalid.class,
             refusal -> assertThat(refusal.message()).contains("no node would be left"));

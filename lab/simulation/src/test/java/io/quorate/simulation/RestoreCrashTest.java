@@ -210,7 +210,8 @@ class RestoreCrashTest {
         .map(token ->
             metadata
                 .repairRounds()
-                .purgeableBeforeSeconds(keyspace, token, metadata.holders(keyspace, token)))
+                .purgeableBeforeSeconds(
+                    keyspace, token, metadata.placement().holders(keyspace, token)))
         .max()
         .orElseThrow();
   }

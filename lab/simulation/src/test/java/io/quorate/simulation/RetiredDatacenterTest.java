@@ -8,7 +8,9 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BeginTransition;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.TransitionAdvice;
 import io.quorate.protocol.Response;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -114,9 +116,11 @@ class RetiredDatacenterTest {
     story.last.kill();
     story.run("ALTER KEYSPACE k" + NETWORK + "'dc2': 2}");
 
-    assertThat(metadata().apply(BeginTransition.removal(List.of(dead), true, true)))
+    assertThat(MetadataRules.apply(metadata(), BeginTransition.removal(List.of(dead), true, true)))
         .isInstanceOf(ChangeOutcome.Invalid.class);
-    assertThat(metadata().obstacle(metadata().alterationOf("k"), dead.hostId()::equals))
+    assertThat(
+            TransitionAdvice.obstacle(
+                metadata(), metadata().alterationOf("k"), dead.hostId()::equals))
         .contains("nodetool cluster cancel");
   }
 

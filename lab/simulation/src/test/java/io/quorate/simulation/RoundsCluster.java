@@ -78,7 +78,7 @@ final class RoundsCluster {
   }
 
   Set<UUID> holders(int key) {
-    return metadata().holders(KEYSPACE, KeyedTables.token(key));
+    return metadata().placement().holders(KEYSPACE, KeyedTables.token(key));
   }
 
   /** Returns whether one of the first nodes of the cluster holds a row. */

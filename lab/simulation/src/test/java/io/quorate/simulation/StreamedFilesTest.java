@@ -247,7 +247,9 @@ class StreamedFilesTest {
     }
 
     private List<TokenRange> owned(SimulatedHost host) {
-      return metadata().ownedTokens(cluster.node(host).coordinator().localHostId(), "ks");
+      return metadata()
+          .placement()
+          .ownedTokens(cluster.node(host).coordinator().localHostId(), "ks");
     }
 
     /** Returns the rows that a node owns, and that it lacks or has although they were deleted. */

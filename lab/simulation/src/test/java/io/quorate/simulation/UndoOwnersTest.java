@@ -398,7 +398,7 @@ class UndoOwnersTest {
             MetadataChange.BeginTransition.of(Transition.Kind.LEAVE, node, false),
             _ -> {});
     if (hasNearlyLeft) {
-      story.await(() -> !story.cluster.metadata().readingNodes().contains(leaving));
+      story.await(() -> !story.cluster.metadata().placement().readingNodes().contains(leaving));
       mistake("DROP TABLE k.t");
     }
     story.await(() -> story.cluster.metadata().member(leaving) == null);

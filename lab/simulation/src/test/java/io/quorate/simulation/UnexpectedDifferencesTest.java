@@ -68,7 +68,8 @@ class UnexpectedDifferencesTest {
     ClusterMetadata now = cluster.node(writer).coordinator().metadata();
     UUID comparing = cluster.node(writer).coordinator().localHostId();
     List<TokenRange> checked =
-        rounds().completelyCompared(now.tokensOfFirstReplica(comparing, "ks", Set.of()));
+        rounds()
+            .completelyCompared(now.placement().tokensOfFirstReplica(comparing, "ks", Set.of()));
     keys =
         IntStream.range(0, 30_000)
             .filter(key -> TokenRange.anyContains(checked, token(key)))

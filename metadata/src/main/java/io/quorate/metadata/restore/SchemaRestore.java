@@ -3,6 +3,7 @@ package io.quorate.metadata.restore;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.MissingReplicas;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.Annotations;
@@ -163,7 +164,7 @@ public final class SchemaRestore {
   private void annotate(KeyspaceMetadata saved, int firstStep) {
     ClusterMetadata planned = cluster;
     for (Step step : steps.subList(firstStep, steps.size())) {
-      if (planned.apply(step.change()) instanceof ChangeOutcome.Applied applied) {
+      if (MetadataRules.apply(planned, step.change()) instanceof ChangeOutcome.Applied applied) {
         planned = applied.metadata();
       }
     }
@@ -219,7 +220,7 @@ public final class SchemaRestore {
       types.put(type.name(), type);
       MetadataChange change = new MetadataChange.CreateType(type, true);
       steps.add(new Step(change, List.of()));
-      if (cluster.apply(change) instanceof ChangeOutcome.Applied applied) {
+      if (MetadataRules.apply(cluster, change) instanceof ChangeOutcome.Applied applied) {
         cluster = applied.metadata(); // a new field of another type may need this one
       }
     } else if (present.fieldNames().size() < saved.fieldNames().size()) {
@@ -239,7 +240,7 @@ public final class SchemaRestore {
     UserType grown =
         new UserType(present.keyspace(), present.name(), names, fields, present.isFrozen());
     MetadataChange change = new MetadataChange.AlterType(present, grown);
-    if (cluster.apply(change) instanceof ChangeOutcome.Applied applied) {
+    if (MetadataRules.apply(cluster, change) instanceof ChangeOutcome.Applied applied) {
       cluster = applied.metadata();
       types.putAll(Objects.requireNonNull(cluster.keyspace(grown.keyspace())).types());
       String added = String.join(", ", names.subList(count, names.size()));

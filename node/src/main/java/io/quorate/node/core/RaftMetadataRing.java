@@ -11,6 +11,7 @@ import io.quorate.environment.Timer;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.protocol.ConsistencyLevel;
@@ -327,7 +328,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
 
   @Override
   public byte[] apply(long index, byte[] command) {
-    ChangeOutcome outcome = ordered.apply(MetadataCodec.decodeChange(command));
+    ChangeOutcome outcome = MetadataRules.apply(ordered, MetadataCodec.decodeChange(command));
     orderedIndex = index;
     if (outcome instanceof ChangeOutcome.Applied applied) {
       changeListener.applied(applied.metadata().epoch(), command);
@@ -340,7 +341,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   @Override
   public boolean accepts(byte[] command) {
     try {
-      ordered.apply(MetadataCodec.decodeChange(command));
+      MetadataRules.apply(ordered, MetadataCodec.decodeChange(command));
       return true;
     } catch (RuntimeException e) {
       log.warn(

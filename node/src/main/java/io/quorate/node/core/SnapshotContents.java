@@ -38,7 +38,7 @@ public record SnapshotContents(SnapshotManifest.Origin origin, Map<UUID, Snapsho
         hostId,
         cluster,
         SavedSchema.of(metadata, keyspace, table),
-        metadata.readingNodes());
+        metadata.placement().readingNodes());
   }
 
   /**
@@ -48,7 +48,7 @@ public record SnapshotContents(SnapshotManifest.Origin origin, Map<UUID, Snapsho
       ClusterMetadata metadata, UUID hostId, String cluster, SavedSchema schema, Set<UUID> hosts) {
     Map<UUID, Snapshots.Named> tables = new LinkedHashMap<>();
     for (KeyspaceMetadata keyspace : schema.keyspaces().values()) {
-      List<TokenRange> owned = metadata.readTokens(hostId, keyspace.name());
+      List<TokenRange> owned = metadata.placement().readTokens(hostId, keyspace.name());
       for (TableMetadata table : keyspace.tables().values()) {
         tables.put(table.id(), new Snapshots.Named(table.toString(), owned));
       }

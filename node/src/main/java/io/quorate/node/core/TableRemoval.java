@@ -139,7 +139,7 @@ record TableRemoval(
 
   /** A leaving node counts to its end, because it may keep a late write for the undo. */
   private Set<UUID> hosts() {
-    Set<UUID> hosts = before.readingNodes();
+    Set<UUID> hosts = before.placement().readingNodes();
     before.nodes().forEach(node -> hosts.add(node.hostId()));
     return hosts;
   }

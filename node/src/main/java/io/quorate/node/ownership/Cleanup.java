@@ -73,7 +73,7 @@ public final class Cleanup implements NodeService {
             || metadata.keyspace(keyspace) == null
             || metadata.replicas(keyspace, 0).isEmpty()
         ? List.of(TokenRange.ALL)
-        : metadata.ownedTokens(hostId, keyspace);
+        : metadata.placement().ownedTokens(hostId, keyspace);
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.NodeLookup;
@@ -305,12 +306,12 @@ public final class Joining {
 
   private List<Long> chooseTokens(ClusterMetadata metadata) {
     return TokenAllocation.choose(
-        metadata.nodesAfter(), // includes nodes that are joining
+        metadata.placement().nodesAfter(), // includes nodes that are joining
         self.datacenter(),
         self.rack(),
         core.config().joining().numTokens(),
         self.datacenter().hashCode() & 0xFFFF,
-        metadata.allocationGoal(self.datacenter()));
+        metadata.placement().allocationGoal(self.datacenter()));
   }
 
   /**
@@ -370,7 +371,7 @@ public final class Joining {
   /** Returns whether a change will be refused even after the current changes of ownership. */
   private boolean isPermanentlyInvalid(MetadataChange change) {
     return !(change instanceof MetadataChange.DropNewcomer)
-        && ring.metadata().settled().apply(change) instanceof ChangeOutcome.Invalid;
+        && MetadataRules.apply(ring.metadata().settled(), change) instanceof ChangeOutcome.Invalid;
   }
 
   // ---------------------------------------------------------------------------------------------

@@ -7,10 +7,12 @@ import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.MetadataChange.CancelTransition;
 import io.quorate.metadata.MetadataChange.DropNewcomer;
 import io.quorate.metadata.MetadataChange.LeaveOutOfTransition;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.Transition.Kind;
+import io.quorate.metadata.TransitionAdvice;
 import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.node.core.NodeCore;
 import java.util.Arrays;
@@ -164,7 +166,7 @@ public final class NextChange {
         metadata.members().stream().map(NodeInfo::hostId).filter(this::isLongDown).toList();
     for (Transition transition : metadata.transitions()) {
       if (down.stream().anyMatch(transition::takesPart)) {
-        for (UUID needed : metadata.needed(transition)) {
+        for (UUID needed : TransitionAdvice.needed(metadata, transition)) {
           if (transition.isOf(needed) && transition.step() == Transition.Step.WRITE_BOTH) {
             continue; // see giveUp
           }
@@ -204,7 +206,8 @@ public final class NextChange {
   private Optional<MetadataChange> giveUp(UUID newcomer) {
     Optional<MetadataChange> drop = Optional.of(new DropNewcomer(newcomer));
     Transition joining = metadata.transitionOf(newcomer);
-    if (joining == null || !metadata.takesWrites(joining, newcomer, this::isLongDown)) {
+    if (joining == null
+        || !TransitionAdvice.takesWrites(metadata, joining, newcomer, this::isLongDown)) {
       return drop;
     }
     if (!isOverdue(newcomer) || !joining.takesPart(newcomer)) {
@@ -214,7 +217,7 @@ public final class NextChange {
       return drop;
     }
     MetadataChange leaveOut = new LeaveOutOfTransition(joining.number(), newcomer);
-    return metadata.needed(joining).contains(newcomer)
+    return TransitionAdvice.needed(metadata, joining).contains(newcomer)
         ? Optional.of(leaveOut).filter(this::applies).or(() -> drop)
         : Optional.empty();
   }
@@ -229,7 +232,7 @@ public final class NextChange {
     }
     return metadata.transitions().stream()
         .filter(each -> each.kind() == Kind.CATCH_UP)
-        .filter(each -> metadata.obstacle(each, this::isLongDown) != null)
+        .filter(each -> TransitionAdvice.obstacle(metadata, each, this::isLongDown) != null)
         .findFirst()
         .map(stuck -> new CancelTransition(stuck.number(), false));
   }
@@ -252,7 +255,7 @@ public final class NextChange {
 
   private boolean makesProgress(Newcomer newcomer) {
     Transition joining = metadata.transitionOf(newcomer.hostId());
-    return joining != null && metadata.obstacle(joining, this::isDown) == null;
+    return joining != null && TransitionAdvice.obstacle(metadata, joining, this::isDown) == null;
   }
 
   private Optional<MetadataChange> remove() {
@@ -280,7 +283,7 @@ public final class NextChange {
       NodeInfo node = metadata.node(hostId);
       if (node != null && !isDown(hostId)) {
         BeginTransition catchUp = BeginTransition.of(Kind.CATCH_UP, node, false);
-        if (metadata.settled().obstacle(catchUp, this::isDown) == null) {
+        if (TransitionAdvice.obstacle(metadata.settled(), catchUp, this::isDown) == null) {
           return catchUp;
         }
       }
@@ -297,8 +300,10 @@ public final class NextChange {
     return metadata.transitions().stream()
         .filter(Transition::addsNodes)
         .filter(each ->
-            metadata.obstacle(
-                    each, id -> !each.isOf(id) && downMillis.applyAsLong(id) >= graceMillis)
+            TransitionAdvice.obstacle(
+                    metadata,
+                    each,
+                    id -> !each.isOf(id) && downMillis.applyAsLong(id) >= graceMillis)
                 != null)
         .findFirst()
         .map(stuck -> new CancelTransition(stuck.number(), true));
@@ -307,7 +312,7 @@ public final class NextChange {
   /** A join that has only just begun is cancelled, so that all newcomers can join together. */
   private Optional<MetadataChange> join(LongPredicate isYoung) {
     List<Newcomer> ready = waiting().stream().filter(each -> each.replaced() == null).toList();
-    if (ready.isEmpty() || metadata.waitsFor(BeginTransition.of(ready)) == null) {
+    if (ready.isEmpty() || TransitionAdvice.waitsFor(metadata, BeginTransition.of(ready)) == null) {
       return begin(ready);
     }
     return metadata.transitions().stream()
@@ -315,7 +320,7 @@ public final class NextChange {
         .filter(each -> isYoung.test(each.number()))
         .<MetadataChange>map(young -> new CancelTransition(young.number(), true))
         .filter(cancel ->
-            metadata.apply(cancel) instanceof ChangeOutcome.Applied applied
+            MetadataRules.apply(metadata, cancel) instanceof ChangeOutcome.Applied applied
                 && new NextChange(applied.metadata(), policy, downMillis, deadMillis, ageMillis)
                     .joinsAll())
         .findFirst();
@@ -344,11 +349,11 @@ public final class NextChange {
   }
 
   private boolean canBegin(MetadataChange begin) {
-    return applies(begin) && metadata.obstacle(begin, this::isDown) == null;
+    return applies(begin) && TransitionAdvice.obstacle(metadata, begin, this::isDown) == null;
   }
 
   private boolean applies(MetadataChange change) {
-    return metadata.apply(change) instanceof ChangeOutcome.Applied;
+    return MetadataRules.apply(metadata, change) instanceof ChangeOutcome.Applied;
   }
 
   /** Returns why a newcomer makes no progress; null if nothing holds it up. */
@@ -356,18 +361,18 @@ public final class NextChange {
       ClusterMetadata metadata, Newcomer newcomer, Predicate<UUID> isDown) {
     Transition joining = metadata.transitionOf(newcomer.hostId());
     if (joining != null) {
-      return metadata.obstacle(joining, isDown);
+      return TransitionAdvice.obstacle(metadata, joining, isDown);
     }
     NodeInfo replaced = newcomer.replaced() == null ? null : metadata.node(newcomer.replaced());
     if (replaced != null && !isDown.test(replaced.hostId())) {
       return "waits for the end of " + replaced.internode() + ", which it replaces; stop that node";
     }
     BeginTransition begin = BeginTransition.of(List.of(newcomer));
-    String running = metadata.waitsFor(begin);
+    String running = TransitionAdvice.waitsFor(metadata, begin);
     if (running != null) {
       return "waits for " + running;
     }
-    String obstacle = metadata.obstacle(begin, isDown);
+    String obstacle = TransitionAdvice.obstacle(metadata, begin, isDown);
     // If the node that is needed is being replaced too, the reason is why both cannot be.
     List<Newcomer> together =
         metadata.newcomers().values().stream()
@@ -375,14 +380,14 @@ public final class NextChange {
             .toList();
     boolean isTogether = obstacle != null && together.contains(newcomer);
     BeginTransition due = isTogether ? BeginTransition.of(together) : begin;
-    if (!(metadata.apply(due) instanceof ChangeOutcome.Invalid invalid)) {
+    if (!(MetadataRules.apply(metadata, due) instanceof ChangeOutcome.Invalid invalid)) {
       return obstacle;
     }
     BeginTransition accepted =
         new BeginTransition(due.kind(), due.nodes(), due.dead(), false, true);
     return "waits, because "
         + invalid.message()
-        + (metadata.apply(accepted) instanceof ChangeOutcome.Applied
+        + (MetadataRules.apply(metadata, accepted) instanceof ChangeOutcome.Applied
             ? "; or restart the new node with replace_node and replace_accepts_data_loss: true"
             : "");
   }

@@ -119,7 +119,7 @@ public final class OutdatedRows implements GainGuard {
       return null;
     }
     return rows ->
-        !now.hasRows(hostId, table.keyspace(), rows.token())
+        !now.placement().hasRows(hostId, table.keyspace(), rows.token())
             && Mutation.of(tableId, rows.token(), rows.key(), rows.fragment()).oldestMicros()
                 < oldBeforeMicros(now, table, List.of(new TokenRange(rows.token(), rows.token())));
   }
@@ -132,7 +132,7 @@ public final class OutdatedRows implements GainGuard {
   public boolean wouldLose(Mutation mutation) {
     ClusterMetadata now = node.metadata();
     TableMetadata table = now.isChanging() && isLeftOut(now) ? now.table(mutation.tableId()) : null;
-    if (table == null || now.hasRows(hostId, table.keyspace(), mutation.token())) {
+    if (table == null || now.placement().hasRows(hostId, table.keyspace(), mutation.token())) {
       return false;
     }
     List<TokenRange> token = List.of(new TokenRange(mutation.token(), mutation.token()));
@@ -148,7 +148,7 @@ public final class OutdatedRows implements GainGuard {
     // A node that is left out loses its registers again when it catches up.
     return table != null
         && (awaitsRemoval(now, table, true) || isLeftOut(now))
-        && !now.hasRows(hostId, table.keyspace(), token);
+        && !now.placement().hasRows(hostId, table.keyspace(), token);
   }
 
   private boolean isLeftOut(ClusterMetadata metadata) {
@@ -218,7 +218,8 @@ public final class OutdatedRows implements GainGuard {
     NavigableMap<UUID, List<TokenRange>> tokens = new TreeMap<>();
     boolean removesNothing = fetchLog.exists() || isFirstJoin(transition);
     for (Streaming.Piece piece : removesNothing ? List.<Streaming.Piece>of() : pieces) {
-      if (!piece.ofRegisters() && !now.hasRows(hostId, piece.keyspace(), piece.firstToken())) {
+      if (!piece.ofRegisters()
+          && !now.placement().hasRows(hostId, piece.keyspace(), piece.firstToken())) {
         tokens.computeIfAbsent(piece.table(), id -> new ArrayList<>()).add(piece.tokens());
       }
     }

@@ -261,7 +261,7 @@ public final class Rebuild {
       ClusterMetadata metadata,
       KeyspaceMetadata keyspace,
       String datacenter) {
-    for (TokenRange range : metadata.ranges(TokenRange.ALL)) {
+    for (TokenRange range : metadata.placement().ranges(TokenRange.ALL)) {
       long first = range.first();
       List<UUID> lacking = metadata.missed().gainedBy(keyspace.name(), first);
       List<NodeInfo> replicas = metadata.replicas(keyspace.name(), first);

@@ -11,6 +11,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Receivers.Fetch;
 import io.quorate.metadata.Transition;
+import io.quorate.metadata.TransitionAdvice;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.ownership.Streaming.Piece;
 import io.quorate.sstable.row.TokenRange;
@@ -136,7 +137,7 @@ final class SharedFetch {
   }
 
   private void divide(Transition transition, UUID hostId, boolean mayCopy) {
-    List<Fetch> all = metadata.fetches(transition);
+    List<Fetch> all = TransitionAdvice.fetches(metadata, transition);
     NodeInfo self = metadata.member(hostId);
     Map<Group, List<NodeInfo>> groups = new HashMap<>();
     for (Fetch fetch : mayCopy ? all : List.<Fetch>of()) {

@@ -13,6 +13,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Receivers.Fetch;
 import io.quorate.metadata.Transition;
+import io.quorate.metadata.TransitionAdvice;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.PartitionRows;
@@ -300,7 +301,7 @@ public final class Streaming {
   static List<Piece> pieces(ClusterMetadata metadata, Transition transition, UUID receiver) {
     return pieces(
         metadata,
-        metadata.fetches(transition).stream()
+        TransitionAdvice.fetches(metadata, transition).stream()
             .filter(fetch -> fetch.receiver().equals(receiver))
             .toList());
   }

@@ -264,7 +264,7 @@ public final class DamagedRows implements NodeService {
         long first = tokens.first();
         List<NodeInfo> replicas = metadata.replicas(table.keyspace(), first);
         List<NodeInfo> sources = new ArrayList<>(replicas);
-        if (metadata.ownsAll(hostId, table.keyspace(), first, first)) {
+        if (metadata.placement().ownsAll(hostId, table.keyspace(), first, first)) {
           List<UUID> lacking = metadata.missed().gainedBy(table.keyspace(), first);
           sources.removeIf(source ->
               source.hostId().equals(hostId)

@@ -71,7 +71,8 @@ final class RoundComparison {
     RepairRounds rounds = metadata.repairRounds();
     Set<UUID> absent = new TreeSet<>(rounds.newest().absent());
     for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
-      List<TokenRange> own = metadata.tokensOfFirstReplica(node.hostId(), keyspace.name(), absent);
+      List<TokenRange> own =
+          metadata.placement().tokensOfFirstReplica(node.hostId(), keyspace.name(), absent);
       List<TokenRange> checked = rounds.completelyCompared(own);
       boolean mayLack = !rounds.compareSince().isEmpty() || rounds.held(keyspace.name()).hasDue();
       for (TableMetadata table : keyspace.tables().values()) {

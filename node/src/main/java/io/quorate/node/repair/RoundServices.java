@@ -70,7 +70,7 @@ public record RoundServices(NodeCore node, DataParts data, List<? extends RoundC
             .map(metadata::memberAt)
             .anyMatch(sender -> sender == null || absent.contains(sender.hostId()));
     if (!absent.isEmpty() && hasUnreported) {
-      data.lacking().suspect(metadata.sharingRowsWith(node.hostId()), metadata.epoch());
+      data.lacking().suspect(metadata.placement().sharingRowsWith(node.hostId()), metadata.epoch());
     }
   }
 }

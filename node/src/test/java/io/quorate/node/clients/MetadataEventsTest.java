@@ -7,6 +7,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.Response.StatusEvent.Status;
@@ -35,7 +36,8 @@ class MetadataEventsTest {
     NodeInfo node =
         new NodeInfo(
             new UUID(0, host), internode, clients, "dc1", "r1", "version", List.of((long) host));
-    return ((ChangeOutcome.Applied) metadata.apply(new MetadataChange.RegisterNode(node)))
+    return ((ChangeOutcome.Applied)
+            MetadataRules.apply(metadata, new MetadataChange.RegisterNode(node)))
         .metadata();
   }
 

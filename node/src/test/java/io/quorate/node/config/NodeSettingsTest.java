@@ -9,6 +9,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterSettings;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.codec.MetadataCodec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ class NodeSettingsTest {
   private void setForCluster(String key, @Nullable String text) {
     MetadataChange change = new MetadataChange.ChangeSetting(key, text);
     ChangeOutcome outcome =
-        metadata.apply(MetadataCodec.decodeChange(MetadataCodec.encode(change)));
+        MetadataRules.apply(metadata, MetadataCodec.decodeChange(MetadataCodec.encode(change)));
     metadata =
         MetadataCodec.decode(MetadataCodec.encode(((ChangeOutcome.Applied) outcome).metadata()));
     settings.metadataChanged(metadata);
@@ -140,7 +141,9 @@ class NodeSettingsTest {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> settings.checked("stream_throughput", text));
     }
-    assertThat(metadata.apply(new MetadataChange.ChangeSetting("stream_throughput", huge)))
+    assertThat(
+            MetadataRules.apply(
+                metadata, new MetadataChange.ChangeSetting("stream_throughput", huge)))
         .isInstanceOf(ChangeOutcome.Invalid.class);
   }
 

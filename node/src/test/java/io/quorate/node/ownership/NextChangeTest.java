@@ -13,9 +13,11 @@ import io.quorate.metadata.MetadataChange.CreateKeyspace;
 import io.quorate.metadata.MetadataChange.CreateTable;
 import io.quorate.metadata.MetadataChange.FinishStreaming;
 import io.quorate.metadata.MetadataChange.RegisterNode;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
+import io.quorate.metadata.TransitionAdvice;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
@@ -70,7 +72,7 @@ class NextChangeTest {
   }
 
   private void change(MetadataChange change) {
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     assertThat(outcome).as(change.toString()).isInstanceOf(ChangeOutcome.Applied.class);
     metadata = ((ChangeOutcome.Applied) outcome).metadata();
   }
@@ -95,7 +97,7 @@ class NextChangeTest {
   /** Returns the next step of a node that is up. A fetch needs all its sources. */
   private Optional<MetadataChange> ofOtherNodes() {
     for (Transition now : metadata.transitions()) {
-      if (Collections.disjoint(metadata.needed(now), down)) {
+      if (Collections.disjoint(TransitionAdvice.needed(metadata, now), down)) {
         return Optional.of(
             now.awaited().isEmpty()
                 ? new FinishStreaming(now.number(), now.receivers().first(), now.absent().size())
@@ -133,7 +135,8 @@ class NextChangeTest {
     runToTheEnd();
 
     assertThat(metadata.removed()).isEmpty();
-    assertThat(metadata.obstacle(metadata.transitions().getFirst(), down::contains))
+    assertThat(
+            TransitionAdvice.obstacle(metadata, metadata.transitions().getFirst(), down::contains))
         .contains("10.0.0.2:7000", "replace all dead nodes", "remove all of them", "gives up");
   }
 

@@ -5,12 +5,14 @@ import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Receivers.Fetch;
 import io.quorate.metadata.TokenAllocation;
 import io.quorate.metadata.TokenRing;
 import io.quorate.metadata.Transition;
+import io.quorate.metadata.TransitionAdvice;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.StorageEngine;
@@ -49,9 +51,9 @@ public final class OwnershipPlan {
    * @throws IllegalArgumentException with the reason if the change would be refused
    */
   public static OwnershipPlan of(ClusterMetadata metadata, MetadataChange.BeginTransition change) {
-    String waitsFor = metadata.waitsFor(change);
+    String waitsFor = TransitionAdvice.waitsFor(metadata, change);
     ClusterMetadata now = waitsFor == null ? metadata : metadata.settled();
-    return switch (now.apply(change)) {
+    return switch (MetadataRules.apply(now, change)) {
       case ChangeOutcome.Applied applied -> new OwnershipPlan(now, applied.metadata(), waitsFor);
       case ChangeOutcome.Invalid invalid -> throw new IllegalArgumentException(invalid.message());
       case ChangeOutcome other ->
@@ -63,12 +65,12 @@ public final class OwnershipPlan {
   public static OwnershipPlan join(ClusterMetadata now, NodeInfo like, int numTokens) {
     List<Long> tokens =
         TokenAllocation.choose(
-            now.nodesAfter(),
+            now.placement().nodesAfter(),
             like.datacenter(),
             like.rack(),
             numTokens,
             0,
-            now.allocationGoal(like.datacenter()));
+            now.placement().allocationGoal(like.datacenter()));
     NodeInfo added = newNode(now, like, tokens);
     return of(now, MetadataChange.BeginTransition.of(Transition.Kind.JOIN, added, false));
   }
@@ -95,7 +97,7 @@ public final class OwnershipPlan {
       int count = (int) Math.max(1, Math.round(weight * ordinaryTokens));
       tokens =
           TokenAllocation.chooseForWeight(
-              now.nodes(), node, count, now.allocationGoal(node.datacenter()));
+              now.nodes(), node, count, now.placement().allocationGoal(node.datacenter()));
     }
     return node.movedTo(rack == null ? node.rack() : rack, tokens);
   }
@@ -222,7 +224,7 @@ public final class OwnershipPlan {
   private List<Move> moves(Map<String, Double> bytesOfRing) {
     record Route(String keyspace, String from, String to) {}
     Map<Route, List<Fetch>> routes = new LinkedHashMap<>();
-    for (Fetch fetch : begun.fetches(begun.transitions().getLast())) {
+    for (Fetch fetch : TransitionAdvice.fetches(begun, begun.transitions().getLast())) {
       for (NodeInfo source : fetch.sources()) {
         Route route = new Route(fetch.keyspace(), name(source.hostId()), name(fetch.receiver()));
         routes.computeIfAbsent(route, _ -> new ArrayList<>()).add(fetch);

@@ -28,7 +28,7 @@ record RowReplicas(ClusterMetadata metadata, String keyspace, long token) {
                 instanceof Replication.NetworkTopology
             || metadata.nodes().stream().map(NodeInfo::datacenter).distinct().count() <= 1;
     Map<Map<String, Integer>, RowReplicas> kinds = new LinkedHashMap<>();
-    for (TokenRange range : metadata.ranges(TokenRange.ALL)) {
+    for (TokenRange range : metadata.placement().ranges(TokenRange.ALL)) {
       RowReplicas row = new RowReplicas(metadata, keyspace, range.first());
       kinds.putIfAbsent(row.byDatacenter(), row);
       if (areAlike) {
@@ -54,7 +54,7 @@ record RowReplicas(ClusterMetadata metadata, String keyspace, long token) {
 
   QuorumTracker quorum(LevelInUse use) {
     return QuorumTracker.of(
-        use.level(), all(), metadata.missingReplicas(keyspace), use.datacenter());
+        use.level(), all(), metadata.placement().missingReplicas(keyspace), use.datacenter());
   }
 
   /** A conditional update is also found at the replicas that have only accepted it. */

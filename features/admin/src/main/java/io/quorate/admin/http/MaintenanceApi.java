@@ -156,7 +156,8 @@ final class MaintenanceApi {
             : TokenRange.complement(List.of(new TokenRange(end + 1, start)));
     ClusterMetadata metadata = node.metadata();
     for (String keyspace : keyspaces(request)) {
-      List<TokenRange> owned = TokenRange.union(metadata.readTokens(node.hostId(), keyspace));
+      List<TokenRange> owned =
+          TokenRange.union(metadata.placement().readTokens(node.hostId(), keyspace));
       if (!tokens.stream().allMatch(it -> TokenRange.allContain(owned, it.first(), it.last()))) {
         throw new IllegalArgumentException(
             "this node does not replicate that whole range; see 'describering " + keyspace + "'");
@@ -175,7 +176,7 @@ final class MaintenanceApi {
   /** Otherwise the repair would report no differences for rows that it has not compared. */
   private void requirePartners(String keyspace, TokenRange tokens, Set<UUID> excluded) {
     ClusterMetadata metadata = node.metadata();
-    for (TokenRange range : metadata.ranges(tokens)) {
+    for (TokenRange range : metadata.placement().ranges(tokens)) {
       Set<UUID> others = new TreeSet<>();
       metadata.replicas(keyspace, range.first()).forEach(each -> others.add(each.hostId()));
       if (others.remove(node.hostId()) && !others.isEmpty() && excluded.containsAll(others)) {

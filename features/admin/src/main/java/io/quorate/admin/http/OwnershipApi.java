@@ -21,6 +21,7 @@ import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.NodeLookup;
 import io.quorate.metadata.Transition;
+import io.quorate.metadata.TransitionAdvice;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.ownership.NextChange;
 import io.quorate.node.ownership.Rebuild;
@@ -128,7 +129,7 @@ final class OwnershipApi {
         alteration == null ? null : alteration.keyspace(),
         transition.addsNodes() ? describe(metadata, transition.dead()) : List.of(),
         describe(metadata, transition.absent()),
-        metadata.obstacle(transition, this::isDown),
+        TransitionAdvice.obstacle(metadata, transition, this::isDown),
         describe(metadata, transition.awaited()),
         describe(metadata, transition.receivers()),
         fetching);
@@ -372,7 +373,8 @@ final class OwnershipApi {
     NodeInfo dead = named(metadata, request);
     List<Transition> waiting =
         metadata.transitions().stream()
-            .filter(transition -> metadata.needed(transition).contains(dead.hostId()))
+            .filter(
+                transition -> TransitionAdvice.needed(metadata, transition).contains(dead.hostId()))
             .toList();
     if (waiting.isEmpty()) {
       throw new IllegalArgumentException(
@@ -399,13 +401,13 @@ final class OwnershipApi {
 
   /** Starts a change, and returns its description. Refuses it if it could not go on. */
   private void begin(MetadataChange.BeginTransition begin, Request request, Consumer<Reply> reply) {
-    Transition earlier = node.metadata().alterationBefore(begin);
+    Transition earlier = TransitionAdvice.alterationBefore(node.metadata(), begin);
     if (earlier != null && request.isTrue("may_wait")) {
       awaitAlteration(earlier, begin, request, reply);
       return;
     }
     List<String> warnings = new ArrayList<>(lostWrites(node.metadata(), begin.dead()));
-    String obstacle = node.metadata().obstacle(begin, this::isDown);
+    String obstacle = TransitionAdvice.obstacle(node.metadata(), begin, this::isDown);
     if (obstacle != null) {
       reply.accept(Reply.error(409, "the change cannot begin now. It " + obstacle));
       return;
@@ -454,12 +456,13 @@ final class OwnershipApi {
     ClusterMetadata metadata = node.metadata();
     String name = Objects.requireNonNull(earlier.alteration()).keyspace();
     MetadataChange.AlterKeyspace alter =
-        metadata.withoutDeadDatacenters(
+        TransitionAdvice.withoutDeadDatacenters(
+            metadata,
             MetadataChange.AlterKeyspace.keeping(Objects.requireNonNull(metadata.keyspace(name))),
             this::isDown);
     Change awaited = describe(metadata, earlier, transitions.progress().get(earlier.number()));
     if (!Collections.disjoint(alter.givenUp(), begin.dead())) {
-      List<String> warnings = List.of(metadata.describeGivenUp(alter));
+      List<String> warnings = List.of(TransitionAdvice.describeGivenUp(metadata, alter));
       change(alter, () -> new Begun(transition(), null, warnings, awaited), request, reply);
     } else if (awaited.obstacle() != null) {
       reply.accept(

@@ -53,7 +53,7 @@ record Availability(
   /** Returns whether an earlier result is still valid. Most epochs change no replica. */
   boolean isSameAs(Availability earlier) {
     return metadata.hasSameNodes(earlier.metadata)
-        && metadata.isAnnouncing() == earlier.metadata.isAnnouncing()
+        && metadata.placement().isAnnouncing() == earlier.metadata.placement().isAnnouncing()
         && metadata.schemaVersion().equals(earlier.metadata.schemaVersion())
         && metadata.missed().equals(earlier.metadata.missed())
         && down.equals(earlier.down)
@@ -122,7 +122,8 @@ record Availability(
     for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
       T value =
           computed.entrySet().stream()
-              .filter(other -> metadata.hasSameReplicas(keyspace.name(), other.getKey()))
+              .filter(
+                  other -> metadata.placement().hasSameReplicas(keyspace.name(), other.getKey()))
               .findFirst()
               .map(Map.Entry::getValue)
               .orElse(null);
@@ -161,7 +162,7 @@ record Availability(
             isUp(replica)
                 && !refusingWrites.contains(replica.hostId())
                 && (!level.isSerial()
-                    || metadata.isKnownReplica(replica.hostId(), keyspace, token)))
+                    || metadata.placement().isKnownReplica(replica.hostId(), keyspace, token)))
         .isEmpty();
   }
 
@@ -173,7 +174,7 @@ record Availability(
   private double share(LongPredicate isAvailable) {
     double available = 0;
     double unavailable = 0;
-    for (TokenRange range : metadata.ranges(TokenRange.ALL)) {
+    for (TokenRange range : metadata.placement().ranges(TokenRange.ALL)) {
       double tokens = Math.max(1, (double) range.last() - (double) range.first());
       if (isAvailable.test(range.first())) {
         available += tokens;

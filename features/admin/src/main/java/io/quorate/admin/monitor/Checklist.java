@@ -339,7 +339,7 @@ public final class Checklist {
         metadata.keyspaces().stream()
             .flatMap(keyspace -> keyspace.tables().values().stream())
             .flatMap(table -> table.views().stream())
-            .filter(metadata::isCostly)
+            .filter(metadata.placement()::isCostly)
             .map(String::valueOf)
             .toList();
     addIf(

@@ -4,6 +4,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
+import io.quorate.metadata.TransitionAdvice;
 import io.quorate.node.NodeParts;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.ownership.NextChange;
@@ -79,7 +80,7 @@ final class ClusterRisks {
     Map<Long, Streaming.Progress> progress = Map.copyOf(transitions.progress());
     List<String> waiting = new ArrayList<>();
     for (Transition change : metadata.transitions()) {
-      String obstacle = metadata.obstacle(change, isDown);
+      String obstacle = TransitionAdvice.obstacle(metadata, change, isDown);
       if (obstacle != null) {
         waiting.add(change.name() + " " + obstacle);
       } else if (!change.awaited().isEmpty()) {

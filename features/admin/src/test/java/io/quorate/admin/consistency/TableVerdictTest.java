@@ -20,6 +20,7 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.CreateKeyspace;
 import io.quorate.metadata.MetadataChange.CreateTable;
 import io.quorate.metadata.MetadataChange.RegisterNode;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -108,7 +109,7 @@ class TableVerdictTest {
   }
 
   private void change(MetadataChange change) {
-    metadata = ((ChangeOutcome.Applied) metadata.apply(change)).metadata();
+    metadata = ((ChangeOutcome.Applied) MetadataRules.apply(metadata, change)).metadata();
   }
 
   private void start(Factors factors) {

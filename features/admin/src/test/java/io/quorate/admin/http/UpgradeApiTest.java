@@ -6,6 +6,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import java.util.List;
 import java.util.UUID;
@@ -16,7 +17,7 @@ class UpgradeApiTest {
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
 
   private String stateAfter(MetadataChange change) {
-    metadata = ((ChangeOutcome.Applied) metadata.apply(change)).metadata();
+    metadata = ((ChangeOutcome.Applied) MetadataRules.apply(metadata, change)).metadata();
     return UpgradeApi.describe(metadata).state();
   }
 

@@ -13,6 +13,7 @@ import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.MetadataChange.CreateKeyspace;
 import io.quorate.metadata.MetadataChange.CreateTable;
 import io.quorate.metadata.MetadataChange.RegisterNode;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.schema.ColumnMetadata;
@@ -66,7 +67,7 @@ class AvailabilityTest {
   }
 
   private void change(MetadataChange change) {
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     assertThat(outcome).isInstanceOf(ChangeOutcome.Applied.class);
     metadata = ((ChangeOutcome.Applied) outcome).metadata();
   }

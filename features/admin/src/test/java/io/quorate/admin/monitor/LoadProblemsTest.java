@@ -6,6 +6,7 @@ import io.quorate.environment.Histogram;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.ColumnMetadata.Kind;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -37,7 +38,7 @@ class LoadProblemsTest {
           TableOptions.DEFAULT);
 
   private static ClusterMetadata applied(ClusterMetadata metadata, MetadataChange change) {
-    return ((ChangeOutcome.Applied) metadata.apply(change)).metadata();
+    return ((ChangeOutcome.Applied) MetadataRules.apply(metadata, change)).metadata();
   }
 
   private static ClusterMetadata metadata() {

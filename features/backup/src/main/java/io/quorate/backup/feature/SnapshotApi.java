@@ -334,6 +334,6 @@ final class SnapshotApi {
         hostId,
         cluster,
         SavedSchema.of(metadata, selected, _ -> false),
-        metadata.readingNodes());
+        metadata.placement().readingNodes());
   }
 }

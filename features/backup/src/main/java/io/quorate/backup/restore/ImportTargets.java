@@ -164,7 +164,8 @@ public final class ImportTargets implements SnapshotImport.Targets {
         isHeld && restored.hasSameIds() ? null : restored.mapping(),
         omissions,
         ownedByKeyspace.computeIfAbsent(
-            table.keyspace(), keyspace -> metadata.ownedTokens(node.hostId(), keyspace)),
+            table.keyspace(),
+            keyspace -> metadata.placement().ownedTokens(node.hostId(), keyspace)),
         merges || isHeld ? PurgedTombstones.IGNORED : purged(table));
   }
 

@@ -187,7 +187,7 @@ final class LateWrites {
     byte[] converted = write.into(table.id(), new RestoredTable(saved, table).mapping()).bytes();
     // The keyspace may have fewer nodes than its quorum.
     ConsistencyLevel level =
-        isPartial || node.metadata().missingReplicas(table.keyspace()).total() > 0
+        isPartial || node.metadata().placement().missingReplicas(table.keyspace()).total() > 0
             ? ConsistencyLevel.ANY
             : ConsistencyLevel.QUORUM;
     return attempt(

@@ -140,7 +140,7 @@ public final class LocalImports {
             .filter(export -> export.origin().hostId().equals(node.hostId()))
             .findAny()
             .orElse(null);
-    if (own == null || !metadata.readingNodes().containsAll(own.origin().hosts())) {
+    if (own == null || !metadata.placement().readingNodes().containsAll(own.origin().hosts())) {
       return false;
     }
     Map<String, List<TokenRange>> saved = new TreeMap<>();
@@ -152,7 +152,7 @@ public final class LocalImports {
       if (now != null
           && owned != null
           && !(now.replication().equals(before.replication())
-              && metadata.readTokens(node.hostId(), now.name()).stream()
+              && metadata.placement().readTokens(node.hostId(), now.name()).stream()
                   .allMatch(range -> TokenRange.allContain(owned, range.first(), range.last())))) {
         return false;
       }

@@ -53,7 +53,7 @@ final class LogCoverage {
 
   /** Returns the nodes that answer reads, except some. */
   static List<NodeInfo> nodesExcept(ClusterMetadata metadata, Predicate<UUID> isExcepted) {
-    Set<UUID> reading = metadata.readingNodes();
+    Set<UUID> reading = metadata.placement().readingNodes();
     return metadata.members().stream()
         .filter(node -> reading.contains(node.hostId()) && !isExcepted.test(node.hostId()))
         .toList();
@@ -73,7 +73,7 @@ final class LogCoverage {
       List<NodeInfo> nodes, ClusterMetadata metadata, KeyspaceMetadata keyspace) {
     Set<UUID> hosts = nodes.stream().map(NodeInfo::hostId).collect(Collectors.toSet());
     boolean hasDatacenters = keyspace.replication() instanceof Replication.NetworkTopology;
-    for (TokenRange range : metadata.ranges(TokenRange.ALL)) {
+    for (TokenRange range : metadata.placement().ranges(TokenRange.ALL)) {
       Map<String, Integer> lead = new HashMap<>();
       for (NodeInfo replica : metadata.replicas(keyspace.name(), range.first())) {
         lead.merge(

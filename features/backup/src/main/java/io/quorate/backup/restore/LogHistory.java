@@ -6,7 +6,9 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.MissingKeyException;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.DataLossCheck;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.RestoreScope;
 import io.quorate.metadata.RunningBackup;
@@ -155,7 +157,7 @@ final class LogHistory {
   /** Returns the wanted keyspaces that are not whole without some nodes, each with the reason. */
   private Map<KeyspaceMetadata, String> harmsWithout(List<NodeInfo> nodes) {
     Set<UUID> hosts = nodes.stream().map(NodeInfo::hostId).collect(Collectors.toSet());
-    boolean splitsBatches = metadata.loggingDatacenter(hosts) != null;
+    boolean splitsBatches = DataLossCheck.ofBatches(metadata, hosts) != null;
     Map<Replication, Boolean> areQuorum = new HashMap<>();
     Map<KeyspaceMetadata, String> harms =
         new TreeMap<>(Comparator.comparing(KeyspaceMetadata::name));
@@ -293,7 +295,7 @@ final class LogHistory {
     }
     try {
       MetadataChange decoded = MetadataCodec.decodeChange(change.bytes());
-      if (before.apply(decoded) instanceof ChangeOutcome.Applied applied) {
+      if (MetadataRules.apply(before, decoded) instanceof ChangeOutcome.Applied applied) {
         return applied.metadata();
       }
       // Releases before 0.4.0 had other rules for these, which concern no table and no owner.
@@ -359,7 +361,7 @@ final class LogHistory {
           node.hostId(),
           any -> lack(List.of(node), micros) + ": writes that only this node had may be missing");
     }
-    if (lacking.size() == metadata.readingNodes().size()) {
+    if (lacking.size() == metadata.placement().readingNodes().size()) {
       obstacles.putIfAbsent("all", new Obstacle(micros, null, lack(lacking, micros)));
       return false;
     }

@@ -64,7 +64,7 @@ public final class RestoreControl {
               && (!request.isLocal() || last.nodes().contains(node.hostId()))) {
             return NOTHING;
           }
-          SortedSet<UUID> down = node.metadata().readingNodes();
+          SortedSet<UUID> down = node.metadata().placement().readingNodes();
           // A restore that needs all nodes tries a full disk too, and reports its error.
           down.removeIf(request.isPartial() ? node::storesRows : node::storesMetadata);
           long lastNumber = last == null ? 0 : last.number();

@@ -57,7 +57,7 @@ final class RestoreLeader implements NodeService {
 
   /** Returns the change that ends the wait for a node; null if the restore goes on waiting. */
   private @Nullable RestoreChange remedy(Restore restore, UUID host) {
-    if (restore.hasLostItsOwners(node.metadata())) {
+    if (restore.hasLostItsOwners(node.metadata().topology())) {
       return new RestoreChange.Cancel(restore.number(), Restore.OWNERS_HAVE_CHANGED);
     }
     if (node.metadata().member(host) == null) {

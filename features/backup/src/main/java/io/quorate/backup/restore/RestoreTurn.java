@@ -20,6 +20,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange.CreateKeyspace;
 import io.quorate.metadata.MetadataChange.RestoreChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.Restore;
 import io.quorate.metadata.RestoreRequest;
 import io.quorate.metadata.RestoreRequest.PresentRows;
@@ -329,10 +330,11 @@ final class RestoreTurn {
       KeyspaceMetadata empty =
           new KeyspaceMetadata(
               target.name(), target.replication(), target.durableWrites(), target.commitLogSync());
-      if (metadata.apply(new CreateKeyspace(empty, true)) instanceof ChangeOutcome.Applied made) {
+      if (MetadataRules.apply(metadata, new CreateKeyspace(empty, true))
+          instanceof ChangeOutcome.Applied made) {
         metadata = made.metadata();
       }
-      List<TokenRange> owned = metadata.ownedTokens(node.hostId(), target.name());
+      List<TokenRange> owned = metadata.placement().ownedTokens(node.hostId(), target.name());
       if (source.savedTables().stream().anyMatch(table -> !table.owned().equals(owned))) {
         acceptGap(
             "%s has other token ranges than in its auto snapshot%s"
@@ -429,7 +431,7 @@ final class RestoreTurn {
             plan.restoresRoles(),
             plan.restoresSettings(),
             isConfirmed(),
-            !awaitsAllNodes && node.metadata().readingNodes().size() > 1);
+            !awaitsAllNodes && node.metadata().placement().readingNodes().size() > 1);
     return changeSchema(() -> new SchemaRestoration(node, source, stage, options), 0);
   }
 

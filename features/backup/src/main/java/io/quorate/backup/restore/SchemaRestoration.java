@@ -9,6 +9,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ClusterSettings;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.RestoreRequest.PresentRows;
 import io.quorate.metadata.restore.RoleRestore;
 import io.quorate.metadata.restore.SchemaRestore;
@@ -175,7 +176,7 @@ final class SchemaRestoration {
     }
     ClusterMetadata outcome = cluster;
     for (Step step : plan.steps()) {
-      if (outcome.apply(MetadataChange.by(role, step.change()))
+      if (MetadataRules.apply(outcome, MetadataChange.by(role, step.change()))
           instanceof ChangeOutcome.Applied applied) {
         outcome = applied.metadata();
       }

@@ -6,6 +6,7 @@ import static io.quorate.environment.Procedure.steps;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.environment.Procedure;
+import io.quorate.metadata.BackupRules;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.BackupChange;
@@ -264,7 +265,7 @@ public final class PauseMember implements NodeService {
     without.addAll(pause.absent());
     // A backup that accepts gaps would not notice that it needs a node.
     if (backup.request().acceptsGaps()
-        || !metadata.backupGaps(backup.request(), without).isEmpty()) {
+        || !BackupRules.gaps(metadata, backup.request(), without).isEmpty()) {
       return NOTHING;
     }
     String why = "it is slow or cannot store, and was not ready for its snapshot in time";

@@ -7,6 +7,7 @@ import io.quorate.environment.MemoryBudget;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.RowCopies;
@@ -41,7 +42,8 @@ class StepBatchTest {
     KeyspaceMetadata keyspace =
         new KeyspaceMetadata("ks", new Replication.Simple(1), true, SyncMode.BATCH).with(TABLE);
     ChangeOutcome created =
-        ClusterMetadata.EMPTY.apply(new MetadataChange.CreateKeyspace(keyspace, false));
+        MetadataRules.apply(
+            ClusterMetadata.EMPTY, new MetadataChange.CreateKeyspace(keyspace, false));
     return ((ChangeOutcome.Applied) created).metadata();
   }
 

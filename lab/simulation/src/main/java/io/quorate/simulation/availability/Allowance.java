@@ -168,10 +168,10 @@ final class Allowance {
     }
     Set<List<Object>> checked = new HashSet<>();
     List<Object> previous = List.of();
-    for (TokenRange range : metadata.ranges(rows.tokens())) {
+    for (TokenRange range : metadata.placement().ranges(rows.tokens())) {
       long token = range.last();
       List<NodeInfo> owners = metadata.replicas(keyspace, token);
-      List<NodeInfo> others = metadata.otherReplicas(keyspace, token);
+      List<NodeInfo> others = metadata.placement().otherReplicas(keyspace, token);
       List<UUID> lacking = metadata.missed().gainedBy(keyspace, token);
       List<UUID> former =
           metadata.missed().lostBy(keyspace, token).stream()
@@ -182,9 +182,12 @@ final class Allowance {
       previous = piece;
       if (isPromised() && checked.add(piece)) {
         List<Owners> sets = new ArrayList<>();
-        sets.add(new Owners(owners, metadata.missingReplicas(keyspace), lacking, former));
+        sets.add(
+            new Owners(owners, metadata.placement().missingReplicas(keyspace), lacking, former));
         if (!others.isEmpty() && !readsOneReplica(request)) {
-          sets.add(new Owners(others, metadata.otherMissingReplicas(keyspace), lacking, former));
+          sets.add(
+              new Owners(
+                  others, metadata.placement().otherMissingReplicas(keyspace), lacking, former));
         }
         needReplicas(table, token, sets);
         needSeenReplicas(table, token, sets);

@@ -239,9 +239,9 @@ public final class AvailabilityChecker implements RequestWatch {
         long token = rows.tokens().first();
         if (its.isChanging()
             && its.table(rows.table().id()) != null
-            && !its.hasRows(id, keyspace, token)
-            && its.holders(keyspace, token).contains(id)
-            && (!its.isKnownReplica(id, keyspace, token)
+            && !its.placement().hasRows(id, keyspace, token)
+            && its.placement().holders(keyspace, token).contains(id)
+            && (!its.placement().isKnownReplica(id, keyspace, token)
                 || node.local().guard().mayHaveOutdatedRegisters(rows.table().id(), token))) {
           request.newVoters.add(id);
         }
@@ -358,7 +358,8 @@ public final class AvailabilityChecker implements RequestWatch {
       String keyspace = rows.table().keyspace();
       long token = rows.tokens().first();
       if (newest.keyspace(keyspace) != null) {
-        Stream.of(newest.replicas(keyspace, token), newest.otherReplicas(keyspace, token))
+        Stream.of(
+                newest.replicas(keyspace, token), newest.placement().otherReplicas(keyspace, token))
             .flatMap(List::stream)
             .filter(node -> Allowance.counts(request.levels.getFirst(), local, node))
             .forEach(node -> hosts.add(health.host(node)));

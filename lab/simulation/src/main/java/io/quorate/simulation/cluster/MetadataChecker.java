@@ -194,7 +194,7 @@ public final class MetadataChecker {
         for (NodeInfo replica : metadata.replicas(keyspace.name(), token)) {
           hash = hash * 31 + replica.hostId().hashCode();
         }
-        for (NodeInfo replica : metadata.otherReplicas(keyspace.name(), token)) {
+        for (NodeInfo replica : metadata.placement().otherReplicas(keyspace.name(), token)) {
           hash = hash * 37 + replica.hostId().hashCode();
         }
       }

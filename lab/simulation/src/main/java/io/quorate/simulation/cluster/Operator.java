@@ -7,11 +7,13 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.DataLossCheck;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.Newcomer;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.TokenAllocation;
 import io.quorate.metadata.Transition;
+import io.quorate.metadata.TransitionAdvice;
 import io.quorate.node.state.NodeState;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftNode;
@@ -425,7 +427,8 @@ public final class Operator {
   private boolean mayDie(List<SimulatedHost> victims, SimulatedHost via) {
     List<SimulatedHost> dead = new ArrayList<>(victims);
     plans.stream().filter(Plan::isOfDead).forEach(plan -> dead.addAll(plan.hosts));
-    return majorityStays(victims) && cluster.metadata(via).possibleDataLoss(ids(dead)).isEmpty();
+    return majorityStays(victims)
+        && DataLossCheck.ofDeadNodes(cluster.metadata(via), ids(dead)).isEmpty();
   }
 
   /** Checks all known lists of voters, because a voter change may be known to the leader only. */
@@ -549,8 +552,9 @@ public final class Operator {
     Predicate<UUID> isReplaced = id -> replacing.stream().anyMatch(n -> id.equals(n.replaced()));
     boolean isHeldUp =
         metadata.transitions().stream()
-                .anyMatch(each -> metadata.obstacle(each, isReplaced) != null)
-            && metadata.obstacle(MetadataChange.BeginTransition.of(replacing), dead::contains)
+                .anyMatch(each -> TransitionAdvice.obstacle(metadata, each, isReplaced) != null)
+            && TransitionAdvice.obstacle(
+                    metadata, MetadataChange.BeginTransition.of(replacing), dead::contains)
                 != null;
     if (isHeldUp) {
       finish(removal, "given up");
@@ -670,7 +674,7 @@ public final class Operator {
         boolean tooMany =
             minNodes.entrySet().stream()
                 .anyMatch(least -> nodesExcept(dead, least.getKey(), metadata) < least.getValue());
-        if (tooMany || !metadata.possibleDataLoss(dead).isEmpty()) {
+        if (tooMany || !DataLossCheck.ofDeadNodes(metadata, dead).isEmpty()) {
           finish(now, "given up"); // the cluster has changed since this was planned
           now.hosts.stream().filter(host -> info(host, metadata) != null).forEach(cluster::start);
         } else if (dead.stream().noneMatch(coordinator::isAlive)) {
@@ -691,7 +695,7 @@ public final class Operator {
           cluster.retire(replacementHost);
           return;
         }
-        if (!metadata.possibleDataLoss(allDead(metadata)).isEmpty()
+        if (!DataLossCheck.ofDeadNodes(metadata, allDead(metadata)).isEmpty()
             && !now.host().isUp()
             && !removed.contains(now.host().name())
             && metadata.transitions().stream().noneMatch(each -> isOf(each, now))) {
@@ -718,7 +722,7 @@ public final class Operator {
                       metadata.nodes(),
                       node,
                       now.tokens,
-                      metadata.allocationGoal(node.datacenter())));
+                      metadata.placement().allocationGoal(node.datacenter())));
           propose(via, MetadataChange.BeginTransition.of(Transition.Kind.MOVE, moved, false));
         }
       }

@@ -169,7 +169,7 @@ public class SimulatedBackups {
       SnapshotImport.Target target =
           new SnapshotImport.Target(
               table.table().id(),
-              node.coordinator().metadata().ownedTokens(node.core().hostId(), KEYSPACE),
+              node.coordinator().metadata().placement().ownedTokens(node.core().hostId(), KEYSPACE),
               SnapshotImport.PurgedTombstones.IGNORED);
       Exports exports =
           new BackupFolder(BackupFeature.of(node.parts()).backup().store(), "").exports();

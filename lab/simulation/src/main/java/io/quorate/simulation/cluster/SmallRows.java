@@ -185,6 +185,7 @@ public final class SmallRows {
       Coordinator coordinator = node.coordinator();
       if (coordinator
           .metadata()
+          .placement()
           .ownsAll(coordinator.localHostId(), table.keyspace(), token, token)) {
         ReadCommand read =
             new ReadCommand(

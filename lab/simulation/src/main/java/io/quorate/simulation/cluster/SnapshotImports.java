@@ -112,7 +112,9 @@ public final class SnapshotImports {
                 List.of(),
                 metadata.nodes().stream().map(NodeInfo::hostId).toList(),
                 SnapshotManifest.Schema.NONE),
-            Map.of(table, new Snapshots.Named("rows", metadata.readTokens(hostId, keyspace))));
+            Map.of(
+                table,
+                new Snapshots.Named("rows", metadata.placement().readTokens(hostId, keyspace))));
     Runnable exported =
         () ->
             world.after(
@@ -144,7 +146,10 @@ public final class SnapshotImports {
     SnapshotImport.Target target =
         new SnapshotImport.Target(
             table.id(),
-            coordinator.metadata().ownedTokens(coordinator.localHostId(), table.keyspace()),
+            coordinator
+                .metadata()
+                .placement()
+                .ownedTokens(coordinator.localHostId(), table.keyspace()),
             merges
                 ? SnapshotImport.PurgedTombstones.IGNORED
                 : (origin, files, isEmpty) ->

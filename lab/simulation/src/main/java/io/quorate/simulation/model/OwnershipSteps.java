@@ -125,7 +125,7 @@ public final class OwnershipSteps {
     Set<Long> tokens = new TreeSet<>();
     for (ClusterMetadata metadata : List.of(before, after)) {
       metadata.members().forEach(node -> tokens.addAll(node.tokens()));
-      metadata.nodesAfter().forEach(node -> tokens.addAll(node.tokens()));
+      metadata.placement().nodesAfter().forEach(node -> tokens.addAll(node.tokens()));
     }
     return tokens;
   }
@@ -166,7 +166,7 @@ public final class OwnershipSteps {
   private static Set<Set<UUID>> sets(ClusterMetadata metadata, String keyspace, long token) {
     Set<Set<UUID>> sets = new HashSet<>();
     sets.add(ids(metadata.replicas(keyspace, token)));
-    List<NodeInfo> others = metadata.otherReplicas(keyspace, token);
+    List<NodeInfo> others = metadata.placement().otherReplicas(keyspace, token);
     if (!others.isEmpty()) {
       sets.add(ids(others));
     }

@@ -8,6 +8,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataRules;
 import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.Transition;
 import io.quorate.metadata.codec.MetadataCodec;
@@ -77,7 +78,7 @@ class OwnershipStepsTest {
   }
 
   private static ClusterMetadata applied(ClusterMetadata metadata, MetadataChange change) {
-    ChangeOutcome outcome = metadata.apply(change);
+    ChangeOutcome outcome = MetadataRules.apply(metadata, change);
     assertThat(outcome).isInstanceOf(ChangeOutcome.Applied.class);
     return ((ChangeOutcome.Applied) outcome).metadata();
   }
@@ -126,7 +127,7 @@ class OwnershipStepsTest {
   }
 
   private static void next(List<ClusterMetadata> steps, MetadataChange change) {
-    if (steps.getLast().apply(change) instanceof ChangeOutcome.Applied applied) {
+    if (MetadataRules.apply(steps.getLast(), change) instanceof ChangeOutcome.Applied applied) {
       steps.add(applied.metadata());
     }
   }
@@ -140,7 +141,7 @@ class OwnershipStepsTest {
   @Test
   void overlappingChangesAreDetected() throws IOException {
     ClusterMetadata one = applied(cluster(), leave(1));
-    assertThat(one.apply(leave(2))).isInstanceOf(ChangeOutcome.Invalid.class);
+    assertThat(MetadataRules.apply(one, leave(2))).isInstanceOf(ChangeOutcome.Invalid.class);
     long number = one.transitions().getFirst().number();
     ClusterMetadata later = applied(one, new MetadataChange.CancelTransition(number, false));
     ClusterMetadata both = together(one, applied(later, leave(2)));
@@ -202,7 +203,7 @@ class OwnershipStepsTest {
     ClusterMetadata created = withTable(applied(withoutTables(), leave(1)));
     long token = nodes().get(1).tokens().getFirst();
     assertThat(created.replicas("ks", token)).containsExactly(nodes().get(1));
-    assertThat(created.otherReplicas("ks", token)).containsExactly(nodes().get(2));
+    assertThat(created.placement().otherReplicas("ks", token)).containsExactly(nodes().get(2));
 
     OwnershipSteps steps = taken(List.of(withoutTables()));
     Map<UUID, ClusterMetadata> serving = Map.of(nodes().get(1).hostId(), withoutTables());
