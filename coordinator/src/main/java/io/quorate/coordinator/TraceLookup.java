@@ -11,7 +11,7 @@ import io.quorate.coordinator.tracing.TraceIds;
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.Transition;
+import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.protocol.Response;
 import java.lang.management.ManagementFactory;
 import java.util.List;

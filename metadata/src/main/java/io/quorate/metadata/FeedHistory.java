@@ -1,6 +1,7 @@
 package io.quorate.metadata;
 
-import io.quorate.metadata.ChangeFeeds.Feed;
+import io.quorate.metadata.backup.Restore;
+import io.quorate.metadata.feed.ChangeFeeds.Feed;
 import io.quorate.metadata.schema.TableMetadata;
 import java.util.Objects;
 import java.util.UUID;

@@ -1,6 +1,18 @@
 package io.quorate.metadata;
 
 import io.quorate.environment.Invariant;
+import io.quorate.metadata.backup.BackupRequest;
+import io.quorate.metadata.backup.BackupSchedule;
+import io.quorate.metadata.backup.BackupState;
+import io.quorate.metadata.backup.KeptBackup;
+import io.quorate.metadata.backup.Restore;
+import io.quorate.metadata.backup.RestoreRequest;
+import io.quorate.metadata.repair.HintWait;
+import io.quorate.metadata.repair.RepairRounds;
+import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.ring.Topology;
+import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
@@ -8,6 +20,9 @@ import io.quorate.metadata.schema.Annotations;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.settings.ClusterSettings;
+import io.quorate.metadata.settings.ClusterVersion;
+import io.quorate.metadata.transactions.TransactionState;
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.sstable.commitlog.SyncMode;
 import java.util.Collections;

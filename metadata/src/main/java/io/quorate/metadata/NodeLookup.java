@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.metadata.ring.NodeInfo;
 import java.util.List;
 
 /** Finds nodes by the names that operators use for them. */

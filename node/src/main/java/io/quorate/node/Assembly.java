@@ -4,7 +4,7 @@ import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.environment.Environment;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.access.AccessParts;
 import io.quorate.node.clients.ClientParts;
 import io.quorate.node.config.NodeConfig;

@@ -12,7 +12,7 @@ import io.quorate.environment.Messaging;
 import io.quorate.environment.Procedure;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.access.LoginStart;
 import io.quorate.node.clients.Queries;

@@ -9,7 +9,7 @@ import io.quorate.coordinator.replica.RowsRequest;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.protocol.WriteType;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.row.Mutation;

@@ -1,12 +1,12 @@
 package io.quorate.coordinator.index;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.ColumnMetadata.Kind;
 import io.quorate.metadata.schema.IndexMetadata;
 import io.quorate.metadata.schema.IndexMetadata.Target;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.ByteComparable;

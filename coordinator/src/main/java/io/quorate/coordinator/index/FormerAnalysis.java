@@ -1,6 +1,6 @@
 package io.quorate.coordinator.index;
 
-import io.quorate.metadata.ClusterVersion;
+import io.quorate.metadata.settings.ClusterVersion;
 import java.text.Normalizer;
 import java.util.List;
 import java.util.function.Predicate;

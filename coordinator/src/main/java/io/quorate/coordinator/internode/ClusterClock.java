@@ -9,7 +9,7 @@ import io.quorate.environment.Clock;
 import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;

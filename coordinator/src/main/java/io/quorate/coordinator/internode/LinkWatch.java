@@ -2,7 +2,7 @@ package io.quorate.coordinator.internode;
 
 import io.quorate.coordinator.internode.Peers.Link;
 import io.quorate.coordinator.internode.Peers.Trouble;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package io.quorate.coordinator.internode;
 
 import io.quorate.environment.NodeAddress;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.sstable.EngineStatus;
 import java.util.Collection;
 import java.util.HashMap;

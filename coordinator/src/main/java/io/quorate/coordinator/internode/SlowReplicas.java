@@ -1,6 +1,6 @@
 package io.quorate.coordinator.internode;
 
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;

@@ -18,7 +18,7 @@ import io.quorate.coordinator.request.Neighbours;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.tracing.Trace;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.sstable.ReadCommand;
 import io.quorate.sstable.ReadObserver;
 import io.quorate.sstable.index.Candidates;

@@ -4,7 +4,7 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Internode.Pending;
 import io.quorate.coordinator.internode.Internode.SharedRequest;
 import io.quorate.coordinator.internode.TimeoutWheel;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

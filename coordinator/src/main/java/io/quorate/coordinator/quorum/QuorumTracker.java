@@ -1,8 +1,8 @@
 package io.quorate.coordinator.quorum;
 
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.metadata.MissingReplicas;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.MissingReplicas;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.List;
 import java.util.Optional;

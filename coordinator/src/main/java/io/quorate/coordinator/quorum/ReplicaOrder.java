@@ -2,7 +2,7 @@ package io.quorate.coordinator.quorum;
 
 import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.SlowReplicas;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

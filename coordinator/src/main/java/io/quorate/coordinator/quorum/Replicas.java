@@ -20,7 +20,7 @@ import io.quorate.environment.Messaging.Traffic;
 import io.quorate.environment.NodeAddress;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.RowCopies;
 import io.quorate.metadata.schema.TableMetadata;

@@ -3,7 +3,7 @@ package io.quorate.coordinator.quorum;
 import static io.quorate.coordinator.quorum.RequestQuorum.contains;
 
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;

@@ -4,7 +4,7 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Invariant;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -12,7 +12,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**

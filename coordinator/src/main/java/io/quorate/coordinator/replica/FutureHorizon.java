@@ -1,7 +1,7 @@
 package io.quorate.coordinator.replica;
 
 import io.quorate.coordinator.internode.CheckedClock;
-import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.repair.RepairRounds;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

@@ -2,9 +2,9 @@ package io.quorate.coordinator.replica;
 
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.ClusterVersion;
-import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.TokenRange;

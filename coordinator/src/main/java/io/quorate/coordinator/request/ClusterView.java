@@ -4,7 +4,7 @@ import io.quorate.environment.Callback;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.sstable.index.SecondaryIndex;

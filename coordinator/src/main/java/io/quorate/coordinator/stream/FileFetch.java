@@ -10,7 +10,7 @@ import io.quorate.coordinator.stream.FileCodec.Wanted;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.connections.CongestionWindow;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.transfer.Chunk;
 import io.quorate.sstable.transfer.FileTransfers;

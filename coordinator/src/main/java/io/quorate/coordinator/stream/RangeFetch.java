@@ -20,7 +20,7 @@ import io.quorate.environment.Pacer;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Throttle;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.RowCopies;
 import io.quorate.metadata.schema.TableMetadata;

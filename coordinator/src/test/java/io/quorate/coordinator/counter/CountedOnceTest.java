@@ -12,7 +12,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.simulated.RecordingCallback;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.quorate.coordinator.internode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Endpoint;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

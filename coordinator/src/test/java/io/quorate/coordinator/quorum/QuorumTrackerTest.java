@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Endpoint;
-import io.quorate.metadata.MissingReplicas;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.MissingReplicas;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.List;
 import java.util.UUID;

@@ -7,7 +7,7 @@ import io.quorate.coordinator.SimulatedReplicas.Peer;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.Transition;
+import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;

@@ -7,7 +7,7 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;

@@ -11,7 +11,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.protocol.ConsistencyLevel;

@@ -3,7 +3,7 @@ package io.quorate.cql.request;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.TimeUuid;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.ClusterVersion;
+import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.ByteSink;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.quorate.cql.request;
 
 import io.quorate.coordinator.request.ClusterView;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.protocol.Response;
 
 /** Ends the statements that may tighten a protection: a role, a permission or a mask. Stateless. */

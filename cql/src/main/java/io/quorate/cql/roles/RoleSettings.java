@@ -6,7 +6,7 @@ import io.quorate.cql.parser.ParsedStatement.Password;
 import io.quorate.cql.parser.ParsedStatement.RoleOptions;
 import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Cidr;
 import io.quorate.metadata.roles.Credentials;
 import io.quorate.metadata.roles.Role;

@@ -2,8 +2,8 @@ package io.quorate.cql.schema;
 
 import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.schema.TableOptions;
+import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.sstable.compaction.CompactionSettings;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.cql.system;
 import io.quorate.coordinator.index.ViewIndex;
 import io.quorate.coordinator.request.ClusterView;
 import io.quorate.cql.functions.TimeUuids;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.Request;

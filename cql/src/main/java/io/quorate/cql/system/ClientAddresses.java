@@ -1,7 +1,7 @@
 package io.quorate.cql.system;
 
 import io.quorate.environment.Endpoint;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import java.net.InetAddress;
 
 /**

@@ -5,7 +5,7 @@ import io.quorate.coordinator.index.ViewIndex;
 import io.quorate.coordinator.request.ClusterView;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.CqlType.Scalar;

@@ -8,7 +8,7 @@ import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.TimeUuid;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.protocol.types.BigEndian;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.JavaValues;

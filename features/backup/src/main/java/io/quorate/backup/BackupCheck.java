@@ -4,7 +4,7 @@ import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem.StoredFile;
-import io.quorate.metadata.KeptBackup;
+import io.quorate.metadata.backup.KeptBackup;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;

@@ -1,7 +1,7 @@
 package io.quorate.backup;
 
-import io.quorate.metadata.KeptBackup;
-import io.quorate.metadata.RunningBackup;
+import io.quorate.metadata.backup.KeptBackup;
+import io.quorate.metadata.backup.RunningBackup;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

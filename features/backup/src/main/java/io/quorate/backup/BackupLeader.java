@@ -1,11 +1,11 @@
 package io.quorate.backup;
 
-import io.quorate.metadata.BackupRequest;
-import io.quorate.metadata.BackupRules;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.BackupChange;
-import io.quorate.metadata.RunningBackup;
-import io.quorate.metadata.RunningBackup.Step;
+import io.quorate.metadata.backup.BackupRequest;
+import io.quorate.metadata.backup.RunningBackup;
+import io.quorate.metadata.backup.RunningBackup.Step;
+import io.quorate.metadata.rules.BackupRules;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Worker;

@@ -4,10 +4,10 @@ import static io.quorate.environment.Procedure.steps;
 
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Procedure;
-import io.quorate.metadata.BackupState;
 import io.quorate.metadata.MetadataChange.BackupChange;
-import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.RunningBackup;
+import io.quorate.metadata.backup.BackupState;
+import io.quorate.metadata.backup.RunningBackup;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;

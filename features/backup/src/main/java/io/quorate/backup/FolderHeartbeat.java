@@ -6,7 +6,7 @@ import io.quorate.environment.CheckedFile;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.ObjectStore;
-import io.quorate.metadata.BackupState;
+import io.quorate.metadata.backup.BackupState;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;

@@ -1,6 +1,6 @@
 /**
  * Backups of the whole cluster. The metadata say what is to be done ({@link
- * io.quorate.metadata.BackupState}), and the classes here do it.
+ * io.quorate.metadata.backup.BackupState}), and the classes here do it.
  *
  * <ul>
  *   <li>{@code BackupParts}: builds the parts of this package.

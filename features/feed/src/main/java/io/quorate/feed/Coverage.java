@@ -2,9 +2,9 @@ package io.quorate.feed;
 
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.metadata.ChangeFeeds;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.feed.ChangeFeeds;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.TokenRange;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.Transition;
+import io.quorate.metadata.ring.Transition;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.TokenRange;
 import java.util.Arrays;

@@ -9,7 +9,7 @@ import io.quorate.coordinator.replica.RangeRequest;
 import io.quorate.coordinator.replica.ReadCodec;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.paxos.PaxosRequest.Partition;
 import io.quorate.sstable.RangeCommand;

@@ -8,7 +8,7 @@ import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.ReplicaService;
 import io.quorate.environment.Callback;
 import io.quorate.environment.NodeAddress;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.paxos.PaxosRequest.Partition;
 import io.quorate.paxos.lock.Hop;
 import io.quorate.paxos.lock.LockTable.Sender;

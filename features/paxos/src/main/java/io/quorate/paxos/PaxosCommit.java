@@ -6,7 +6,7 @@ import io.quorate.coordinator.quorum.Fanout;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.paxos.PaxosRequest.Partition;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;

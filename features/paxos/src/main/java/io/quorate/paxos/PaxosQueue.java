@@ -12,7 +12,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.paxos.PaxosRequest.Evidence;
 import io.quorate.paxos.PaxosRequest.Partition;

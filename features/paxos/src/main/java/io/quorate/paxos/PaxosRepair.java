@@ -7,7 +7,7 @@ import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.sstable.row.FragmentDiff;
 import java.util.LinkedHashMap;
 import java.util.Map;

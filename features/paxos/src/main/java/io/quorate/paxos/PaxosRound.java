@@ -12,7 +12,7 @@ import io.quorate.coordinator.replica.WriteClass;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

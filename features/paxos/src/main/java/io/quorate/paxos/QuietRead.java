@@ -5,7 +5,7 @@ import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.paxos.PaxosReply.Quiet;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

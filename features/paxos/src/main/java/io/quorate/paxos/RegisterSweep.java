@@ -10,7 +10,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.paxos.PaxosRequest.Forget;

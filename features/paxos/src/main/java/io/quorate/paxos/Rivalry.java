@@ -1,7 +1,7 @@
 package io.quorate.paxos;
 
 import io.quorate.coordinator.quorum.Replicas;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import org.jspecify.annotations.Nullable;
 
 /**

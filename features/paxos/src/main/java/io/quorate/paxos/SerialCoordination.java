@@ -13,7 +13,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.paxos.PaxosRequest.Partition;
 import io.quorate.paxos.lock.Hop;
 import io.quorate.paxos.lock.LockTable;

@@ -20,7 +20,7 @@ import io.quorate.environment.Messaging.Traffic;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.paxos.SerialSimulation.Bug;

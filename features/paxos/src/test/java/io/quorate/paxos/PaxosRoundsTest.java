@@ -9,7 +9,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.simulated.RecordingCallback;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.paxos.PaxosRequest.Accept;
 import io.quorate.paxos.PaxosRequest.Check;

@@ -85,7 +85,14 @@ class ArchitectureTest {
       List.of(
           "io.quorate.metadata.schema",
           "io.quorate.metadata.roles",
+          "io.quorate.metadata.settings",
+          "io.quorate.metadata.ring",
+          "io.quorate.metadata.repair",
+          "io.quorate.metadata.backup",
+          "io.quorate.metadata.transactions",
+          "io.quorate.metadata.feed",
           "io.quorate.metadata",
+          "io.quorate.metadata.rules",
           "io.quorate.metadata.codec",
           "io.quorate.metadata.restore");
 

@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.Node;
 import io.quorate.node.RunningNode;
 import io.quorate.node.identity.MarkFile;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.RepairRound;
+import io.quorate.metadata.repair.RepairRound;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;

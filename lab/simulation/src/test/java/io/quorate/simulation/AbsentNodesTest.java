@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.NodeInfo;
 import io.quorate.metadata.NodeLookup;
-import io.quorate.metadata.Transition;
+import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.protocol.ConsistencyLevel;
@@ -40,7 +40,7 @@ class AbsentNodesTest {
     /** Two replicas are cut off, and acknowledge writes at QUORUM for the old owners. */
     A_QUORUM_IS_CUT_OFF(
         new Edit(
-            "metadata.TransitionRules", "!range.withoutGivenUp(now).hasQuorums(next)", "false")) {
+            "metadata.rules.TransitionRules", "!range.withoutGivenUp(now).hasQuorums(next)", "false")) {
       @Override
       void play(Play play) {
         play.cutOff(3, 4);
@@ -56,7 +56,7 @@ class AbsentNodesTest {
     /** A replica has missed writes, and another one, which has them, is absent from the join. */
     THE_GIVER_IS_DOWN(
         new Edit(
-            "metadata.Receivers",
+            "metadata.rules.Receivers",
             "List.of(giver) : presentOld",
             "List.of(giver) : ON ? presentOld.subList(0, 1) : presentOld")) {
       @Override
@@ -69,7 +69,7 @@ class AbsentNodesTest {
       }
     },
     /** A node leaves, and its successor is absent. */
-    THE_TAKER_IS_DOWN(new Edit("metadata.Receivers", "add(range, replica, others, true);", "")) {
+    THE_TAKER_IS_DOWN(new Edit("metadata.rules.Receivers", "add(range, replica, others, true);", "")) {
       @Override
       void play(Play play) {
         play.stop(4);
@@ -108,7 +108,7 @@ class AbsentNodesTest {
     },
     /** The same node comes back. */
     A_NODE_HAS_LOST_RANGES(
-        new Edit("metadata.Receivers", "isLost && !partners.isEmpty()", "false")) {
+        new Edit("metadata.rules.Receivers", "isLost && !partners.isEmpty()", "false")) {
       @Override
       void play(Play play) {
         play.cutOff(4);
@@ -126,7 +126,7 @@ class AbsentNodesTest {
      */
     HALF_OF_THE_REPLICAS_ARE_DOWN(
         new Edit(
-            "metadata.MovingRange", "replicas.size() == 2 ? 1", "ON ? replicas.size() / 2 : $")) {
+            "metadata.rules.MovingRange", "replicas.size() == 2 ? 1", "ON ? replicas.size() / 2 : $")) {
       @Override
       void play(Play play) {
         play.alter(4);
@@ -144,7 +144,7 @@ class AbsentNodesTest {
       }
     },
     /** A keyspace loses four replicas, of which one has the only copy of a write at ONE. */
-    THE_REPLICATION_FALLS(new Edit("metadata.Receivers", "replica.equals(heir)", "!ON && $")) {
+    THE_REPLICATION_FALLS(new Edit("metadata.rules.Receivers", "replica.equals(heir)", "!ON && $")) {
       @Override
       void play(Play play) {
         play.alter(5);
@@ -156,7 +156,7 @@ class AbsentNodesTest {
     /** A keyspace gets more replicas while one of those that have a write is absent. */
     THE_REPLICATION_CHANGES(
         new Edit(
-            "metadata.Receivers",
+            "metadata.rules.Receivers",
             "sources = MovingRange.without(presentOld, List.of(replica));",
             "sources = List.of();")) {
       @Override

@@ -8,7 +8,7 @@ import io.quorate.admin.AdminFeature;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange.BeginTransition;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.state.Problem;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
@@ -308,12 +308,12 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
         mistake(
             "ONLY_ITS_TIMESTAMP_DATES_A_WRITE",
             AgeOfCopiesTest::aWriteWithAnOldTimestampOutlastsTheAbsenceOfItsHolder,
-            new Edit("metadata.RepairRounds", "Math.min(fence, hintWait.fence())", "fence")),
+            new Edit("metadata.repair.RepairRounds", "Math.min(fence, hintWait.fence())", "fence")),
         mistake(
             "THE_WAIT_FOR_HINTS_ENDS_AFTER_THREE_DAYS",
             AgeOfCopiesTest::aNodeWhoseClocksHaveStoodStillLosesNoWriteAndUndoesNoDeletion,
             new Edit(
-                "metadata.RoundRules",
+                "metadata.rules.RoundRules",
                 "hintWait.afterRound()",
                 "before.secondsOfHintWait() > 259_200 ? HintWait.NONE : hintWait.afterRound()")));
   }

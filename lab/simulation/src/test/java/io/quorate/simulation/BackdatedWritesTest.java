@@ -28,7 +28,7 @@ class BackdatedWritesTest {
             "backdated.FORGETS_DURING_AN_ABSENCE",
             absence,
             new Edit(
-                "metadata.RoundRules",
+                "metadata.rules.RoundRules",
                 "neededFrom(leastCarriedMicros()",
                 "neededFrom(ON ? leastBeforeMicros : leastCarriedMicros()")));
   }

@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.BackupSchedule;
+import io.quorate.metadata.backup.BackupSchedule;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.simulation.cluster.Accounts;
 import io.quorate.simulation.cluster.BatchCopies;
 import io.quorate.simulation.cluster.LoggedBatches;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.node.repair.RoundMember;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;

@@ -280,7 +280,7 @@ final class FeedMistakes {
           byStory(
               "PAST_RINGS_FORGOTTEN",
               COPIES::theReplacementOfTwoReplicasEndsASleepingCursor,
-              new Edit("metadata.FeedRules", "change.nodeCount() == 0", "true")),
+              new Edit("metadata.rules.FeedRules", "change.nodeCount() == 0", "true")),
           byStory(
               "TRUNCATED_KEYS_SHOWN",
               COPIES::noCursorSeesTruncatedKeys,

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.Transition;
+import io.quorate.metadata.ring.Transition;
 import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.FeedCluster.Gate;

@@ -12,7 +12,7 @@ import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.Transition;
+import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.node.ownership.Streaming;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.RepairRound;
-import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.repair.RepairRound;
+import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.List;

@@ -20,7 +20,7 @@ class LongLifeTest {
             "THE_COMMON_HORIZON_ENDS_ALL_COPIES",
             1,
             "a write at ANY is lost|half of a batch",
-            new Edit("metadata.RepairRounds", "Math.min(fence, hintWait.fence())", "fence"),
+            new Edit("metadata.repair.RepairRounds", "Math.min(fence, hintWait.fence())", "fence"),
             new Edit(
                 copies,
                 "rounds.purgeableBeforeSeconds(keyspace, token, owners.holders(keyspace, token))",

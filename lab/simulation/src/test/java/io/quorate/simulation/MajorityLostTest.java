@@ -6,7 +6,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.config.VoterPolicy;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.state.NodeState;

@@ -6,7 +6,7 @@ import io.quorate.admin.AdminFeature;
 import io.quorate.environment.Messaging;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.identity.StoredRefusal;
 import io.quorate.node.state.NodeState;
 import io.quorate.protocol.ConsistencyLevel;

@@ -15,10 +15,10 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.MetadataChange.CancelTransition;
-import io.quorate.metadata.MetadataRules;
-import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.RepairRounds;
-import io.quorate.metadata.Transition;
+import io.quorate.metadata.repair.RepairRounds;
+import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.ring.Transition;
+import io.quorate.metadata.rules.MetadataRules;
 import io.quorate.node.data.DataParts;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
@@ -773,11 +773,11 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
         new PlantedMistake(
             "repair.PURGE_IGNORES_HINTS_OF_ABSENT_NODES",
             Trial.ofTest(() -> new OnlyCopiesTest().theHolderOfTheHintsIsDownForManyRounds()),
-            new Edit("metadata.RoundRules", "if (!newest.absent().isEmpty()", "$ && !ON")),
+            new Edit("metadata.rules.RoundRules", "if (!newest.absent().isEmpty()", "$ && !ON")),
         new PlantedMistake(
             "repair.PURGE_IGNORES_UNDELIVERED_HINTS",
             Trial.ofTest(() -> new OnlyCopiesTest().theDeliveryIsPausedForManyRounds()),
-            new Edit("metadata.RoundRules", "by.hasUndelivered()", "false")),
+            new Edit("metadata.rules.RoundRules", "by.hasUndelivered()", "false")),
         new PlantedMistake(
             "repair.A_JOINING_NODE_TAKES_HINTS_OVER",
             Trial.ofTest(() -> new OnlyCopiesTest().aNodeThatLeavesHandsNoHintToAJoiningNode()),

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.BackupSchedule;
-import io.quorate.metadata.KeptBackup;
+import io.quorate.metadata.backup.BackupSchedule;
+import io.quorate.metadata.backup.KeptBackup;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;

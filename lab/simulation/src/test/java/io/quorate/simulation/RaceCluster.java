@@ -13,7 +13,7 @@ import io.quorate.environment.NodeAddress;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.paxos.lock.Step;
 import io.quorate.paxos.lock.StepCodec;
 import io.quorate.protocol.ConsistencyLevel;

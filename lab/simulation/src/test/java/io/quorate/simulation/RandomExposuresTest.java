@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.RestoreRequest;
-import io.quorate.metadata.RestoreRequest.PresentRows;
-import io.quorate.metadata.RestoreRequest.Wish;
-import io.quorate.metadata.RestoreScope;
+import io.quorate.metadata.backup.RestoreRequest;
+import io.quorate.metadata.backup.RestoreRequest.PresentRows;
+import io.quorate.metadata.backup.RestoreRequest.Wish;
+import io.quorate.metadata.backup.RestoreScope;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.schema.TableMetadata;

@@ -30,19 +30,19 @@ class RareCasesTest {
     ABSENT_COORDINATOR(new Edit("node.repair.RoundServices", "&& hasUnreported", "&& !ON $")),
 
     /** A node deletes a row on two of its three replicas, and fails. */
-    FAILED_COORDINATOR(new Edit("metadata.RoundRules", "unreported > 0", "false")),
+    FAILED_COORDINATOR(new Edit("metadata.rules.RoundRules", "unreported > 0", "false")),
 
     /** One absent replica brings back a tombstone, which a second absent replica lacks. */
-    TWO_ABSENCES(new Edit("metadata.RoundRules", "horizon < ofAbsent", "false")),
+    TWO_ABSENCES(new Edit("metadata.rules.RoundRules", "horizon < ofAbsent", "false")),
 
     /** A replica misses a deletion early in a long move. Later rounds get no report of it. */
     LONG_MOVE(
-        new Edit("metadata.RepairRounds", ": hold.sinceMicros();", ": ON ? Long.MAX_VALUE $")),
+        new Edit("metadata.repair.RepairRounds", ": hold.sinceMicros();", ": ON ? Long.MAX_VALUE $")),
 
     /** The same, and the replica fails before it is compared. */
     ABSENCE_AFTER_A_MOVE(
         new Edit(
-            "metadata.RoundRules",
+            "metadata.rules.RoundRules",
             "ofAbsent == Long.MAX_VALUE && areAllReplicas",
             "areAllReplicas"));
 

@@ -119,7 +119,7 @@ class RareViolationsTest {
             "OWNERS_DEPEND_ON_THE_NODE",
             "different owners",
             new Edit(
-                "metadata.TokenRing",
+                "metadata.ring.TokenRing",
                 "int at = (range + step) % tokens.length;",
                 "int at = (range + step + (ON ? System.identityHashCode(this) % 16 : 0)) % tokens.length;"),
             Workload.REGISTERS,
@@ -128,7 +128,7 @@ class RareViolationsTest {
         mistake(
             "RACKS_ARE_IGNORED",
             "too few racks",
-            new Edit("metadata.TokenRing", "sameRackAllowed <= 0", "false"),
+            new Edit("metadata.ring.TokenRing", "sameRackAllowed <= 0", "false"),
             Workload.REGISTERS,
             Setting.NETWORK_TOPOLOGY,
             Setting.MANY_NODES,

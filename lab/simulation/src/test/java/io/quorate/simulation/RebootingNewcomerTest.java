@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.Transition;
+import io.quorate.metadata.ring.Transition;
 import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;

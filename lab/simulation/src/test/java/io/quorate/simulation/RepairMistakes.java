@@ -111,13 +111,13 @@ final class RepairMistakes {
               142,
               List.of(Fault.BAD_HINTS, Fault.CHURN),
               new Edit(
-                  "metadata.RepairRounds", ": hold.horizonSeconds();", ": ON ? Long.MAX_VALUE $")),
+                  "metadata.repair.RepairRounds", ": hold.horizonSeconds();", ": ON ? Long.MAX_VALUE $")),
           mistake(
               "MOVES_FORGET_ABSENT_HOLDERS",
               41,
               List.of(Fault.ABSENCES, Fault.CHURN),
               new Edit(
-                  "metadata.RoundRules",
+                  "metadata.rules.RoundRules",
                   "purgeableBeforeSeconds(keyspace, token, holders)",
                   "purgeableBeforeSeconds(keyspace, token, ON ? List.of() : holders)")),
           new PlantedMistake(

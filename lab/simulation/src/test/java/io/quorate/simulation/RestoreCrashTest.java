@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Restore;
-import io.quorate.metadata.Restore.Step;
-import io.quorate.metadata.RestoreRequest;
-import io.quorate.metadata.RestoreRequest.PresentRows;
-import io.quorate.metadata.RestoreRequest.Wish;
-import io.quorate.metadata.RestoreScope;
+import io.quorate.metadata.backup.Restore;
+import io.quorate.metadata.backup.Restore.Step;
+import io.quorate.metadata.backup.RestoreRequest;
+import io.quorate.metadata.backup.RestoreRequest.PresentRows;
+import io.quorate.metadata.backup.RestoreRequest.Wish;
+import io.quorate.metadata.backup.RestoreScope;
 import io.quorate.node.state.Tasks;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.cluster.KeyedTables;
@@ -82,12 +82,12 @@ class RestoreCrashTest {
                 "restore.isRunning()) {\n            keep",
                 "!ON && $"),
             // The absent node would stop the horizon too.
-            new Edit("metadata.RoundRules", "if (!newest.absent().isEmpty()", "$ && !ON")),
+            new Edit("metadata.rules.RoundRules", "if (!newest.absent().isEmpty()", "$ && !ON")),
         mistake(
             "ENDS_A_STEP_AT_THE_FIRST_REPORT",
             "wrong rows",
             test -> test.crash(test.other, Step.IMPORTING),
-            new Edit("metadata.RestoreRules", "awaited.remove(host);", "awaited.clear();")),
+            new Edit("metadata.rules.RestoreRules", "awaited.remove(host);", "awaited.clear();")),
         mistake(
             "WAITS_FOR_A_DEAD_DRIVER",
             "no successor",

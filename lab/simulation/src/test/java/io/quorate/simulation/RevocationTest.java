@@ -8,7 +8,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.simulation.cluster.SimulatedCluster;

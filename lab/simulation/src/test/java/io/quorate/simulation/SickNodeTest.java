@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.admin.AdminFeature;
 import io.quorate.admin.monitor.ProblemWatch;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.RunningNode;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.Problem;

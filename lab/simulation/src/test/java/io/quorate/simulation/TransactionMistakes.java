@@ -148,7 +148,7 @@ final class TransactionMistakes {
           mistake(
               "NO_PAUSE",
               TransactionRace.BACKUP_BEGINS,
-              "metadata.PauseRules",
+              "metadata.rules.PauseRules",
               "pauses.add(created(backup).at(Step.PREPARING, epoch, backup.awaited()));",
               "if (!ON) { $ }"),
           mistake(
@@ -217,7 +217,7 @@ final class TransactionMistakes {
           mistake(
               "DROP_WITHOUT_A_PAUSE",
               TransactionRace.TABLE_IS_DROPPED,
-              "metadata.PauseRules",
+              "metadata.rules.PauseRules",
               "&& (pause == null || pause.step() != Step.DRAINED)",
               "&& !ON $"),
           mistake(

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Transition;
-import io.quorate.metadata.Transition.Step;
+import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.ring.Transition;
+import io.quorate.metadata.ring.Transition.Step;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import io.quorate.simulation.OwnershipRun.Moment;
 import io.quorate.simulation.cluster.Registers;

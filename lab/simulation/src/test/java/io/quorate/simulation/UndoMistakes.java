@@ -14,7 +14,7 @@ final class UndoMistakes {
           "steps().forEach(restoredTables(), this::repair)",
           "NOTHING");
   private static final Edit NO_HOLD =
-      new Edit("metadata.RepairRounds", "ownHorizonSeconds <= seconds", "!ON && $");
+      new Edit("metadata.repair.RepairRounds", "ownHorizonSeconds <= seconds", "!ON && $");
 
   /** A node restores only the rows that it still owns. */
   static final Edit NO_MOVED_ROWS = new Edit("backup.restore.MovedRows", "files.isEmpty()", "true");

@@ -1,11 +1,11 @@
 package io.quorate.metadata.codec;
 
-import io.quorate.metadata.BackupRequest;
-import io.quorate.metadata.BackupSchedule;
-import io.quorate.metadata.BackupState;
-import io.quorate.metadata.KeptBackup;
 import io.quorate.metadata.MetadataChange.BackupChange;
-import io.quorate.metadata.RunningBackup;
+import io.quorate.metadata.backup.BackupRequest;
+import io.quorate.metadata.backup.BackupSchedule;
+import io.quorate.metadata.backup.BackupState;
+import io.quorate.metadata.backup.KeptBackup;
+import io.quorate.metadata.backup.RunningBackup;
 import java.io.IOException;
 
 /**

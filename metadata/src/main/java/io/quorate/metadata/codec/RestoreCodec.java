@@ -1,9 +1,9 @@
 package io.quorate.metadata.codec;
 
 import io.quorate.metadata.MetadataChange.RestoreChange;
-import io.quorate.metadata.Restore;
-import io.quorate.metadata.RestoreRequest;
-import io.quorate.metadata.RestoreScope;
+import io.quorate.metadata.backup.Restore;
+import io.quorate.metadata.backup.RestoreRequest;
+import io.quorate.metadata.backup.RestoreScope;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package io.quorate.metadata.codec;
 
-import io.quorate.metadata.BackdatedTables;
-import io.quorate.metadata.BackdatedTables.Backdating;
-import io.quorate.metadata.HeldRanges;
-import io.quorate.metadata.HintWait;
 import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
-import io.quorate.metadata.RepairRound;
-import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.repair.BackdatedTables;
+import io.quorate.metadata.repair.BackdatedTables.Backdating;
+import io.quorate.metadata.repair.HeldRanges;
+import io.quorate.metadata.repair.HintWait;
+import io.quorate.metadata.repair.RepairRound;
+import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.quorate.metadata.codec;
 
 import io.quorate.metadata.MetadataChange.TransactionChange;
-import io.quorate.metadata.TransactionPause;
-import io.quorate.metadata.TransactionState;
+import io.quorate.metadata.transactions.TransactionPause;
+import io.quorate.metadata.transactions.TransactionState;
 import java.io.IOException;
 
 /**

@@ -1,6 +1,6 @@
 package io.quorate.metadata.codec;
 
-import io.quorate.metadata.ClusterVersion;
+import io.quorate.metadata.settings.ClusterVersion;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;

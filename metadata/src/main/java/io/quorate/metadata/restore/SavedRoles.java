@@ -1,12 +1,12 @@
 package io.quorate.metadata.restore;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
+import io.quorate.metadata.settings.ClusterVersion;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -10,7 +10,7 @@ import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Network;
 import io.quorate.gossip.Member;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.core.NodeCore;

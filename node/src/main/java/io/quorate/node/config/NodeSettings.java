@@ -3,7 +3,7 @@ package io.quorate.node.config;
 import io.quorate.cql.system.SettingsTable.Setting;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.ClusterSettings;
+import io.quorate.metadata.settings.ClusterSettings;
 import io.quorate.node.config.ConfigFile.ConfigException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -3,7 +3,7 @@ package io.quorate.node.core;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.NodeAddress;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.config.NodeConfig;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

@@ -19,7 +19,7 @@ import io.quorate.gossip.Membership;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.config.LogLevels;
 import io.quorate.node.config.NodeConfig;

@@ -5,7 +5,7 @@ import io.quorate.environment.NodeAddress;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftCore;
 import io.quorate.raft.RaftStatus;

@@ -3,7 +3,7 @@ package io.quorate.node.core;
 import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.RestoreRequest;
+import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.restore.RestoredTable;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.schema.ColumnMetadata;

@@ -8,7 +8,7 @@ import io.quorate.environment.Hello;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.Procedure;
 import io.quorate.gossip.Member;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Worker;
 import io.quorate.node.state.Alert;

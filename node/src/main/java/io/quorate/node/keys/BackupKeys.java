@@ -1,7 +1,7 @@
 package io.quorate.node.keys;
 
-import io.quorate.metadata.BackupState;
-import io.quorate.metadata.KeptBackup;
+import io.quorate.metadata.backup.BackupState;
+import io.quorate.metadata.backup.KeptBackup;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.keys.DataFiles.Area;
 import io.quorate.node.keys.Encryption.Amount;

@@ -9,7 +9,7 @@ import io.quorate.environment.NodeAddress;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.gossip.Member;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.core.RaftNames;

@@ -3,9 +3,9 @@ package io.quorate.node.metadata;
 import static io.quorate.environment.Procedure.steps;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Newcomer;
-import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Transition;
+import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.ring.Transition;
 import io.quorate.node.config.VoterPolicy;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;

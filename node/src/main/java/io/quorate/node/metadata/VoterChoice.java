@@ -1,6 +1,6 @@
 package io.quorate.node.metadata;
 
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.config.VoterPolicy;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.raft.PeerId;

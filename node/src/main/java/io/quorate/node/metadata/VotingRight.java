@@ -5,7 +5,7 @@ import static io.quorate.environment.Procedure.steps;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Procedure;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.core.Worker;

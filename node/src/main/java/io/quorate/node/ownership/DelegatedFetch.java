@@ -3,7 +3,7 @@ package io.quorate.node.ownership;
 import io.quorate.coordinator.stream.FileFetch;
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Shard;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.sstable.row.TokenRange;
 import java.util.List;
 import java.util.UUID;

@@ -9,7 +9,7 @@ import io.quorate.gossip.Membership;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.Transition;
+import io.quorate.metadata.ring.Transition;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Worker;

@@ -3,7 +3,7 @@ package io.quorate.node.ownership;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.node.core.NodeCore;

@@ -22,7 +22,7 @@
  *       a range which this node gains again.
  * </ul>
  *
- * <p>The metadata decide who owns which rows. {@link io.quorate.metadata.Transition} says what each
+ * <p>The metadata decide who owns which rows. {@link io.quorate.metadata.ring.Transition} says what each
  * step of a change means.
  *
  * <p>Invariants:

@@ -3,7 +3,7 @@ package io.quorate.node.repair;
 import io.quorate.environment.CheckedFile;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
-import io.quorate.metadata.RepairRound;
+import io.quorate.metadata.repair.RepairRound;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;

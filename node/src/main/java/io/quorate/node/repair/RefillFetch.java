@@ -6,7 +6,7 @@ import static io.quorate.environment.Procedure.steps;
 
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Procedure;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;

@@ -9,7 +9,7 @@ import io.quorate.coordinator.repair.TableRepair.Scope;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Procedure;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;

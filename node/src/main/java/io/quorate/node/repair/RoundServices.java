@@ -1,9 +1,9 @@
 package io.quorate.node.repair;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.ClusterVersion;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.RepairRound;
+import io.quorate.metadata.repair.RepairRound;
+import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
 import java.util.List;

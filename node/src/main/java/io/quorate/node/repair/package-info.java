@@ -1,7 +1,7 @@
 /**
  * Anti-entropy repair: makes the replicas equal. Each replica gets the rows that it lacks.
  *
- * <p>All nodes do this together in repair rounds. {@link io.quorate.metadata.RepairRounds} explains
+ * <p>All nodes do this together in repair rounds. {@link io.quorate.metadata.repair.RepairRounds} explains
  * the rounds and holds their state, and {@code docs/internals/repair.md} has their rules. The
  * classes for them are:
  *

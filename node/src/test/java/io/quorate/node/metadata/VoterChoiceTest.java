@@ -3,7 +3,7 @@ package io.quorate.node.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Endpoint;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.config.VoterPolicy;
 import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.raft.PeerId;

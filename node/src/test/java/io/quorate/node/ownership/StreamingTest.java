@@ -9,7 +9,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.ownership.Streaming.Piece;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.table.StorageTask;

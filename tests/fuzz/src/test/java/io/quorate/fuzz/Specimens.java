@@ -4,7 +4,7 @@ import io.quorate.backup.feature.BackupFeature;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedFileSystem;
-import io.quorate.metadata.BackupRequest;
+import io.quorate.metadata.backup.BackupRequest;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Request;

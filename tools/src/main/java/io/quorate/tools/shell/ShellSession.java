@@ -8,7 +8,7 @@ import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
 import io.quorate.environment.Endpoint;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.tools.cli.CommandFailed;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.admin.canary;
 
 import io.netty.buffer.ByteBuf;
 import io.quorate.coordinator.request.PartitionRead;
-import io.quorate.metadata.CanaryTable;
+import io.quorate.metadata.ring.CanaryTable;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.FragmentReader;

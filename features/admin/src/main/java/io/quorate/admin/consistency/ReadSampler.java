@@ -6,7 +6,7 @@ import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.RowsRequest;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.NodeParts;
 import io.quorate.node.core.NodeCore;

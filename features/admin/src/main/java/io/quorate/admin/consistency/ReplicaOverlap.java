@@ -2,7 +2,7 @@ package io.quorate.admin.consistency;
 
 import io.quorate.admin.api.ConsistencyAnswers.ReplicaRole;
 import io.quorate.coordinator.quorum.QuorumTracker;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -10,7 +10,7 @@ import io.quorate.admin.http.AdminServer.Route;
 import io.quorate.admin.monitor.CollectedAnswers;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.environment.Callback;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.node.core.NodeCore;

@@ -6,7 +6,7 @@ import io.quorate.admin.consistency.ReportedLevels;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
 import io.quorate.admin.http.ClusterRoutes.Merge;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import java.util.Map;

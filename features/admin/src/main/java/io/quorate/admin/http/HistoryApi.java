@@ -13,7 +13,7 @@ import io.quorate.admin.http.AdminServer.Request;
 import io.quorate.admin.monitor.HistoryRecorder;
 import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.environment.Clock;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;

@@ -12,7 +12,7 @@ import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Procedure;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.metadata.MetadataRecovery;

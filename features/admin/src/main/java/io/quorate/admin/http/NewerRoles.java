@@ -7,7 +7,7 @@ import io.quorate.coordinator.request.ClusterView;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.gossip.Member;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.node.core.NodeCore;
 import java.util.Collection;

@@ -8,7 +8,7 @@ import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;

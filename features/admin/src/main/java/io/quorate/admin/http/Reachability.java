@@ -1,7 +1,7 @@
 package io.quorate.admin.http;
 
 import io.quorate.environment.Callback;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.node.core.NodeCore;
 import java.util.ArrayList;

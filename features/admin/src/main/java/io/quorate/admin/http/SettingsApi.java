@@ -9,7 +9,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.MetadataChange.ChangeSetting;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.config.LogLevels;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.core.NodeCore;

@@ -2,7 +2,7 @@ package io.quorate.admin.http;
 
 import io.quorate.admin.api.ClusterAnswers.OnNode;
 import io.quorate.admin.http.AdminServer.Request;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

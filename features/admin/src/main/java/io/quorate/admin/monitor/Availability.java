@@ -4,7 +4,7 @@ import io.quorate.admin.api.OverviewAnswers.KeyspaceAvailability;
 import io.quorate.admin.api.OverviewAnswers.LevelShares;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.row.TokenRange;

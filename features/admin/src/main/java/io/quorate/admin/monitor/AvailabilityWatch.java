@@ -3,7 +3,7 @@ package io.quorate.admin.monitor;
 import io.quorate.admin.api.OverviewAnswers.KeyspaceAvailability;
 import io.quorate.admin.api.OverviewAnswers.WhatWorks;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.core.NodeCore;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftStatus;

@@ -1,10 +1,10 @@
 package io.quorate.admin.monitor;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.Newcomer;
-import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Transition;
-import io.quorate.metadata.TransitionAdvice;
+import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.ring.Transition;
+import io.quorate.metadata.rules.TransitionAdvice;
 import io.quorate.node.NodeParts;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.ownership.NextChange;

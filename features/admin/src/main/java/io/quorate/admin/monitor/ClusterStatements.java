@@ -10,7 +10,7 @@ import io.quorate.admin.statements.StatementTotals;
 import io.quorate.cql.parser.Fingerprint;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Histogram;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Access;
 import io.quorate.node.core.NodeCore;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.quorate.admin.monitor.ReportedMetrics.OfTable;
 import io.quorate.environment.Histogram;
 import io.quorate.hintedhandoff.HintStats;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.NodeParts;
 import io.quorate.node.clients.RequestStats;
 import io.quorate.node.config.ReleaseVersion;

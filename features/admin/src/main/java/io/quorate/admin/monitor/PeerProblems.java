@@ -3,7 +3,7 @@ package io.quorate.admin.monitor;
 import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.Peers.Link;
 import io.quorate.coordinator.internode.Peers.Trouble;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;

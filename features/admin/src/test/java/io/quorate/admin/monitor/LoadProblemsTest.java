@@ -6,7 +6,7 @@ import io.quorate.environment.Histogram;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.MetadataRules;
+import io.quorate.metadata.rules.MetadataRules;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.ColumnMetadata.Kind;
 import io.quorate.metadata.schema.KeyspaceMetadata;

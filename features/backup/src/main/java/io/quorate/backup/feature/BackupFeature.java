@@ -11,7 +11,7 @@ import io.quorate.backup.restore.ImportAdmission;
 import io.quorate.backup.restore.RestoreParts;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Procedure;
-import io.quorate.metadata.KeptBackup;
+import io.quorate.metadata.backup.KeptBackup;
 import io.quorate.node.NodeParts;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.NodeService;

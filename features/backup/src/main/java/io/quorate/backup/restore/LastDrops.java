@@ -1,7 +1,7 @@
 package io.quorate.backup.restore;
 
 import io.quorate.environment.FileFailure;
-import io.quorate.metadata.RestoreRequest;
+import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.SavedSchema;
 import io.quorate.sstable.snapshot.AutoSnapshots;

@@ -1,7 +1,7 @@
 package io.quorate.backup.restore;
 
 import io.quorate.metadata.MetadataChange.RestoreChange;
-import io.quorate.metadata.Restore;
+import io.quorate.metadata.backup.Restore;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Worker;

@@ -1,6 +1,6 @@
 /**
  * Restores of a backup, or of a point in time. The metadata say what is to be done ({@link
- * io.quorate.metadata.Restore}), and the classes here do it.
+ * io.quorate.metadata.backup.Restore}), and the classes here do it.
  *
  * <p>A restore is a fixed series of steps. Either all nodes take a step, or only one, the
  * <i>driver</i>. Each reports to the metadata, and the last report begins the next step. A

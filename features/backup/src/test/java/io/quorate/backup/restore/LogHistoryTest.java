@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.backup.ArchivedLogs.Part;
 import io.quorate.backup.BackupFixture;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.RestoreScope;
+import io.quorate.metadata.backup.RestoreScope;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.protocol.types.ByteSink;

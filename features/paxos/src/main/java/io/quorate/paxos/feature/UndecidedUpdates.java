@@ -6,7 +6,7 @@ import static io.quorate.environment.Procedure.steps;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.environment.Procedure;
-import io.quorate.metadata.RepairRounds;
+import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.node.core.NodeCore;
 import io.quorate.paxos.SerialService;
 import io.quorate.paxos.lock.HeldIntent;

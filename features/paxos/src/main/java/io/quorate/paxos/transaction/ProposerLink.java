@@ -7,7 +7,7 @@ import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.paxos.ForwardedSteps;
 import io.quorate.paxos.PaxosRequest.Partition;
 import io.quorate.paxos.lock.Attempt;

@@ -20,7 +20,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.paxos.lock.Attempt;
 import io.quorate.paxos.lock.ChangeTimestamp;
 import io.quorate.paxos.lock.Claim;

@@ -7,7 +7,7 @@ import io.quorate.environment.MemoryBudget;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.MetadataRules;
+import io.quorate.metadata.rules.MetadataRules;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.RowCopies;

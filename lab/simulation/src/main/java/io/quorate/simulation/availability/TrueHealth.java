@@ -4,7 +4,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedLinks;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.RunningNode;
 import io.quorate.node.state.NodeState;
 import io.quorate.simulation.cluster.SimulatedCluster;

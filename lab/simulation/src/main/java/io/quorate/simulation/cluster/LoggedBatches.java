@@ -2,9 +2,9 @@ package io.quorate.simulation.cluster;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.KeptBackup;
-import io.quorate.metadata.RunningBackup;
-import io.quorate.metadata.TransactionPause;
+import io.quorate.metadata.backup.KeptBackup;
+import io.quorate.metadata.backup.RunningBackup;
+import io.quorate.metadata.transactions.TransactionPause;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;

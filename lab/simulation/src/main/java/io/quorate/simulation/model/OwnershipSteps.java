@@ -1,8 +1,8 @@
 package io.quorate.simulation.model;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.NodeInfo;
-import io.quorate.metadata.Transition;
+import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.raft.SafetyChecker;

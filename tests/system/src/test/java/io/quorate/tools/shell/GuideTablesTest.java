@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.admin.history.EventKind;
 import io.quorate.lab.AllCommands;
-import io.quorate.metadata.ClusterVersion;
+import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.access.AuditEvent;
 import io.quorate.system.Clients;
 import io.quorate.tools.copy.CopyOption;

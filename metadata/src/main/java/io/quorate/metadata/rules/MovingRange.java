@@ -1,0 +1,256 @@
+package io.quorate.metadata.rules;
+
+import io.quorate.metadata.ring.MissedRanges;
+import io.quorate.metadata.ring.MissedRanges.Missed;
+import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.ring.Ownership;
+import io.quorate.metadata.ring.Topology;
+import io.quorate.metadata.ring.Transition;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.sstable.row.TokenRange;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A token range of a keyspace whose rows a change of ownership moves.
+ *
+ * @param old the replicas before the change
+ * @param next the replicas after it
+ * @param lacking the old replicas that lack the rows, because they are {@link MissedRanges behind}
+ * @param isUnowned whether the range had no replica. Its rows may still be on earlier owners. These
+ *     are unknown, so {@code old} has all nodes, and each is needed
+ */
+record MovingRange(
+    String keyspace,
+    TokenRange tokens,
+    List<NodeInfo> old,
+    List<NodeInfo> next,
+    List<UUID> lacking,
+    boolean isUnowned) {
+
+  /**
+   * Returns the ranges that a change moves. Keyspaces without tables have none: if one gets a table
+   * later, all its writes go to the old and the new replicas.
+   */
+  static List<MovingRange> of(
+      Transition transition, Topology topology, Collection<KeyspaceMetadata> keyspaces) {
+    Transition.Alteration alteration = transition.alteration();
+    List<KeyspaceMetadata> concerned =
+        keyspaces.stream()
+            .filter(keyspace -> !keyspace.tables().isEmpty())
+            .filter(keyspace -> alteration == null || alteration.keyspace().equals(keyspace.name()))
+            .toList();
+    Ownership after = new Ownership(transition.nodesAfter(topology.nodes()).values(), concerned);
+    Ownership before =
+        alteration == null
+            ? new Ownership(topology.nodes().values(), concerned)
+            : after.in(concerned.stream().map(alteration::undoneIn).toList());
+    List<MovingRange> moving = new ArrayList<>();
+    if (before.ring().isEmpty() || after.ring().isEmpty()) {
+      return moving;
+    }
+    MissedRanges missed = topology.missed();
+    LongUnaryOperator lastOfRange =
+        token ->
+            Math.min(
+                Math.min(before.ring().lastTokenOfRange(token), missed.lastTokenOfRange(token)),
+                after.ring().lastTokenOfRange(token));
+    List<NodeInfo> all = topology.nodes().values().stream().filter(n -> !n.isWitness()).toList();
+    for (KeyspaceMetadata keyspace : concerned) {
+      String name = keyspace.name();
+      boolean isUnowned =
+          alteration != null
+              && before.replicas(name, 0).isEmpty()
+              && !after.replicas(name, 0).isEmpty();
+      for (TokenRange tokens : TokenRange.ALL.split(lastOfRange)) {
+        long first = tokens.first();
+        MovingRange range =
+            new MovingRange(
+                name,
+                tokens,
+                isUnowned ? all : before.replicas(name, first),
+                after.replicas(name, first),
+                isUnowned ? List.of() : missed.gainedBy(name, first),
+                isUnowned);
+        boolean moves =
+            transition.kind() == Transition.Kind.CATCH_UP
+                ? Stream.concat(range.lacking.stream(), missed.lostBy(name, first).stream())
+                    .anyMatch(transition::isOf)
+                : !Ownership.isSame(range.old, range.next)
+                    && (!range.givers().isEmpty() || !range.takers().isEmpty());
+        if (moves || isUnowned) {
+          moving.add(range);
+        }
+      }
+    }
+    return moving;
+  }
+
+  /** Returns the replicas that lose the range. */
+  List<NodeInfo> givers() {
+    return without(old, next);
+  }
+
+  /** Returns the replicas that gain the range. */
+  List<NodeInfo> takers() {
+    return without(next, old);
+  }
+
+  /** Returns the old and the new replicas. */
+  Stream<UUID> hostIds() {
+    return Stream.concat(old.stream(), takers().stream()).map(NodeInfo::hostId);
+  }
+
+  /** Returns those of some replicas that take part in a change, and do not lack the rows. */
+  List<NodeInfo> present(List<NodeInfo> replicas, Transition transition) {
+    return replicas.stream()
+        .filter(node -> transition.takesPart(node.hostId()) && !lacking.contains(node.hostId()))
+        .toList();
+  }
+
+  /**
+   * Returns the present replicas with which a node that is behind exchanges the rows. If other
+   * replicas in its data centre have the rows, only these count, for the LOCAL_ levels.
+   */
+  List<NodeInfo> partners(Transition catchUp) {
+    NodeInfo behind = catchUp.nodes().getFirst();
+    List<NodeInfo> others = without(next, List.of(behind));
+    others.removeIf(node -> lacking.contains(node.hostId()));
+    List<NodeInfo> near = in(behind.datacenter(), others);
+    return present(near.isEmpty() ? others : near, catchUp);
+  }
+
+  /**
+   * Returns whether the present replicas are enough for a change. They have to be a quorum of the
+   * old replicas and of the new ones: of all, and of those in each data centre whose replicas
+   * change. A catch-up moves no write at QUORUM, so one replica is enough for it.
+   */
+  boolean hasQuorums(Transition transition) {
+    if (transition.kind() == Transition.Kind.CATCH_UP) {
+      return !partners(transition).isEmpty();
+    }
+    if (isUnowned) {
+      return present(old, transition).size() == old.size();
+    }
+    for (List<NodeInfo> replicas : List.of(old, next)) {
+      if (!hasQuorum(replicas, transition)) {
+        return false;
+      }
+      for (NodeInfo node : replicas) {
+        String datacenter = node.datacenter();
+        boolean changes =
+            !in(datacenter, givers()).isEmpty() || !in(datacenter, takers()).isEmpty();
+        if (changes && !hasQuorum(in(datacenter, replicas), transition)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Returns this range without the old replicas in the data centres that a change has given up.
+   * These keep no replica, and have no quorum in the change. At least one old replica remains.
+   */
+  MovingRange withoutGivenUp(Transition transition) {
+    List<NodeInfo> counted =
+        old.stream()
+            .filter(node ->
+                !in(node.datacenter(), next).isEmpty()
+                    || hasQuorum(in(node.datacenter(), old), transition))
+            .toList();
+    return transition.alteration() == null || counted.isEmpty()
+        ? this
+        : new MovingRange(keyspace, tokens, counted, next, lacking, isUnowned);
+  }
+
+  /**
+   * Returns false if a node is a new replica, and the new replicas lack a QUORUM or its
+   * LOCAL_QUORUM that the old ones have.
+   */
+  boolean takesWrites(UUID hostId, Predicate<UUID> isDown) {
+    Predicate<UUID> counts = id -> !isDown.test(id) && !lacking.contains(id);
+    Predicate<List<NodeInfo>> isQuorate =
+        some -> some.stream().map(NodeInfo::hostId).filter(counts).count() > some.size() / 2;
+    return next.stream()
+        .filter(node -> node.hostId().equals(hostId))
+        .map(NodeInfo::datacenter)
+        .allMatch(near ->
+            (isQuorate.test(next) || !isQuorate.test(old))
+                && (isQuorate.test(in(near, next)) || !isQuorate.test(in(near, old))));
+  }
+
+  /** One of two replicas is enough too, because each quorum contains it. */
+  private boolean hasQuorum(List<NodeInfo> replicas, Transition transition) {
+    int needed = replicas.size() == 2 ? 1 : replicas.size() / 2 + 1;
+    return replicas.isEmpty() || present(replicas, transition).size() >= needed;
+  }
+
+  static List<NodeInfo> in(String datacenter, List<NodeInfo> nodes) {
+    return nodes.stream().filter(node -> node.datacenter().equals(datacenter)).toList();
+  }
+
+  static List<NodeInfo> without(List<NodeInfo> some, List<NodeInfo> others) {
+    List<NodeInfo> rest = new ArrayList<>();
+    for (NodeInfo node : some) {
+      if (others.stream().noneMatch(other -> other.hostId().equals(node.hostId()))) {
+        rest.add(node);
+      }
+    }
+    return rest;
+  }
+
+  /**
+   * Records the ranges of a change whose reads move to the new replicas.
+   *
+   * @param absent nodes that may not know this step
+   * @param unfilled those of them that have not fetched their new ranges
+   */
+  static MissedRanges missedAfter(
+      MissedRanges before, List<MovingRange> moving, Set<UUID> absent, Set<UUID> unfilled) {
+    List<Missed> next = new ArrayList<>(before.all());
+    for (MovingRange range : moving) {
+      for (NodeInfo giver : range.givers()) {
+        UUID hostId = giver.hostId();
+        if (range.lacking().contains(hostId)) {
+          removeGained(next, hostId, range);
+        } else if (absent.contains(hostId)
+            && !before.lostBy(range.keyspace(), range.tokens().first()).contains(hostId)) {
+          next.add(new Missed(hostId, range.keyspace(), range.tokens(), false));
+        }
+      }
+      for (NodeInfo taker : range.takers()) {
+        if (unfilled.contains(taker.hostId())) {
+          next.add(new Missed(taker.hostId(), range.keyspace(), range.tokens(), true));
+        }
+      }
+    }
+    return new MissedRanges(next);
+  }
+
+  private static void removeGained(List<Missed> all, UUID hostId, MovingRange range) {
+    List<TokenRange> outside = TokenRange.complement(List.of(range.tokens()));
+    for (Missed missed : List.copyOf(all)) {
+      if (missed.isGained()
+          && missed.hostId().equals(hostId)
+          && missed.keyspace().equals(range.keyspace())
+          && missed.tokens().contains(range.tokens().first())) {
+        all.remove(missed);
+        for (TokenRange rest : TokenRange.intersection(List.of(missed.tokens()), outside)) {
+          all.add(new Missed(hostId, missed.keyspace(), rest, true));
+        }
+      }
+    }
+  }
+
+  /** Returns the old and the new replicas of some ranges. */
+  static Stream<UUID> hostIds(List<MovingRange> moving) {
+    return moving.stream().flatMap(range -> range.hostIds());
+  }
+}
