@@ -17,7 +17,6 @@ import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.roles.Roles;
-import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.settings.ClusterSettings;
@@ -31,13 +30,11 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +59,7 @@ public final class ClusterMetadata {
   private final ChangeFeeds feeds;
   private final @Nullable Restore restore;
   private final @Nullable UUID clusterId;
+  private final SortedMap<UUID, Long> lifetimeLimits;
   private final UUID schemaVersion;
 
   /** Computed at the first use, so that a replay of many changes does not compute it for each. */
@@ -85,6 +83,7 @@ public final class ClusterMetadata {
     this.feeds = draft.feeds;
     this.restore = draft.restore;
     this.clusterId = draft.clusterId;
+    this.lifetimeLimits = draft.lifetimeLimits;
     this.version = draft.version;
     this.schemaEpoch = draft.schemaEpoch;
     this.keyspaces = Collections.unmodifiableSortedMap(draft.keyspaces);
@@ -113,6 +112,7 @@ public final class ClusterMetadata {
     public ChangeFeeds feeds = ChangeFeeds.NONE;
     public @Nullable Restore restore;
     public @Nullable UUID clusterId;
+    public SortedMap<UUID, Long> lifetimeLimits = Collections.emptySortedMap();
 
     public ClusterMetadata build(long epoch) {
       return new ClusterMetadata(null, epoch, this);
@@ -139,6 +139,7 @@ public final class ClusterMetadata {
     draft.feeds = feeds;
     draft.restore = restore;
     draft.clusterId = clusterId;
+    draft.lifetimeLimits = lifetimeLimits;
     change.accept(draft);
     return new ClusterMetadata(this, newEpoch, draft);
   }
@@ -318,28 +319,6 @@ public final class ClusterMetadata {
     return roles;
   }
 
-  /**
-   * Returns whether the rows of earlier metadata have the same <em>protections</em> now: the roles
-   * with their permissions and identities, and the masks of their columns.
-   */
-  public boolean hasSameProtections(ClusterMetadata earlier) {
-    return roles.epoch() == earlier.roles.epoch()
-        && earlier.keyspaces().stream()
-            .flatMap(keyspace -> keyspace.tables().values().stream())
-            .allMatch(this::hasSameMasks);
-  }
-
-  private boolean hasSameMasks(TableMetadata earlier) {
-    TableMetadata now = table(earlier.id());
-    return now == null
-        || Stream.concat(
-                now.columns().stream(), now.dropped().stream().map(dropped -> dropped.column()))
-            .allMatch(column -> {
-              ColumnMetadata before = earlier.column(column.id());
-              return before == null || Objects.equals(before.mask(), column.mask());
-            });
-  }
-
   /** Returns the settings of the cluster. The object stays the same until they change. */
   public ClusterSettings settings() {
     return settings;
@@ -456,6 +435,11 @@ public final class ClusterMetadata {
    */
   public int version() {
     return version;
+  }
+
+  /** Returns a part of the releases before 0.4.0. Only the reader of their commands uses it. */
+  public SortedMap<UUID, Long> lifetimeLimits() {
+    return lifetimeLimits;
   }
 
   /** Returns whether the cluster has reached a version. */

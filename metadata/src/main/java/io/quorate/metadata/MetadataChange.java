@@ -580,6 +580,9 @@ public sealed interface MetadataChange {
     record Apply(long turn, UUID hostId, MetadataChange change, List<String> notes)
         implements OfTurn {
       public Apply {
+        Invariant.check(
+            !(change instanceof RestoreChange || change instanceof Requested),
+            "no change of a driver");
         notes = Restore.bounded(notes);
       }
     }

@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.SchemaChange;
@@ -10,6 +11,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Lists the differences between two schemas, in the terms of the events for clients. Pure. */
 public final class SchemaDiff {
@@ -94,5 +98,26 @@ public final class SchemaDiff {
     return !one.isView()
         && !other.isView()
         && one.withViews(List.of()).equals(other.withViews(List.of()));
+  }
+
+  /**
+   * Returns whether the rows of earlier metadata have the same <em>protections</em> now: the roles
+   * with their permissions and identities, and the masks of their columns.
+   */
+  public static boolean hasSameProtections(ClusterMetadata earlier, ClusterMetadata now) {
+    return now.roles().epoch() == earlier.roles().epoch()
+        && earlier.keyspaces().stream()
+            .flatMap(keyspace -> keyspace.tables().values().stream())
+            .allMatch(table -> hasSameMasks(table, now.table(table.id())));
+  }
+
+  private static boolean hasSameMasks(TableMetadata earlier, @Nullable TableMetadata now) {
+    return now == null
+        || Stream.concat(
+                now.columns().stream(), now.dropped().stream().map(dropped -> dropped.column()))
+            .allMatch(column -> {
+              ColumnMetadata before = earlier.column(column.id());
+              return before == null || Objects.equals(before.mask(), column.mask());
+            });
   }
 }

@@ -40,7 +40,9 @@ class AbsentNodesTest {
     /** Two replicas are cut off, and acknowledge writes at QUORUM for the old owners. */
     A_QUORUM_IS_CUT_OFF(
         new Edit(
-            "metadata.rules.TransitionRules", "!range.withoutGivenUp(now).hasQuorums(next)", "false")) {
+            "metadata.rules.TransitionRules",
+            "!range.withoutGivenUp(now).hasQuorums(next)",
+            "false")) {
       @Override
       void play(Play play) {
         play.cutOff(3, 4);
@@ -69,7 +71,8 @@ class AbsentNodesTest {
       }
     },
     /** A node leaves, and its successor is absent. */
-    THE_TAKER_IS_DOWN(new Edit("metadata.rules.Receivers", "add(range, replica, others, true);", "")) {
+    THE_TAKER_IS_DOWN(
+        new Edit("metadata.rules.Receivers", "add(range, replica, others, true);", "")) {
       @Override
       void play(Play play) {
         play.stop(4);
@@ -126,7 +129,9 @@ class AbsentNodesTest {
      */
     HALF_OF_THE_REPLICAS_ARE_DOWN(
         new Edit(
-            "metadata.rules.MovingRange", "replicas.size() == 2 ? 1", "ON ? replicas.size() / 2 : $")) {
+            "metadata.rules.MovingRange",
+            "replicas.size() == 2 ? 1",
+            "ON ? replicas.size() / 2 : $")) {
       @Override
       void play(Play play) {
         play.alter(4);
@@ -144,7 +149,8 @@ class AbsentNodesTest {
       }
     },
     /** A keyspace loses four replicas, of which one has the only copy of a write at ONE. */
-    THE_REPLICATION_FALLS(new Edit("metadata.rules.Receivers", "replica.equals(heir)", "!ON && $")) {
+    THE_REPLICATION_FALLS(
+        new Edit("metadata.rules.Receivers", "replica.equals(heir)", "!ON && $")) {
       @Override
       void play(Play play) {
         play.alter(5);

@@ -35,7 +35,8 @@ final class AddressMistakes {
                   "coordinator.internode.Internode",
                   "!Objects.equals(from.hostId(), asked)",
                   "false"),
-              new Edit("metadata.rules.NodeRules", "known.raftName().equals(node.raftName())", "false")),
+              new Edit(
+                  "metadata.rules.NodeRules", "known.raftName().equals(node.raftName())", "false")),
           new PlantedMistake(
               "addresses.A_CONNECTION_STAYS_WITH_THE_WRONG_NODE",
               swarm(

@@ -37,7 +37,8 @@ class RareCasesTest {
 
     /** A replica misses a deletion early in a long move. Later rounds get no report of it. */
     LONG_MOVE(
-        new Edit("metadata.repair.RepairRounds", ": hold.sinceMicros();", ": ON ? Long.MAX_VALUE $")),
+        new Edit(
+            "metadata.repair.RepairRounds", ": hold.sinceMicros();", ": ON ? Long.MAX_VALUE $")),
 
     /** The same, and the replica fails before it is compared. */
     ABSENCE_AFTER_A_MOVE(

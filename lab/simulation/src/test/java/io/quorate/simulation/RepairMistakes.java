@@ -111,7 +111,9 @@ final class RepairMistakes {
               142,
               List.of(Fault.BAD_HINTS, Fault.CHURN),
               new Edit(
-                  "metadata.repair.RepairRounds", ": hold.horizonSeconds();", ": ON ? Long.MAX_VALUE $")),
+                  "metadata.repair.RepairRounds",
+                  ": hold.horizonSeconds();",
+                  ": ON ? Long.MAX_VALUE $")),
           mistake(
               "MOVES_FORGET_ABSENT_HOLDERS",
               41,

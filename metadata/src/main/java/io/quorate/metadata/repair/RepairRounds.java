@@ -42,10 +42,10 @@ import java.util.concurrent.TimeUnit;
  * 15:00  the next round           A, B and C purge the tombstone when all of them have closed it
  * </pre>
  *
- * <p><b>Changes of ownership.</b> Rounds go on, and skip the ranges that move. When the holders of a range change, the range is <em>held</em> ({@link
- * HeldRanges}): it keeps the horizon that it had with its old holders. An old holder may have
- * passed on a row whose tombstone it lacked. So the hold ends only after all of these, in this
- * order:
+ * <p><b>Changes of ownership.</b> Rounds go on, and skip the ranges that move. When the holders of
+ * a range change, the range is <em>held</em> ({@link HeldRanges}): it keeps the horizon that it had
+ * with its old holders. An old holder may have passed on a row whose tombstone it lacked. So the
+ * hold ends only after all of these, in this order:
  *
  * <ol>
  *   <li>The range has stopped moving.

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable. Empty in a healthy cluster.
  */
 public final class MissedRanges {
-  static final MissedRanges NONE = new MissedRanges(List.of());
+  public static final MissedRanges NONE = new MissedRanges(List.of());
 
   /**
    * One range of one node.

@@ -25,7 +25,9 @@ public final class Roles {
 
   private final long epoch;
   private final TreePMap<String, Role> byName;
-  private final long sizeBytes;
+
+  /** Computed at the first use, so that a replay of many changes does not compute it for each. */
+  private volatile long sizeBytes;
 
   /** Computed at the first login, so that a replay of many changes does not compute it for each. */
   private volatile @Nullable Proofs proofs;
@@ -39,7 +41,7 @@ public final class Roles {
   private record Proofs(Map<String, Role> byIdentity, Map<String, Role> byTokenHash) {}
 
   public Roles(long epoch, SortedMap<String, Role> byName) {
-    this(epoch, byName, byName.values().stream().mapToLong(Role::sizeBytes).sum());
+    this(epoch, byName, -1);
   }
 
   private Roles(long epoch, SortedMap<String, Role> byName, long sizeBytes) {
@@ -72,12 +74,19 @@ public final class Roles {
 
   /** Returns an estimate of the heap that the roles need. It is the same on all nodes. */
   public long sizeBytes() {
+    if (sizeBytes < 0) {
+      sizeBytes = byName.values().stream().mapToLong(Role::sizeBytes).sum();
+    }
     return sizeBytes;
   }
 
   /** Returns all roles, sorted by name. */
   public Collection<Role> all() {
     return byName.values();
+  }
+
+  public SortedMap<String, Role> byName() {
+    return byName;
   }
 
   public @Nullable Role named(String name) {
@@ -156,7 +165,7 @@ public final class Roles {
   public Roles with(Role role, long newEpoch) {
     Role old = byName.get(role.name());
     long growthBytes = role.sizeBytes() - (old == null ? 0 : old.sizeBytes());
-    return new Roles(newEpoch, byName.plus(role.name(), role), sizeBytes + growthBytes);
+    return new Roles(newEpoch, byName.plus(role.name(), role), sizeBytes() + growthBytes);
   }
 
   /** Removes a role, its members' membership in it, and all permissions on it. */

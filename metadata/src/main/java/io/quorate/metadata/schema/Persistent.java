@@ -25,11 +25,11 @@ public final class Persistent {
   }
 
   /** Returns a map with other values. An entry whose new value is null is left out. */
-  public static <K extends Comparable<K>, V> TreePMap<K, V> updated(
-      Map<K, V> entries, BiFunction<K, V, @Nullable V> update) {
-    TreePMap<K, V> updated = TreePMap.empty();
+  public static <K extends Comparable<K>, V, W> TreePMap<K, W> updated(
+      Map<K, V> entries, BiFunction<K, V, @Nullable W> update) {
+    TreePMap<K, W> updated = TreePMap.empty();
     for (Map.Entry<K, V> entry : entries.entrySet()) {
-      V value = update.apply(entry.getKey(), entry.getValue());
+      W value = update.apply(entry.getKey(), entry.getValue());
       updated = value == null ? updated : updated.plus(entry.getKey(), value);
     }
     return updated;

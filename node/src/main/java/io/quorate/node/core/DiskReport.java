@@ -2,6 +2,7 @@ package io.quorate.node.core;
 
 import io.quorate.coordinator.internode.Peers;
 import io.quorate.gossip.Member.Storage;
+import io.quorate.metadata.SchemaDiff;
 import io.quorate.node.state.NodeService;
 import io.quorate.raft.RaftNode;
 import io.quorate.sstable.EngineStatus;
@@ -82,7 +83,8 @@ public final class DiskReport implements NodeService {
   /** No change waits for a stalled node, and a change that it has not seen may protect rows. */
   private boolean mayMissProtections() {
     return !node.metadata().roles().all().isEmpty()
-        && (node.lacksChanges() || !node.ring().ordered().hasSameProtections(node.metadata()));
+        && (node.lacksChanges()
+            || !SchemaDiff.hasSameProtections(node.metadata(), node.ring().ordered()));
   }
 
   /** Returns for how long this node has been unable to use newer metadata that it has stored. */

@@ -22,8 +22,8 @@
  *       a range which this node gains again.
  * </ul>
  *
- * <p>The metadata decide who owns which rows. {@link io.quorate.metadata.ring.Transition} says what each
- * step of a change means.
+ * <p>The metadata decide who owns which rows. {@link io.quorate.metadata.ring.Transition} says what
+ * each step of a change means.
  *
  * <p>Invariants:
  *

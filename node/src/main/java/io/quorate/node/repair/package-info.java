@@ -1,9 +1,9 @@
 /**
  * Anti-entropy repair: makes the replicas equal. Each replica gets the rows that it lacks.
  *
- * <p>All nodes do this together in repair rounds. {@link io.quorate.metadata.repair.RepairRounds} explains
- * the rounds and holds their state, and {@code docs/internals/repair.md} has their rules. The
- * classes for them are:
+ * <p>All nodes do this together in repair rounds. {@link io.quorate.metadata.repair.RepairRounds}
+ * explains the rounds and holds their state, and {@code docs/internals/repair.md} has their rules.
+ * The classes for them are:
  *
  * <ul>
  *   <li>{@link io.quorate.node.repair.RoundMember}: takes part in the rounds for this node. It uses

@@ -10,8 +10,8 @@
  *   <li>{@link io.quorate.admin.canary.CanaryReport}: the results, for metrics and problems.
  * </ul>
  *
- * <p>The rows are in an internal table, {@link io.quorate.metadata.ring.CanaryTable}. They are processed
- * like the rows of clients: by the coordinator, messages, commit log and memtables.
+ * <p>The rows are in an internal table, {@link io.quorate.metadata.ring.CanaryTable}. They are
+ * processed like the rows of clients: by the coordinator, messages, commit log and memtables.
  *
  * <p>Threads: canaries run on the first shard. The report is safe for concurrent use.
  */
