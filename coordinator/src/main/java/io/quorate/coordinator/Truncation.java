@@ -43,7 +43,7 @@ final class Truncation {
       answer.failed(RequestFailure.unavailable(ConsistencyLevel.ALL, nodes.size(), alive));
     } else {
       MetadataChange change =
-          replicas.ring().metadata().requested(by, new MetadataChange.TruncateTable(table.id()));
+          MetadataChange.requested(by, new MetadataChange.TruncateTable(table.id()));
       replicas.ring().change(change, deadlineNanos, answer.onSuccess(this::changed));
     }
   }

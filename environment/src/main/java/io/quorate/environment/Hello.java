@@ -45,7 +45,7 @@ public record Hello(
     CONTESTED,
     /** That process runs. One of the two uses a copy of the other's disk. */
     DUPLICATE,
-    /** The disk of the receiver lacks the mark. Release 0.4.0 sends no mark, so never gets this. */
+    /** The disk of the receiver lacks the mark. */
     OLD_DISK
   }
 }

@@ -195,14 +195,10 @@ public record Member(
     }
     attributes.put(HEALTH, health);
     attributes.put(STORAGE, storage.name());
-    if (storage == Storage.RAFT_STOPPED) { // release 0.4.0 would take this state for WORKING
-      attributes.put(STORAGE, Storage.STALLED.name());
-      attributes.put(STORAGE_CAUSE, storage.name());
-    }
     if (!diskMarks.isEmpty()) {
       attributes.put(DISK_MARKS, diskMarks);
     }
-    // Release 0.4.0 knows no other status.
+    // As in Cassandra, RPC_READY tells whether a running node serves clients.
     attributes.put(STATUS, (status == Status.SHUTDOWN ? status : Status.RUNNING).name());
     attributes.put(RPC_READY, Boolean.toString(status == Status.RUNNING));
     return attributes;
@@ -228,6 +224,7 @@ public record Member(
         schemaVersion == null ? null : UUID.fromString(schemaVersion),
         hashes(attributes.getOrDefault(BUILT_VIEWS, "")),
         attributes.getOrDefault(HEALTH, HEALTHY),
+        // Release 0.5.0 has RAFT_STOPPED in an attribute of its own.
         storage(attributes.get(STORAGE_CAUSE), storage(attributes.get(STORAGE), Storage.WORKING)),
         attributes.getOrDefault(DISK_MARKS, ""),
         status == Status.RUNNING && "false".equals(attributes.get(RPC_READY))

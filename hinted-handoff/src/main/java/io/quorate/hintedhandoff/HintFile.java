@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * header    u32 magic "QRHF" | u16 version = 1 | u16 0 | u64 target most | u64 target least
  *           | u32 crc32c of all before it
  * hint      u32 crc32c of the rest | u32 length of the mutation | u64 created, wall milliseconds
- *           | i64 unused (2^63 - 1; version 0.4.0 reads it as an expiry) | mutation
+ *           | i64 unused (2^63 - 1) | mutation
  * </pre>
  *
  * <p>After a crash, the unsynced end of a file may be damaged at any byte. A hint whose checksum

@@ -15,7 +15,6 @@ import io.quorate.metadata.ring.Placement;
 import io.quorate.metadata.ring.TokenRing;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
-import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
@@ -100,7 +99,7 @@ public final class ClusterMetadata {
     public long schemaEpoch;
 
     /** The number of the {@link ClusterVersion}. */
-    public int version = ClusterVersion.UNSUPPORTED;
+    public int version;
 
     public SortedMap<String, KeyspaceMetadata> keyspaces = new TreeMap<>();
     public Topology topology = Topology.EMPTY;
@@ -447,16 +446,6 @@ public final class ClusterMetadata {
     return version >= step.number();
   }
 
-  /** Returns whether these metadata are from before the last release. */
-  public boolean isUnsupported() {
-    return version < ClusterVersion.OLDEST && !members().isEmpty();
-  }
-
-  /** Returns these metadata with the next epoch, in place of a change that had no other effect. */
-  public ClusterMetadata atNextEpoch() {
-    return next(_ -> {});
-  }
-
   /** Returns whether a node has been removed from the cluster, and can never rejoin. */
   public boolean isRemoved(UUID hostId) {
     return topology.removed().contains(hostId);
@@ -487,13 +476,6 @@ public final class ClusterMetadata {
     HeldRanges held = repairRounds.held(keyspace);
     return tokens.split(
         token -> Math.min(placement.lastTokenOfRange(token), held.lastTokenOfRange(token)));
-  }
-
-  /** Returns a change in the form in which it is proposed for a client. */
-  public MetadataChange requested(Requester requester, MetadataChange change) {
-    return requester.equals(Requester.NODE) || !has(ClusterVersion.CHECKED_ROLES)
-        ? change
-        : new MetadataChange.Requested(requester, change);
   }
 
   /** Returns the error message for a node that does not support the version of this cluster. */

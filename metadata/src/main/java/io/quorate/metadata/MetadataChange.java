@@ -59,7 +59,7 @@ public sealed interface MetadataChange {
 
   /**
    * A change that a client has asked for. It is invalid unless the roles of the ring allow it, as
-   * those of the client's node did. {@link ClusterMetadata#requested} creates it.
+   * those of the client's node did. {@link #requested} creates it.
    */
   record Requested(Requester requester, MetadataChange content) implements MetadataChange {
     public Requested {
@@ -70,6 +70,11 @@ public sealed interface MetadataChange {
     public MetadataChange withContent(MetadataChange other) {
       return new Requested(requester, other);
     }
+  }
+
+  /** Returns a change in the form in which it is proposed for a client. */
+  static MetadataChange requested(Requester requester, MetadataChange change) {
+    return requester.equals(Requester.NODE) ? change : new Requested(requester, change);
   }
 
   /**
@@ -99,7 +104,7 @@ public sealed interface MetadataChange {
    *     now, the change ends in a conflict. Null for a change without this condition
    * @param givenUp nodes that the change leaves out although their data centre then has no quorum.
    *     The new replication must have no replica there. If a change to this replication is running,
-   *     it goes on without them. Needs {@link ClusterVersion#LASTING_REPLICATION}
+   *     it goes on without them.
    */
   record AlterKeyspace(
       String name,
@@ -376,8 +381,7 @@ public sealed interface MetadataChange {
    * @param wallSeconds wall time of the node that begins the round
    * @param marginSeconds the clocks of nodes and clients may differ by less than this
    * @param absent the nodes that do not take part, because they are down
-   * @param waitsForHints false switches the {@link HintWait} off, and needs {@link
-   *     ClusterVersion#HINT_WAIT}
+   * @param waitsForHints false switches the {@link HintWait} off
    */
   record BeginRound(
       long previousRound,
@@ -402,8 +406,7 @@ public sealed interface MetadataChange {
    * @param mayAllLack true if all other nodes may lack such writes too
    * @param backdated the tables that {@code leastMicros} leaves out, with their own least
    *     timestamps
-   * @param hasUndelivered true if the node still has hints or logged batches from before the round.
-   *     Needs {@link ClusterVersion#HINT_WAIT}
+   * @param hasUndelivered true if the node still has hints or logged batches from before the round
    */
   record CloseRound(
       long round,

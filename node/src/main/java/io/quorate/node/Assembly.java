@@ -146,8 +146,7 @@ final class Assembly {
             ownership.fetches(),
             opened.lastRound(),
             opened.purgeHorizon().future(),
-            features,
-            identity.copies()::wentBack);
+            features);
     NodeParts parts =
         new NodeParts(
             core,

@@ -10,7 +10,6 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Procedure;
 import io.quorate.environment.Shard;
-import io.quorate.environment.encrypted.KeySource;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.settings.ClusterVersion;
@@ -119,11 +118,7 @@ public final class Node {
       environment.files().createDirectories(data);
       directoryLock = environment.files().lock(data.resolve("lock"));
       long lastGeneration = NodeIdentity.check(environment.files(), data);
-      boolean isOfLastRelease = NodeIdentity.isOfLastRelease(environment.files(), data);
-      if (isOfLastRelease) {
-        KeySource keys = config.security().encryptionKeys();
-        OldDirectory.refuse(Encryption.forReading(environment, keys), data);
-      }
+      boolean isWithoutMarks = NodeIdentity.isWithoutMarks(environment.files(), data);
       boolean isNew = !environment.files().exists(data.resolve("storage"));
       StartReserve.release(environment.files(), data);
       NodeIdentity identity =
@@ -143,7 +138,7 @@ public final class Node {
               data,
               identity.hostId(),
               identity.generation(),
-              lastGeneration == 0 || isOfLastRelease);
+              lastGeneration == 0 || isWithoutMarks);
       identity.store(environment.files(), data);
       IdentityFile identityFile = IdentityFile.open(environment, config, identity);
       inventory.open(identity.generation());

@@ -76,7 +76,7 @@ public record NodeIdentity(
   }
 
   /** Returns whether 0.4.0 or an earlier release has run last. They write no line for it. */
-  static boolean isOfLastRelease(FileSystem files, Path directory) throws IOException {
+  static boolean isWithoutMarks(FileSystem files, Path directory) throws IOException {
     Path file = directory.resolve(FILE);
     return files.exists(file)
         && !new String(files.readAll(file), StandardCharsets.UTF_8).contains(RELEASE);

@@ -31,8 +31,6 @@
  *       records that the node has become a member or has left.
  *   <li>{@code StartReserve}: keeps disk space for the next start.
  *   <li>{@code LostFiles}: acts on files that were deleted or replaced.
- *   <li>{@code OldDirectory}: refuses a data directory whose metadata begin before the last
- *       release.
  *   <li>{@code LocalActivity}: collects the rows of {@code system_views} from the parts.
  * </ul>
  *

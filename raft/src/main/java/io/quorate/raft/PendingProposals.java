@@ -17,7 +17,7 @@ final class PendingProposals {
   /** A proposal and its callbacks. */
   static final class Pending {
     final ProposalId id;
-    final byte[] encoded;
+    final RaftProposal proposal;
     final long deadlineNanos;
     private final List<Consumer<ProposalOutcome>> callbacks = new ArrayList<>(1);
 
@@ -32,9 +32,9 @@ final class PendingProposals {
     /** The tick at which it was offered last. */
     long offeredAtTick;
 
-    Pending(ProposalId id, byte[] encoded, long deadlineNanos) {
-      this.id = id;
-      this.encoded = encoded;
+    Pending(RaftProposal proposal, long deadlineNanos) {
+      this.id = proposal.id();
+      this.proposal = proposal;
       this.deadlineNanos = deadlineNanos;
     }
 
@@ -63,8 +63,7 @@ final class PendingProposals {
   /** Adds a proposal. If it waits already, one answer serves both callers. */
   Pending add(RaftProposal proposal, long deadlineNanos, Consumer<ProposalOutcome> callback) {
     Pending pending =
-        byId.computeIfAbsent(
-            proposal.id(), id -> new Pending(id, proposal.encode(), deadlineNanos));
+        byId.computeIfAbsent(proposal.id(), _ -> new Pending(proposal, deadlineNanos));
     pending.callbacks.add(callback);
     return pending;
   }

@@ -5,29 +5,39 @@ import io.quorate.raft.PendingProposals.Pending;
 import io.quorate.raft.ProposalOutcome.Committed;
 import io.quorate.raft.ProposalOutcome.Rejected;
 import io.quorate.raft.ProposalOutcome.Unknown;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The proposals made at this member and those that it has in its log as the leader. It brings each
+ * The proposals made at this member, and those that it has to decide as the leader. It brings each
  * proposal to the current leader and the answer back to the caller. A lost proposal is offered
- * again; its id makes sure that it is applied only once ({@link AppliedProposals}). Owned by its
- * member's shard.
+ * again; its id makes sure that it is applied only once ({@link AppliedProposals}).
+ *
+ * <p>The leader decides only when it has applied its whole log, and then takes all proposals that
+ * have arrived. So it knows the state that each entry will meet, also at the start of its term.
+ *
+ * <p>Owned by its member's shard.
  */
 final class Proposals {
   private static final Logger log = LoggerFactory.getLogger(Proposals.class);
+
+  /** Bounds the time for which the decisions of one round trip hold the shard. */
+  private static final int MAX_DECISIONS = 256;
 
   private final RaftConfig config;
   private final ReplicatedState state;
   private final Sender sender;
   private final PendingProposals waiting = new PendingProposals();
 
-  /** For the leader of the current term: the ids in its log that are not applied yet. */
-  private final Set<ProposalId> inLog = new LinkedHashSet<>();
+  /** For the leader: the proposals that are not in its log yet, in the order of their arrival. */
+  private final SequencedMap<ProposalId, RaftProposal> undecided = new LinkedHashMap<>();
+
+  private long undecidedBytes;
 
   Proposals(RaftConfig config, ReplicatedState state, Sender sender) {
     this.config = config;
@@ -74,24 +84,64 @@ final class Proposals {
 
   /** Gives a proposal to the leader if one is known. */
   private void offer(RaftCore running, Pending pending, long tick) {
-    if (running.isLeader()) {
-      boolean isThere = inLog.contains(pending.id);
-      RaftCore.ProposeResult result =
-          isThere ? RaftCore.ProposeResult.ACCEPTED : running.propose(pending.encoded);
-      switch (result) {
-        case ACCEPTED -> {
-          inLog.add(pending.id);
-          pending.offered(running.term(), tick);
-        }
-        case OVERLOADED -> {
-          waiting.remove(pending.id);
-          pending.fail(Refusal.OVERLOADED);
-        }
-        case TRANSFERRING, NOT_LEADER -> {} // offered again when a leader is known
+    PeerId leader = running.leader();
+    if (leader == null || running.transferTarget() != null) {
+      return; // it is offered again when a leader is known
+    } else if (!running.isLeader()) {
+      sender.send(leader, new Message.Forward(pending.proposal.encode()));
+    } else if (!enqueue(pending.proposal)) {
+      waiting.remove(pending.id);
+      pending.fail(Refusal.OVERLOADED);
+      return;
+    }
+    pending.offered(running.term(), tick);
+  }
+
+  /** Returns false if too many bytes wait already. */
+  private boolean enqueue(RaftProposal proposal) {
+    if (!undecided.containsKey(proposal.id())) {
+      if (undecidedBytes + proposal.sizeBytes() > config.bounds().maxUncommittedBytes()
+          && !undecided.isEmpty()) {
+        return false;
       }
-    } else if (running.leader() != null) {
-      sender.send(running.leader(), new Message.Forward(pending.encoded));
-      pending.offered(running.term(), tick);
+      undecided.put(proposal.id(), proposal);
+      undecidedBytes += proposal.sizeBytes();
+    }
+    return true;
+  }
+
+  /** Appends the proposals that wait, if this member leads and has applied its whole log. */
+  void decide(RaftCore running) {
+    if (!running.isLeader()) {
+      undecided.clear(); // their members offer them to the next leader
+      undecidedBytes = 0;
+    }
+    if (undecided.isEmpty()
+        || state.index() < running.lastIndex()
+        || running.transferTarget() != null) {
+      return;
+    }
+    UnaryOperator<byte[]> decider = state.decider();
+    for (int i = 0; i < MAX_DECISIONS && !undecided.isEmpty(); i++) {
+      RaftProposal next = undecided.firstEntry().getValue();
+      byte[] entry = state.find(next.id()) == null ? entryOf(next, decider) : null;
+      if (entry != null && running.propose(entry) != RaftCore.ProposeResult.ACCEPTED) {
+        return;
+      }
+      undecidedBytes -= undecided.pollFirstEntry().getValue().sizeBytes();
+    }
+  }
+
+  /** Returns null for a proposal that is dropped. */
+  private static byte @Nullable [] entryOf(RaftProposal proposal, UnaryOperator<byte[]> decider) {
+    try {
+      return new RaftProposal(proposal.id(), decider.apply(proposal.command())).encode();
+    } catch (RuntimeException e) {
+      log.warn(
+          "a proposal of {} bytes is dropped, and nothing is changed: {}. Report this as a bug",
+          proposal.sizeBytes(),
+          e.toString());
+      return null;
     }
   }
 
@@ -119,30 +169,13 @@ final class Proposals {
           encoded.length);
       return;
     }
-    RaftProposal proposal = RaftProposal.decode(encoded);
-    ProposalId id = proposal.id();
-    if (!running.isLeader() || inLog.contains(id) || state.find(id) != null) {
-      return; // its member offers it again, or sees it in the log
+    if (running.isLeader()) {
+      enqueue(RaftProposal.decode(encoded)); // its member offers it again if it is dropped
     }
-    if (!state.accepts(proposal)) {
-      log.warn(
-          "a forwarded proposal of {} bytes is dropped: the state machine cannot apply it. If this repeats, report it as a bug",
-          encoded.length);
-      return;
-    }
-    if (running.propose(encoded) == RaftCore.ProposeResult.ACCEPTED) {
-      inLog.add(id);
-    }
-  }
-
-  /** Forgets the entries of this member as a leader, after a change of the term or the ring. */
-  void forgetLog() {
-    inLog.clear();
   }
 
   /** Applies a committed proposal, and answers it if it was made here. */
   void apply(long index, RaftProposal proposal) {
-    inLog.remove(proposal.id());
     Applied application = state.apply(index, proposal);
     Pending pending = waiting.remove(proposal.id());
     if (pending != null) {

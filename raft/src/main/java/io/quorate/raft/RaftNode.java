@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * <p>The path of a proposal:
  *
  * <ol>
- *   <li>{@code propose → offer → core.propose} at the leader. Any other member sends a {@code
- *       Forward} to the leader.
+ *   <li>{@code propose → offer → decide → core.propose} at the leader. Any other member sends a
+ *       {@code Forward} to the leader.
  *   <li>{@code pump → core.ready → DurableLog.append → core.advance}.
  *   <li>When a majority has the entry on disk, every member applies it. The member where the
  *       proposal was made answers the caller.
@@ -571,7 +571,6 @@ public final class RaftNode {
     withholdsVote &= !isFounder;
     core = new RaftCore(config, environment.random(), from.hardState(), from.snapshot(), List.of());
     core.withholdVote(withholdsVote);
-    proposals.forgetLog();
     change.abandon();
     move = null;
     life = Life.RUNNING;
@@ -731,6 +730,7 @@ public final class RaftNode {
     }
     try {
       reads.ask(running, tick);
+      proposals.decide(running);
       sendAll(running.takeMessages());
       if (apply(running)) {
         pumpSoon(); // there may be more entries; other tasks of the shard run first
@@ -790,8 +790,10 @@ public final class RaftNode {
 
   private void takeSnapshot(RaftCore running) {
     long index = state.index();
+    boolean isDue =
+        running.isSnapshotDue() || running.snapshot().index() < state.snapshotWantedAt();
     // The core may have received a later snapshot that is not on disk and not restored yet.
-    if (!running.isSnapshotDue() || isSnapshotting || running.appliedIndex() != index) {
+    if (!isDue || isSnapshotting || running.appliedIndex() != index) {
       return;
     }
     isSnapshotting = true;
@@ -848,9 +850,6 @@ public final class RaftNode {
   private void noticeLeader(RaftCore running) {
     if (running.term() == knownTerm && Objects.equals(running.leader(), knownLeader)) {
       return;
-    }
-    if (running.term() != knownTerm) {
-      proposals.forgetLog();
     }
     boolean isOther = !Objects.equals(running.leader(), knownLeader);
     knownTerm = running.term();

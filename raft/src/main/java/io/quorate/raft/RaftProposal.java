@@ -13,8 +13,12 @@ import java.nio.ByteBuffer;
 record RaftProposal(ProposalId id, byte[] command) {
   static final int HEADER_BYTES = 24;
 
+  int sizeBytes() {
+    return HEADER_BYTES + command.length;
+  }
+
   byte[] encode() {
-    return ByteBuffer.allocate(HEADER_BYTES + command.length)
+    return ByteBuffer.allocate(sizeBytes())
         .putLong(id.most())
         .putLong(id.least())
         .putLong(id.sinceIndex())

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorate.raft.AppliedProposals.Applied;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,9 +57,12 @@ final class ReplicatedState {
     return application;
   }
 
-  /** Returns whether a proposal of another member can be applied. */
-  boolean accepts(RaftProposal proposal) {
-    return machine.accepts(proposal.command());
+  UnaryOperator<byte[]> decider() {
+    return machine.decider();
+  }
+
+  long snapshotWantedAt() {
+    return machine.snapshotWantedAt();
   }
 
   /** Records that all entries up to an index are applied. */

@@ -25,9 +25,10 @@
  *
  * <ul>
  *   <li>{@link io.quorate.raft.RaftNode}: connects one core to the clock, the disk and the network.
- *   <li>{@code Proposals}: forwards proposals to the leader, retries them and answers each exactly
- *       once. {@code PendingProposals} and {@code PendingReads} hold the callers that wait. {@code
- *       VoterChange} is the request that is under way to change the voters.
+ *   <li>{@code Proposals}: forwards proposals to the leader, which lets its state machine decide on
+ *       them. It retries them, and answers each exactly once. {@code PendingProposals} and {@code
+ *       PendingReads} hold the callers that wait. {@code VoterChange} is the request that is under
+ *       way to change the voters.
  *   <li>{@code ReplicatedState}: the state machine, and {@code AppliedProposals}, which makes a
  *       retried proposal apply once.
  *   <li>{@code LogThread}: the thread on which the log waits for the disk.

@@ -4,7 +4,6 @@ import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.sstable.compaction.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.TokenRange;
@@ -98,14 +97,6 @@ public final class WriteCopies {
       return Fate.APPLY;
     }
     return clock.confirmedSeconds() <= graceEndSeconds ? Fate.KEEP : ifTooOld;
-  }
-
-  /**
-   * Returns whether a node that leaves may pass an only copy on. The other node may have closed the
-   * round already, so this needs the wait of the horizon, unless it is the last chance.
-   */
-  public static boolean mayHandOver(ClusterMetadata metadata, UUID leaving) {
-    return metadata.has(ClusterVersion.HINT_WAIT) || metadata.isRemoved(leaving);
   }
 
   /**

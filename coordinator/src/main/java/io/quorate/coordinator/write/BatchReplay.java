@@ -639,7 +639,7 @@ public final class BatchReplay {
 
     void keep() {
       hasFailed = true; // the entry stays, and the next replay retries it
-      pass.hasOnlyCopy |= !progress.isCopied || !WriteCopies.mayHandOver(ring.metadata(), hostId);
+      pass.hasOnlyCopy |= !progress.isCopied;
       answered();
     }
 

@@ -291,8 +291,7 @@ public final class HintDelivery {
     Mutation mutation = hint.mutation();
     long epoch = WriteCopies.epochOfReplay(metadata, hint.epoch());
     boolean isDown = metadata.member(target) != null && !alive.test(target);
-    boolean mayHandOver = !hint.isAcknowledgement() || WriteCopies.mayHandOver(metadata, hostId);
-    if (isLeaving && mayHandOver && (isDown || silent.contains(target))) {
+    if (isLeaving && (isDown || silent.contains(target))) {
       handOver(metadata, table, target, hint, answer);
       return;
     }
@@ -308,7 +307,7 @@ public final class HintDelivery {
         new AllOf(
             recipients.size(),
             outcome -> {
-              if (outcome == Outcome.FAILED && isLeaving && mayHandOver) {
+              if (outcome == Outcome.FAILED && isLeaving) {
                 silent.add(target);
                 handOver(metadata, table, target, hint, answer);
               } else {

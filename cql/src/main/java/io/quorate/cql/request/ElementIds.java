@@ -2,8 +2,6 @@ package io.quorate.cql.request;
 
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.TimeUuid;
-import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.ByteSink;
 import java.util.HashMap;
@@ -46,7 +44,6 @@ public final class ElementIds {
   private @Nullable UUID time;
 
   private int addedCount;
-  private int newListCount;
   private boolean appendsNewLists;
 
   /** The number of assignments to each list; null before the first one. */
@@ -79,13 +76,11 @@ public final class ElementIds {
    *
    * @param place equal for the assignments to one column of one row
    */
-  public Supplier<UUID> ofNewList(
-      Object place, ValueSlot list, long timestampMicros, ClusterMetadata cluster) {
+  public Supplier<UUID> ofNewList(Object place, ValueSlot list, long timestampMicros) {
     if (appendsNewLists) {
       return this::next;
     }
-    int number =
-        cluster.has(ClusterVersion.INDEPENDENT_LISTS) ? countAssignment(place) : newListCount++;
+    int number = countAssignment(place);
     ByteSink write = new ByteSink(20);
     write.writeLong(Murmur3.token(list.bytes, list.offset, list.length));
     write.writeLong(timestampMicros);
@@ -124,7 +119,6 @@ public final class ElementIds {
   /** Numbers the new lists from the start, because the request is computed again. */
   void restart() {
     assignments = null;
-    newListCount = 0;
   }
 
   /** Returns the identifiers for a request that is not conditional. */

@@ -128,7 +128,7 @@ public final class SchemaChanges {
           attemptWith.accept(now, Turn.AFTER_CONFLICT);
         };
     cluster.change(
-        schema.metadata().requested(by, MetadataChange.by(access.name(), planned.change())),
+        MetadataChange.requested(by, MetadataChange.by(access.name(), planned.change())),
         deadlineNanos,
         Callback.of(
             outcome -> {

@@ -1,6 +1,5 @@
 package io.quorate.cql.schema;
 
-import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.request.ClusterView;
 import io.quorate.cql.expression.Masks;
 import io.quorate.cql.parser.ParsedStatement;
@@ -17,8 +16,6 @@ import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableOptions;
-import io.quorate.metadata.schema.WordFilter;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.SchemaChange;
 import io.quorate.protocol.SchemaChange.Change;
@@ -241,14 +238,7 @@ final class TableChanges {
           create.table(), schema, "Secondary indexes on materialized views aren't supported");
       throw RequestException.invalid("Table '" + create.table().name() + "' doesn't exist");
     }
-    TableMetadata indexed = IndexDefinitions.added(keyspace, table, create, warnings);
-    if (!schema.metadata().has(ClusterVersion.WORD_FILTERS)
-        && ColumnIndex.of(indexed).stream()
-            .anyMatch(index -> !index.analyzer().filter().equals(WordFilter.NONE))) {
-      throw RequestException.invalid(
-          "Stemming and stop words need a finalized upgrade: run 'nodetool upgrade finalize'");
-    }
-    return altering(table, indexed);
+    return altering(table, IndexDefinitions.added(keyspace, table, create, warnings));
   }
 
   @Nullable PlannedChange dropIndex(ParsedStatement.DropIndex drop, Schema schema) {

@@ -80,11 +80,7 @@ sealed interface ColumnOperation {
         ElementIds ids = context.elementIds();
         Supplier<UUID> next =
             column.type() instanceof ListType
-                ? ids.ofNewList(
-                    changes.place(),
-                    slot,
-                    changes.timestampMicros(),
-                    context.coordinator().metadata())
+                ? ids.ofNewList(changes.place(), slot, changes.timestampMicros())
                 : ids::next;
         putAll(column.type(), slot.bytes, slot.offset, slot.length, next, changes);
       }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   text      := length u8 | UTF-8 bytes                 (crc32c over all that precedes it)
  *   frame     := length u32 | crc32c u32 | message       (length and checksum of the message)
  *   hello     := a frame with: 3 u8 | 127 u8 | 'I' 'D' | ids | text IP address, which may be empty
- *              | nodes i32 | mark: start i64 | count i64    (0.4.0 lacks this line; zeros for none)
+ *              | nodes i32 | mark: start i64 | count i64    (zeros for none)
  *   ids       := cluster uuid | sender uuid | process i64 | addressee uuid     (zeros for none)
  *   heartbeat := -1 i64
  *
@@ -293,7 +293,7 @@ final class MessageFrames {
 
     private void readFirst(Endpoint sender, ByteBuf frame) {
       if (frame.readableBytes() <= Integer.BYTES + IDS_BYTES || frame.getInt(0) != HELLO_MAGIC) {
-        throw new CorruptedFrameException("the peer sends no hello: it runs 0.3.0 or older");
+        throw tooOld();
       }
       Hello hello = readIds(frame.skipBytes(Integer.BYTES));
       int length = frame.readUnsignedByte();
@@ -301,15 +301,21 @@ final class MessageFrames {
         throw new CorruptedFrameException("the hello is truncated");
       }
       String ip = frame.readSlice(length).toString(StandardCharsets.UTF_8);
-      if (frame.readableBytes() >= EVIDENCE_BYTES) {
-        int nodes = frame.readInt();
-        DiskMark mark = new DiskMark(frame.readLong(), frame.readLong());
-        hello = hello.with(nodes, mark.equals(NO_MARK) ? null : mark);
+      if (frame.readableBytes() < EVIDENCE_BYTES) {
+        throw tooOld();
       }
+      int nodes = frame.readInt();
+      DiskMark mark = new DiskMark(frame.readLong(), frame.readLong());
+      hello = hello.with(nodes, mark.equals(NO_MARK) ? null : mark);
       isRefused = !admission.accepts(sender, hello, ip);
       if (!isRefused) {
         from = new NodeAddress(hello.sender(), sender);
       }
+    }
+
+    private static CorruptedFrameException tooOld() {
+      return new CorruptedFrameException(
+          "the peer runs 0.4.0 or older: stop all nodes, and start them with this version");
     }
 
     /** Returns the sender, or null if its preamble is incomplete. */

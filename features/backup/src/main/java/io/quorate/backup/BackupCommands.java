@@ -3,6 +3,7 @@ package io.quorate.backup;
 import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.backup.BackupRequest;
 import io.quorate.metadata.backup.BackupSchedule;
@@ -53,7 +54,7 @@ public final class BackupCommands {
   }
 
   private void propose(BackupChange change, Callback<Done, String> answer) {
-    control.propose(node.metadata().requested(requester, change), answer);
+    control.propose(MetadataChange.requested(requester, change), answer);
   }
 
   /** Begins a backup, unless it is running already. */

@@ -94,6 +94,8 @@ class ArchitectureTest {
           "io.quorate.metadata",
           "io.quorate.metadata.rules",
           "io.quorate.metadata.codec",
+          "io.quorate.metadata.old",
+          "io.quorate.metadata.log",
           "io.quorate.metadata.restore");
 
   /** The packages of the simulation, in the same order. */

@@ -9,7 +9,6 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.backup.RestoreRequest.PresentRows;
 import io.quorate.metadata.backup.RestoreScope;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.cluster.SimulatedRestore;
@@ -197,23 +196,6 @@ class AutoSnapshotTest {
     story.runFor(5);
     assertThatThrownBy(() -> restore(PresentRows.KEEP, false))
         .hasMessageContainingAll("has no auto snapshot", "--partial");
-    restore(PresentRows.KEEP, true);
-    assertThat(story.values()).isEqualTo(ROWS);
-  }
-
-  @Test
-  @Tag("soak")
-  void otherRangesAreRefusedBeforeTheUpgradeIsFinalized() {
-    int older = ClusterVersion.OLDEST;
-    story =
-        new StoryCluster(3, all -> all.hosts().forEach(host -> all.setClusterVersion(host, older)))
-            .withTable(1, "");
-    insert(0, ROWS);
-    story.run("DROP KEYSPACE k");
-    story.run("CREATE KEYSPACE k" + StoryCluster.replication(3));
-    assertThatThrownBy(() -> restore(PresentRows.KEEP, false))
-        .hasMessageContaining("upgrade finalize");
-    assertThat(story.cluster.metadata().table("k", "t")).isNull();
     restore(PresentRows.KEEP, true);
     assertThat(story.values()).isEqualTo(ROWS);
   }

@@ -14,7 +14,6 @@ import io.quorate.metadata.backup.RestoreRequest.PresentRows;
 import io.quorate.metadata.backup.RestoreRequest.Wish;
 import io.quorate.metadata.backup.RestoreScope;
 import io.quorate.metadata.roles.Requester;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
@@ -298,18 +297,5 @@ class ExposuresTest {
         .contains("role support would see the true values of k.t (card) on a node that is left");
     nodes.run("ALTER TABLE k.t ALTER card MASKED WITH mask_inner(0, 2)");
     assertThat(nodes.restore(nodes.undo(TABLE, true))).isEmpty();
-  }
-
-  @Test
-  void beforeAnUpgradeIsFinalizedTheRolesAreOnlyNamed() {
-    start(1, it -> it.setClusterVersion(it.hosts().getFirst(), ClusterVersion.OLDEST));
-    nodes.run("DROP TABLE k.t");
-    nodes.runAs("eve", CREATE);
-    for (RestoreRequest request : List.of(undo(), confirmed(undo()))) {
-      assertThat(nodes.restore(request)).isEmpty();
-      assertThat(nodes.last().request()).as("release 0.4.0 can read it").isEqualTo(undo());
-      assertThat(nodes.last().notes()).contains("role eve can now see the rows of k.t");
-    }
-    assertThat(nodes.select("support", SELECT)).containsExactly("**42");
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.identity.StoredRefusal;
 import io.quorate.node.state.NodeState;
 import io.quorate.protocol.Response;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,17 +26,12 @@ class OldCopyTest {
     world.runFor(TimeUnit.SECONDS.toNanos(seconds));
   }
 
-  /** During an upgrade, the peers may know no marks. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @Test
   @Tag("ci")
-  void aNodeWithAnOldCopyOfItsDataDoesNotServe(boolean isUpgrading) {
+  void aNodeWithAnOldCopyOfItsDataDoesNotServe() {
     SimulatedWorld world = new SimulatedWorld(1);
     SimulatedCluster cluster = new SimulatedCluster(world, 4);
     cluster.setRepairInterval(6_000);
-    if (isUpgrading) {
-      cluster.hosts().forEach(host -> cluster.setClusterVersion(host, ClusterVersion.OLDEST));
-    }
     cluster.startAll();
     new Registers(cluster, new History()).create(3);
     run(world, 40);
@@ -50,12 +45,6 @@ class OldCopyTest {
 
     node.kill();
     node.disk().copy(copy);
-    if (isUpgrading) {
-      List<SimulatedHost> peers = cluster.serving();
-      peers.forEach(SimulatedHost::kill);
-      peers.forEach(host -> StoryCluster.touch(host, StoredRefusal.ALL_BACK_FILE));
-      peers.forEach(cluster::start);
-    }
     cluster.mayFail(node);
     cluster.start(node);
     run(world, 60);

@@ -28,6 +28,8 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.Mutant.Edit;
+import io.quorate.simulation.PlantedMistake.Trial;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedBackups;
@@ -248,25 +250,11 @@ class OutdatedRightsTest {
     assertThat(cluster.node(healthy).parts().clients().server().blocks().all()).isEmpty();
   }
 
-  /** The negative control: before an upgrade is finalized, the ring does not learn the role. */
-  @Test
-  @Tag("ci")
-  void withoutTheRequesterTheRingMakesTheChanges() {
-    start(ClusterVersion.CHECKED_ROLES.number() - 1);
-    dropTheRoleUnheard();
-
-    tryEverything();
-
-    assertThat(cluster.metadata(healthy).settings().values())
-        .doesNotContainKey("auto_snapshot_ttl");
-    assertThat(cluster.metadata(healthy).keyspace("other")).isNotNull();
-  }
-
   /** Some commands first wait for the newest metadata. The role may be dropped just afterwards. */
   @Test
   @Tag("ci")
   void eachCommandNamesItsRoleToTheRing() {
-    start(ClusterVersion.LATEST);
+    start(ClusterVersion.LAST_RELEASE); // its log has the changes themselves
     List<MetadataChange> changes = new ArrayList<>();
     cluster
         .node(healthy)
@@ -527,5 +515,15 @@ class OutdatedRightsTest {
     String proof = Base64.getEncoder().encodeToString((role + ":" + role).getBytes(UTF_8));
     return AdminRequests.begin(
         story.world, victim, request, "Authorization: Basic " + proof + "\r\n", 10);
+  }
+
+  static List<PlantedMistake> mistakes() {
+    return List.of(
+        new PlantedMistake(
+            "roles.THE_RING_DOES_NOT_LEARN_THE_ROLE",
+            Trial.ofTest(() ->
+                new OutdatedRightsTest()
+                    .theRingAndThePeersRefuseADroppedRoleThroughANodeThatSuspectsNothing()),
+            new Edit("metadata.MetadataChange", "requester.equals(Requester.NODE)", "true")));
   }
 }

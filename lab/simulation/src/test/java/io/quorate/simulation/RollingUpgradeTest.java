@@ -8,6 +8,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.Registers;
@@ -20,13 +21,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A cluster is upgraded node by node. If this breaks, a node with the old build receives data that
  * it cannot read, or such a node joins an upgraded cluster.
  */
 class RollingUpgradeTest {
-  private static final int OLD = ClusterVersion.OLDEST;
+  private static final int OLD = ClusterVersion.LAST_RELEASE;
   private static final int NEW = ClusterVersion.LATEST;
 
   private final SimulatedWorld world = new SimulatedWorld(11);
@@ -72,10 +75,18 @@ class RollingUpgradeTest {
       }
     }
 
+    long before =
+        cluster.node(cluster.hosts().getLast()).core().ring().raft().status().commitIndex();
     assertThat(finalizeUpgrade()).isInstanceOf(ChangeOutcome.Applied.class);
     await(
         "all know it",
         () -> cluster.hosts().stream().allMatch(host -> metadata(host).version() == NEW));
+    await(
+        "snapshots replace the commands",
+        () ->
+            cluster.hosts().stream()
+                .allMatch(host ->
+                    cluster.node(host).core().ring().raft().status().snapshotIndex() > before));
   }
 
   private ChangeOutcome finalizeUpgrade() {
@@ -122,15 +133,55 @@ class RollingUpgradeTest {
     assertThat(write(cluster.hosts().getFirst(), 1)).isEqualTo(Outcome.OK);
   }
 
-  /** This build would give the old changes in the log of that cluster other results. */
+  @ParameterizedTest
+  @ValueSource(ints = {100, 400})
+  void aClusterOfAnEarlierReleaseIsRaisedWhileANodeIsDown(int version) {
+    startAt(version);
+    cluster.hosts().forEach(SimulatedHost::crash);
+    List<SimulatedHost> first = cluster.hosts().subList(0, 2);
+    first.forEach(host -> restart(host, NEW));
+
+    await("they serve", () -> first.stream().allMatch(cluster::serves));
+    assertThat(first).allMatch(host -> metadata(host).version() == NEW);
+    assertThat(write(first.getFirst(), 1)).isEqualTo(Outcome.OK);
+
+    SimulatedHost late = cluster.hosts().getLast();
+    restart(late, NEW);
+    await("the last one serves", () -> cluster.serves(late));
+    assertThat(metadata(late).members()).allMatch(node -> node.clusterVersion() == NEW);
+  }
+
   @Test
-  void aNodeTakesNoPartInAClusterFromBeforeTheLastRelease() {
-    cluster.hosts().forEach(each -> cluster.setClusterVersion(each, ClusterVersion.UNSUPPORTED));
-    cluster.hosts().forEach(cluster::mayFail);
-    cluster.hosts().forEach(cluster::start);
-    await("one is refused", () -> cluster.hosts().stream().anyMatch(each -> !each.isUp()));
-    SimulatedHost host =
-        cluster.hosts().stream().filter(each -> !each.isUp()).findFirst().orElseThrow();
-    assertThat(cluster.failure(host)).contains("before 0.4.0", "restore");
+  void anUpgradeToTheLastReleaseIsFinalizedOnceAllNodesHaveIt() {
+    startAt(400);
+    List<SimulatedHost> hosts = cluster.hosts();
+    restart(hosts.get(0), OLD);
+    await("it has registered", () -> versions(hosts.get(2)).contains(OLD));
+    restart(hosts.get(1), NEW);
+    world.runFor(TimeUnit.SECONDS.toNanos(20));
+    assertThat(cluster.serves(hosts.get(1))).as("beside two releases").isFalse();
+    assertThat(versions(hosts.get(2))).containsExactlyInAnyOrder(400, OLD, NEW);
+
+    restart(hosts.get(2), OLD);
+    await("all serve", () -> hosts.stream().allMatch(cluster::serves));
+    assertThat(metadata(hosts.get(1)).version()).isEqualTo(OLD);
+  }
+
+  private List<Integer> versions(SimulatedHost at) {
+    return metadata(at).members().stream().map(NodeInfo::clusterVersion).toList();
+  }
+
+  private void startAt(int version) {
+    cluster.hosts().forEach(host -> cluster.setClusterVersion(host, version));
+    cluster.startAll();
+    registers.create(3);
+  }
+
+  private void restart(SimulatedHost host, int version) {
+    if (host.isUp()) {
+      host.crash();
+    }
+    cluster.setClusterVersion(host, version);
+    cluster.start(host);
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** If this breaks, an index on text misses stored rows during or after an upgrade from 0.5.0. */
 class TextIndexUpgradeTest {
-  private static final int OLD = ClusterVersion.WORD_FILTERS.number();
+  private static final int OLD = ClusterVersion.LAST_RELEASE;
   private static final String SASI =
       " USING 'org.apache.cassandra.index.sasi.SASIIndex' WITH OPTIONS = {'analyzer_class':"
           + " 'org.apache.cassandra.index.sasi.analyzer.";

@@ -6,7 +6,6 @@ import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
-import io.quorate.metadata.settings.ClusterVersion;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,9 +28,6 @@ public final class SavedRoles {
    * restore compares its outcome with them, and never brings them back.
    */
   public static List<Role> readers(ClusterMetadata metadata, Set<String> keyspaces) {
-    if (!metadata.has(ClusterVersion.CHECKED_RESTORES)) {
-      return List.of();
-    }
     return metadata.roles().all().stream()
         .map(role -> reader(role, keyspaces))
         .filter(it -> it.isSuperuser() || !it.memberOf().isEmpty() || !it.permissions().isEmpty())

@@ -11,7 +11,6 @@ import io.quorate.metadata.backup.KeptBackup;
 import io.quorate.metadata.backup.Restore;
 import io.quorate.metadata.backup.RunningBackup;
 import io.quorate.metadata.backup.RunningBackup.Step;
-import io.quorate.metadata.settings.ClusterVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -123,10 +122,7 @@ public final class BackupRules {
     if (!ranges.isEmpty()) {
       return "it would be missing writes that a quorum has acknowledged (" + ranges + ")";
     }
-    String datacenter =
-        metadata.has(ClusterVersion.WHOLE_BATCHES)
-            ? DataLossCheck.ofBatches(metadata, absent)
-            : null;
+    String datacenter = DataLossCheck.ofBatches(metadata, absent);
     return datacenter == null
         ? ""
         : "it could have half of a logged batch that only missing nodes of %s have logged"

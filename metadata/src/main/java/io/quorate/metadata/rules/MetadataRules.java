@@ -12,7 +12,6 @@ import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.settings.ClusterSettings;
-import io.quorate.metadata.settings.ClusterVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -145,7 +144,7 @@ public final class MetadataRules {
   }
 
   private ChangeOutcome raiseVersion(int wanted) {
-    if (wanted <= metadata.version() || metadata.isUnsupported()) {
+    if (wanted <= metadata.version()) {
       return new ChangeOutcome.Unchanged();
     }
     for (NodeInfo node : metadata.members()) {
@@ -252,9 +251,7 @@ public final class MetadataRules {
   private RepairRounds expectingUndo(Stream<TableMetadata> removed) {
     Set<UUID> keys = new TreeSet<>();
     removed.forEach(table -> keys.add(RepairRounds.undoKey(table.toString())));
-    return keys.isEmpty() || !metadata.has(ClusterVersion.ABSENT_UNDO)
-        ? metadata.repairRounds()
-        : RoundRules.beforeImport(metadata, keys);
+    return keys.isEmpty() ? metadata.repairRounds() : RoundRules.beforeImport(metadata, keys);
   }
 
   // ---- tables ----

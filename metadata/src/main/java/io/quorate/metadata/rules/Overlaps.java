@@ -4,7 +4,6 @@ import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Ownership;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.KeyspaceMetadata;
-import io.quorate.metadata.settings.ClusterVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -58,9 +57,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A change of replication concerns the ranges of one keyspace. Changes of different keyspaces
  * are independent, so any number of them can run.
- *
- * <p>All members of the metadata ring must get the same result: changing this rule requires a new
- * {@link ClusterVersion}.
  */
 final class Overlaps {
   /** Maximum number of concurrent changes of nodes; 2^4 rings are computed for them. */

@@ -9,7 +9,6 @@ import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.metadata.transactions.TransactionPause;
 import io.quorate.metadata.transactions.TransactionPause.Step;
 import io.quorate.metadata.transactions.TransactionState;
@@ -96,11 +95,8 @@ public final class PauseRules {
       ClusterMetadata metadata, MetadataChange.AlterKeyspace alter) {
     KeyspaceMetadata old = metadata.keyspace(alter.name());
     Transition running = metadata.alterationOf(alter.name());
-    Transition.Alteration replaced =
-        running != null && metadata.has(ClusterVersion.LASTING_REPLICATION)
-            ? running.alteration()
-            : null;
-    if (old == null || (replaced == null && metadata.isMoving(alter.name()))) {
+    Transition.Alteration replaced = running == null ? null : running.alteration();
+    if (old == null) {
       return false;
     }
     Replication before = replaced == null ? old.replication() : replaced.before();
@@ -248,9 +244,7 @@ public final class PauseRules {
   private boolean hasGaps(TransactionPause pause, RunningBackup backup, Set<UUID> leftOut) {
     SortedSet<UUID> missing = new TreeSet<>(pause.absent());
     missing.addAll(leftOut);
-    boolean splitsBatches =
-        metadata.has(ClusterVersion.WHOLE_BATCHES)
-            && DataLossCheck.ofBatches(metadata, missing) != null;
+    boolean splitsBatches = DataLossCheck.ofBatches(metadata, missing) != null;
     return !backup.request().acceptsGaps()
         && (splitsBatches || !gaps(pause.withAbsent(missing)).isEmpty());
   }

@@ -20,7 +20,6 @@ import io.quorate.metadata.ring.Ownership;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Persistent;
-import io.quorate.metadata.settings.ClusterVersion;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -38,8 +37,7 @@ import org.pcollections.TreePMap;
 
 /**
  * Applies one change to the {@link RepairRounds}, whose comment explains the rules. The fields are
- * a mutable copy of its components. Deterministic, since it runs on every member of the metadata
- * ring.
+ * a mutable copy of its components. Deterministic.
  */
 final class RoundRules {
   /**
@@ -171,9 +169,7 @@ final class RoundRules {
 
   /** The last nodes of a round may fail when the absent ones are back. These need a new round. */
   private boolean abandons(LeaveOutOfRound leave) {
-    return metadata.has(ClusterVersion.ABANDONED_ROUNDS)
-        && leavesSome(owners(metadata), leave.hosts())
-        && participants().equals(leave.hosts());
+    return leavesSome(owners(metadata), leave.hosts()) && participants().equals(leave.hosts());
   }
 
   private static boolean leavesSome(Set<UUID> nodes, Set<UUID> leftOut) {
@@ -249,9 +245,7 @@ final class RoundRules {
   }
 
   private void waitForHints() {
-    if (metadata.has(ClusterVersion.HINT_WAIT)) {
-      hintWait = hintWait.waiting(horizonSeconds, fence, newest.startSeconds());
-    }
+    hintWait = hintWait.waiting(horizonSeconds, fence, newest.startSeconds());
   }
 
   /** Ends the present step if it awaits no further node. */

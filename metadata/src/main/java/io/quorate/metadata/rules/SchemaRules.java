@@ -13,7 +13,6 @@ import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.UserTypes;
 import io.quorate.metadata.schema.ViewMetadata;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.UserType;
 import java.util.HashSet;
@@ -83,23 +82,13 @@ final class SchemaRules {
       MetadataChange.AlterKeyspace alter,
       SortedMap<String, KeyspaceMetadata> changed) {
     Replication before = Objects.requireNonNull(running.alteration()).before();
-    boolean mayReplace = metadata.has(ClusterVersion.LASTING_REPLICATION);
-    if (new NodeRules(topology, nextEpoch).cancel(running.number(), false)
-        instanceof RingOutcome.Changed cancelled) {
-      if (before.equals(alter.replication())) {
-        return withSchema(changed, cancelled.topology());
-      } else if (mayReplace) {
-        return alterReplication(alter, before, changed, cancelled.topology());
-      }
+    if (!(new NodeRules(topology, nextEpoch).cancel(running.number(), false)
+        instanceof RingOutcome.Changed(Topology cancelled))) {
+      return new ChangeOutcome.Conflict();
     }
-    return mayReplace
-        ? new ChangeOutcome.Conflict()
-        : new ChangeOutcome.Invalid(
-            "the replication of keyspace "
-                + alter.name()
-                + " is already being changed: wait for the end of change "
-                + running.number()
-                + " (nodetool cluster status)");
+    return before.equals(alter.replication())
+        ? withSchema(changed, cancelled)
+        : alterReplication(alter, before, changed, cancelled);
   }
 
   /** Returns the new schema, whose change of the replication leaves out the nodes given up. */
@@ -111,8 +100,7 @@ final class SchemaRules {
     if (running == null || alter.givenUp().isEmpty()) {
       return withSchema(changed, owners);
     }
-    TransitionRules rules =
-        new TransitionRules(owners, changed.values(), nextEpoch, metadata.version());
+    TransitionRules rules = new TransitionRules(owners, changed.values(), nextEpoch);
     return switch (rules.giveUp(running, alter.givenUp(), alter.replication())) {
       case RingOutcome.Changed next -> withSchema(changed, next.topology());
       case RingOutcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
@@ -135,8 +123,7 @@ final class SchemaRules {
       ChangeOutcome.@Nullable Invalid overlap = overlapIn(keyspace, owners);
       return overlap == null ? withSchema(changed, owners.ownedSince(nextEpoch)) : overlap;
     }
-    TransitionRules rules =
-        new TransitionRules(owners, changed.values(), nextEpoch, metadata.version());
+    TransitionRules rules = new TransitionRules(owners, changed.values(), nextEpoch);
     return switch (rules.alter(new Transition.Alteration(alter.name(), before))) {
       case RingOutcome.Changed begun -> givingUp(alter, changed, begun.topology());
       case RingOutcome.Unchanged unchanged -> withSchema(changed, owners.ownedSince(nextEpoch));

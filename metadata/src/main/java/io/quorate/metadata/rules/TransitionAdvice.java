@@ -6,7 +6,6 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.Replication;
-import io.quorate.metadata.settings.ClusterVersion;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
@@ -79,9 +78,7 @@ public final class TransitionAdvice {
             ? applied.metadata()
             : metadata;
     Transition running = after.alterationOf(alter.name());
-    if (running == null
-        || !metadata.has(ClusterVersion.LASTING_REPLICATION)
-        || obstacle(after, running, isDown) == null) {
+    if (running == null || obstacle(after, running, isDown) == null) {
       return alter;
     }
     Replication before = Objects.requireNonNull(running.alteration()).before();
@@ -119,7 +116,6 @@ public final class TransitionAdvice {
     }
     Transition running = metadata.alterationOf(alter.name());
     return running != null
-        && metadata.has(ClusterVersion.LASTING_REPLICATION)
         && running.step() == Transition.Step.READ_NEW
         && !alter
             .replication()

@@ -13,7 +13,6 @@ import io.quorate.metadata.ring.Transition.Step;
 import io.quorate.metadata.rules.Receivers.Fetch;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
-import io.quorate.metadata.settings.ClusterVersion;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -29,36 +28,31 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rules by which a {@link Transition} begins and goes through its steps. One object for each
- * change of the metadata. Deterministic, since it runs on every member of the metadata ring.
+ * change of the metadata. Deterministic.
  */
 final class TransitionRules {
   private final Topology topology;
   private final SortedMap<UUID, NodeInfo> nodes;
   private final Collection<KeyspaceMetadata> keyspaces;
   private final long epoch;
-  private final int version;
 
   /**
    * @param epoch epoch of the change
-   * @param version the number of the {@link ClusterVersion}
    */
-  TransitionRules(
-      Topology topology, Collection<KeyspaceMetadata> keyspaces, long epoch, int version) {
+  TransitionRules(Topology topology, Collection<KeyspaceMetadata> keyspaces, long epoch) {
     this.topology = topology;
     this.nodes = topology.nodes();
     this.keyspaces = keyspaces;
     this.epoch = epoch;
-    this.version = version;
   }
 
   /** Returns the rules for the next change of some metadata. */
   static TransitionRules of(ClusterMetadata metadata) {
-    return new TransitionRules(
-        metadata.topology(), metadata.keyspaces(), metadata.epoch() + 1, metadata.version());
+    return new TransitionRules(metadata.topology(), metadata.keyspaces(), metadata.epoch() + 1);
   }
 
   private TransitionRules on(Topology changed) {
-    return new TransitionRules(changed, keyspaces, epoch, version);
+    return new TransitionRules(changed, keyspaces, epoch);
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -125,8 +119,7 @@ final class TransitionRules {
     return new TransitionRules(
         topology.without(cancelled),
         alteration == null ? keyspaces : keyspaces.stream().map(alteration::undoneIn).toList(),
-        epoch,
-        version);
+        epoch);
   }
 
   /**
@@ -137,7 +130,7 @@ final class TransitionRules {
    * does, because its statement has been acknowledged.
    */
   private boolean givesWay(Transition running, Transition begun) {
-    if (running.step() != Step.WRITE_BOTH || isLasting(running)) {
+    if (running.step() != Step.WRITE_BOTH || running.alteration() != null) {
       return false;
     }
     if (running.kind() == Kind.CATCH_UP) {
@@ -146,11 +139,6 @@ final class TransitionRules {
     return !begun.dead().isEmpty()
         && (running.kind() == Kind.JOIN
             || obstacle(running, hostId -> begun.dead().contains(hostId)) != null);
-  }
-
-  private boolean isLasting(Transition transition) {
-    return transition.alteration() != null
-        && version >= ClusterVersion.LASTING_REPLICATION.number();
   }
 
   private RingOutcome started(Transition begun) {
@@ -456,7 +444,7 @@ final class TransitionRules {
           + " they have";
     }
     Transition.Alteration alteration = now.alteration();
-    if (alteration == null || !isLasting(now)) {
+    if (alteration == null) {
       return "start it, replace it (replace_node), or remove it (nodetool removenode)";
     }
     boolean isLeaving =

@@ -87,7 +87,8 @@ class ClusterMetadataTest {
             new MetadataChange.CreateType(ADDRESS, true),
             new MetadataChange.AlterType(ADDRESS, longer),
             new MetadataChange.DropType("ks", "address", false),
-            new MetadataChange.RegisterNode(at(node(1, "dc1", "r1", 5, -7), ClusterVersion.OLDEST)),
+            new MetadataChange.RegisterNode(
+                at(node(1, "dc1", "r1", 5, -7), ClusterVersion.LAST_RELEASE)),
             MetadataChange.BeginTransition.of(
                 List.of(new Newcomer(node(1, "dc1", "r1", 5), new UUID(3, 4), true))),
             MetadataChange.BeginTransition.of(Transition.Kind.JOIN, node(1, "dc1", "r1", 5), false),
@@ -136,7 +137,7 @@ class ClusterMetadataTest {
   /** If this breaks, an addition has changed the bytes of metadata that do not use it. */
   @Test
   void theFormatDoesNotChange() {
-    NodeInfo old = at(node(1, "dc", "r", 5), ClusterVersion.OLDEST);
+    NodeInfo old = at(node(1, "dc", "r", 5), 400);
     ClusterMetadata metadata = applied(ClusterMetadata.EMPTY, new MetadataChange.RegisterNode(old));
     metadata = applied(metadata, new MetadataChange.CreateKeyspace(KEYSPACE, false));
     metadata = applied(metadata, new MetadataChange.CreateType(ADDRESS, false));
@@ -377,8 +378,8 @@ class ClusterMetadataTest {
   /** If this breaks, a node receives data that its build cannot read. */
   @Test
   void theVersionOfTheClusterIsRequiredOfNewNodes() {
-    int last = ClusterVersion.OLDEST;
-    int next = 601; // this build does not know it
+    int last = ClusterVersion.LAST_RELEASE;
+    int next = 701; // this build does not know it
     NodeInfo old = at(node(2, "dc", "r", 2), last);
     ClusterMetadata metadata = applied(ClusterMetadata.EMPTY, new MetadataChange.RegisterNode(old));
     assertThat(metadata.version()).as("that of the first node").isEqualTo(last);
@@ -398,8 +399,8 @@ class ClusterMetadataTest {
     assertThat(MetadataRules.apply(metadata, new MetadataChange.RegisterNode(late)))
         .isEqualTo(
             new ChangeOutcome.Invalid(
-                "the build of n3:1 is too old for this cluster: its cluster version is 400, and not"
-                    + " 601. Upgrade that node"));
+                "the build of n3:1 is too old for this cluster: its cluster version is 511, and not"
+                    + " 701. Upgrade that node"));
     assertThat(
             MetadataRules.apply(
                 metadata, MetadataChange.BeginTransition.of(Transition.Kind.JOIN, late, false)))
@@ -414,7 +415,7 @@ class ClusterMetadataTest {
     assertThat(Stream.of(ClusterVersion.values()).map(ClusterVersion::number))
         .isSorted()
         .doesNotHaveDuplicates()
-        .allMatch(number -> number > ClusterVersion.OLDEST);
+        .allMatch(number -> number > ClusterVersion.LAST_RELEASE);
   }
 
   /** A witness must not own rows, and must not delay changes of ownership. */

@@ -12,8 +12,10 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.codec.MetadataCodec;
+import io.quorate.metadata.log.Answers;
+import io.quorate.metadata.log.MetadataLog;
 import io.quorate.metadata.ring.NodeInfo;
-import io.quorate.metadata.rules.MetadataRules;
+import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.ProposalOutcome;
@@ -25,9 +27,6 @@ import io.quorate.raft.Refusal;
 import io.quorate.raft.StateHash;
 import io.quorate.raft.StateMachine;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -36,9 +35,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state machine of the metadata ring. Applies changes in the order of the Raft log, prepares
@@ -46,16 +44,9 @@ import org.slf4j.LoggerFactory;
  * volatile store. Reading is a volatile load; waiting for an epoch and proposing changes run on the
  * metadata ring's shard.
  *
- * <p>The result of a change, as returned to its proposer ({@code result}):
- *
- * <pre>
- *   result := 1 (applied) epoch i64 | 2 (unchanged) | 3 (already exists) text text text
- *           | 4 (invalid) text | 5 (conflict);   text := length u16 | UTF-8
- * </pre>
+ * <p>The leader runs the rules, and the {@link MetadataLog} has their results.
  */
 public final class RaftMetadataRing implements MetadataRing, StateMachine {
-  private static final Logger log = LoggerFactory.getLogger(RaftMetadataRing.class);
-
   /** An operation on the metadata may take as long as this many writes. */
   private static final int TIMEOUT_WRITES = 20;
 
@@ -91,17 +82,18 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private long orderedIndex;
 
   private long publishedIndex;
+  private long lastCommandIndex;
   private volatile ClusterMetadata metadata = ClusterMetadata.EMPTY;
-  private ChangeListener changeListener = (epoch, command) -> {};
+  private ChangeListener changeListener = (_, _) -> {};
   private @Nullable Cut cut;
   private @Nullable DueCut dueCut;
   private @Nullable RaftNode raft;
   private volatile Predicate<UUID> isAlive = hostId -> false;
   private volatile LongSupplier writeNanos = () -> 0;
 
-  /** Receives each command that has taken effect, on the ring's shard. */
+  /** Receives each entry of the log that has taken effect, on the ring's shard. */
   public interface ChangeListener {
-    void applied(long epoch, byte[] command);
+    void applied(long epoch, byte[] entry);
   }
 
   /** Work that must see the tables of this node as they are at a certain entry of the log. */
@@ -230,7 +222,18 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     shard.execute(() ->
         raft()
             .propose(
-                command, deadlineNanos, outcome -> caller.execute(() -> answer(outcome, answer))));
+                command,
+                deadlineNanos,
+                outcome -> {
+                  ProposalOutcome explained = explained(outcome, change);
+                  caller.execute(() -> answer(explained, answer));
+                }));
+  }
+
+  private ProposalOutcome explained(ProposalOutcome outcome, MetadataChange change) {
+    return outcome instanceof ProposalOutcome.Committed(long index, byte[] result)
+        ? new ProposalOutcome.Committed(index, MetadataLog.explained(result, ordered, change))
+        : outcome;
   }
 
   private void answer(ProposalOutcome outcome, Callback<ChangeOutcome, RequestFailure> answer) {
@@ -240,7 +243,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
           whenApplied(
               decidingEpoch(committed.result()),
               Long.MAX_VALUE,
-              () -> answer.succeeded(decode(committed.result(), metadata)));
+              () -> answer.succeeded(Answers.decode(committed.result(), metadata)));
       case ProposalOutcome.Rejected rejected -> answer.failed(refusal(rejected.reason()));
       case ProposalOutcome.Unknown unknown ->
           answer.failed(
@@ -327,28 +330,35 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   }
 
   @Override
-  public byte[] apply(long index, byte[] command) {
-    ChangeOutcome outcome = MetadataRules.apply(ordered, MetadataCodec.decodeChange(command));
-    orderedIndex = index;
-    if (outcome instanceof ChangeOutcome.Applied applied) {
-      changeListener.applied(applied.metadata().epoch(), command);
-      adopt(applied.metadata());
-    }
-    return encode(outcome);
+  public UnaryOperator<byte[]> decider() {
+    return new UnaryOperator<>() {
+      private ClusterMetadata ahead = ordered;
+
+      @Override
+      public byte[] apply(byte[] command) {
+        byte[] entry = MetadataLog.decide(ahead, command);
+        ahead = MetadataLog.apply(ahead, entry).metadata();
+        return entry;
+      }
+    };
   }
 
-  /** Checks a command by applying it to the immutable metadata and dropping the result. */
   @Override
-  public boolean accepts(byte[] command) {
-    try {
-      MetadataRules.apply(ordered, MetadataCodec.decodeChange(command));
-      return true;
-    } catch (RuntimeException e) {
-      log.warn(
-          "refusing an invalid change of the metadata: {}. The metadata are unchanged. Report this as a bug",
-          e.toString());
-      return false;
+  public byte[] apply(long index, byte[] entry) {
+    MetadataLog.Step step = MetadataLog.apply(ordered, entry);
+    orderedIndex = index;
+    lastCommandIndex = MetadataLog.isCommand(entry) ? index : lastCommandIndex;
+    if (step.metadata().epoch() > ordered.epoch()) {
+      changeListener.applied(step.metadata().epoch(), entry);
+      adopt(step.metadata());
     }
+    return step.answer();
+  }
+
+  /** Once the log has results, no later start needs to run the old rules again. */
+  @Override
+  public long snapshotWantedAt() {
+    return ordered.has(ClusterVersion.STORED_RESULTS) ? lastCommandIndex : 0;
   }
 
   /** A change is settled when this node has prepared for it. */
@@ -471,55 +481,11 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     }
   }
 
-  private static byte[] encode(ChangeOutcome outcome) {
-    return switch (outcome) {
-      case ChangeOutcome.Applied applied ->
-          ByteBuffer.allocate(9).put((byte) 1).putLong(applied.metadata().epoch()).array();
-      case ChangeOutcome.Unchanged unchanged -> new byte[] {2};
-      case ChangeOutcome.AlreadyExists exists ->
-          texts(3, exists.keyspace(), exists.table(), exists.message());
-      case ChangeOutcome.Invalid invalid -> texts(4, invalid.message());
-      case ChangeOutcome.Conflict conflict -> new byte[] {5};
-    };
-  }
-
-  private static byte[] texts(int kind, String... texts) {
-    List<byte[]> encoded = new ArrayList<>();
-    int size = 1;
-    for (String text : texts) {
-      byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-      encoded.add(bytes);
-      size += 2 + bytes.length;
-    }
-    ByteBuffer out = ByteBuffer.allocate(size).put((byte) kind);
-    encoded.forEach(bytes -> out.putShort((short) bytes.length).put(bytes));
-    return out.array();
-  }
-
   /**
    * Returns an epoch whose metadata explain a result. A change without effect has met another one,
    * which this node has applied, but may not have published yet.
    */
   private long decidingEpoch(byte[] result) {
-    return result[0] == 1 ? ByteBuffer.wrap(result, 1, Long.BYTES).getLong() : ordered.epoch();
-  }
-
-  private static ChangeOutcome decode(byte[] result, ClusterMetadata now) {
-    ByteBuffer in = ByteBuffer.wrap(result);
-    int kind = in.get();
-    return switch (kind) {
-      case 1 -> new ChangeOutcome.Applied(now);
-      case 2 -> new ChangeOutcome.Unchanged();
-      case 3 -> new ChangeOutcome.AlreadyExists(text(in), text(in), text(in));
-      case 4 -> new ChangeOutcome.Invalid(text(in));
-      case 5 -> new ChangeOutcome.Conflict();
-      default -> throw new IllegalStateException("result of unknown kind " + kind);
-    };
-  }
-
-  private static String text(ByteBuffer in) {
-    byte[] bytes = new byte[in.getShort() & 0xFFFF];
-    in.get(bytes);
-    return new String(bytes, StandardCharsets.UTF_8);
+    return Answers.epoch(result).orElse(ordered.epoch());
   }
 }

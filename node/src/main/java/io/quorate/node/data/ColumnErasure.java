@@ -16,7 +16,6 @@ import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableMetadata.DroppedColumn;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
@@ -153,12 +152,10 @@ public final class ColumnErasure implements NodeService {
   /** Returns the tables with drops that are not known to be final. */
   private List<TableMetadata> waiting(ClusterMetadata metadata) {
     List<TableMetadata> tables = new ArrayList<>();
-    if (metadata.has(ClusterVersion.ERASED_COLUMNS)) {
-      for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
-        for (TableMetadata table : keyspace.tables().values()) {
-          if (!table.dropped().isEmpty() && !isFinal(table)) {
-            tables.add(table);
-          }
+    for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
+      for (TableMetadata table : keyspace.tables().values()) {
+        if (!table.dropped().isEmpty() && !isFinal(table)) {
+          tables.add(table);
         }
       }
     }

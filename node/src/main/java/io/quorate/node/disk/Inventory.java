@@ -137,7 +137,7 @@ public final class Inventory {
     }
     files.createDirectories(markers);
     LongBuffer state = readState();
-    // Release 0.3.0 may have run meanwhile, which keeps no markers.
+    // The node may have gone back from 0.4.0 to 0.3.0, which keeps no markers.
     boolean isOutdated = state.hasRemaining() && state.get() < lastGeneration;
     Set<Long> fingerprints = new TreeSet<>();
     while (!isOutdated && state.hasRemaining()) {

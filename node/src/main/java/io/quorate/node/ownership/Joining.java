@@ -103,7 +103,7 @@ public final class Joining {
     core.membership().onDisowned(this::disowned);
     ClusterMetadata metadata = ring.metadata();
     if (isAccepted(metadata)) {
-      if (metadata.node(self.hostId()) != null) {
+      if (metadata.node(self.hostId()) != null && !isOutdated(metadata)) {
         serve();
       }
       joinWithNewestMetadata();
@@ -133,8 +133,11 @@ public final class Joining {
     NodeInfo registered = metadata.node(self.hostId());
     Newcomer newcomer = metadata.newcomers().get(self.hostId());
 
-    // 1. The cluster accepts this node.
+    // 1. The cluster accepts this node, and has a version at which this build can serve.
     if (!isAccepted(metadata)) {
+      return;
+    } else if (isOutdated(metadata)) {
+      raiseVersion(metadata, registered);
       return;
     }
 
@@ -193,10 +196,6 @@ public final class Joining {
       }
       return false;
     }
-    if (metadata.isUnsupported()) {
-      listener.refused("this cluster " + ClusterVersion.WAY_OVER);
-      return false;
-    }
     if (self.clusterVersion() < metadata.version()) {
       // Also stops a node that is serving: it could not decode the messages of others.
       listener.refused(metadata.tooOld("this node", self));
@@ -212,6 +211,31 @@ public final class Joining {
       return false;
     }
     return true;
+  }
+
+  private boolean isOutdated(ClusterMetadata metadata) {
+    return !metadata.members().isEmpty()
+        && metadata.version() < ClusterVersion.LAST_RELEASE
+        && self.clusterVersion() > ClusterVersion.LAST_RELEASE;
+  }
+
+  /**
+   * Finalizes the upgrade to the last release, if all nodes have it. Otherwise the cluster goes
+   * straight to this build, also while nodes of earlier releases are down. Nodes of the last
+   * release could not follow that step, so it waits for them.
+   */
+  private void raiseVersion(ClusterMetadata metadata, @Nullable NodeInfo registered) {
+    int last = ClusterVersion.LAST_RELEASE;
+    if (metadata.members().stream().allMatch(node -> node.clusterVersion() >= last)) {
+      change(new MetadataChange.RaiseVersion(last));
+    } else if (metadata.members().stream().noneMatch(node -> node.clusterVersion() == last)) {
+      change(new MetadataChange.RaiseVersion(self.clusterVersion()));
+    } else if (registered != null && registered.clusterVersion() != self.clusterVersion()) {
+      change(new MetadataChange.RegisterNode(asConfigured(registered)));
+    } else {
+      report("waits for the upgrade of the other nodes: start all of them with this version");
+      retry();
+    }
   }
 
   private boolean isWitness() {
@@ -370,7 +394,8 @@ public final class Joining {
 
   /** Returns whether a change will be refused even after the current changes of ownership. */
   private boolean isPermanentlyInvalid(MetadataChange change) {
-    return !(change instanceof MetadataChange.DropNewcomer)
+    return !(change instanceof MetadataChange.DropNewcomer
+            || change instanceof MetadataChange.RaiseVersion)
         && MetadataRules.apply(ring.metadata().settled(), change) instanceof ChangeOutcome.Invalid;
   }
 
@@ -378,12 +403,10 @@ public final class Joining {
   // Steps 3 to 6
 
   private void waitForRows(ClusterMetadata metadata, Newcomer newcomer) {
-    boolean hasOtherConsent =
-        newcomer.replaced() != null
-            && newcomer.acceptsLoss() != acceptsLoss()
-            && !isBegun
-            && metadata.transitionOf(self.hostId()) == null;
-    if (hasOtherConsent) {
+    boolean isOutdated =
+        (newcomer.replaced() != null && newcomer.acceptsLoss() != acceptsLoss())
+            || newcomer.node().clusterVersion() < metadata.version();
+    if (isOutdated && !isBegun && metadata.transitionOf(self.hostId()) == null) {
       change(new MetadataChange.DropNewcomer(self.hostId())); // and ask again as configured now
       return;
     }

@@ -9,7 +9,6 @@ import io.quorate.node.data.DataParts;
 import io.quorate.node.state.NodeService;
 import io.quorate.node.state.ServiceGroup;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** The parts with which a node compares its rows with other replicas, and refills damaged ones. */
 public record RepairParts(
@@ -22,7 +21,6 @@ public record RepairParts(
 
   /**
    * @param lastRound the last round that this node closed before its start
-   * @param wentBack stops this node, and gets the name of whoever knows a later state of its disk
    */
   public static RepairParts of(
       NodeCore node,
@@ -31,13 +29,12 @@ public record RepairParts(
       RangeFetch.Services fetches,
       ClosedRound lastRound,
       FutureHorizon future,
-      List<? extends RoundCheck> checks,
-      Consumer<String> wentBack) {
+      List<? extends RoundCheck> checks) {
     RepairService service =
         new RepairService(node.environment(), data.replicas(), data.requests(), fetches.throttle());
     TableRepairs tables = new TableRepairs(node.shard(), service, node.tasks()::add);
     RoundServices services = new RoundServices(node, data, checks);
-    RoundMember rounds = new RoundMember(services, downtime, tables, lastRound, future, wentBack);
+    RoundMember rounds = new RoundMember(services, downtime, tables, lastRound, future);
     DamagedRows damage = new DamagedRows(node, fetches, data.counters()::beginTerm);
     return new RepairParts(services, tables, rounds, damage, List.of(rounds, damage));
   }

@@ -10,7 +10,6 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.repair.RepairRound;
 import io.quorate.metadata.repair.RepairRounds;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
 import io.quorate.node.data.HintedHandoff;
@@ -95,7 +94,6 @@ final class RoundClosing {
         steps()
             .then(this::awaitHintsAndRefills)
             .then(this::awaitBatches)
-            .then(this::awaitDeliveryDuringUpgrade)
             .forEach(rounds.checks(), check -> check.beforeClosingRound(this::keepHorizon))
             .then(this::flushAndReport);
     return node.settle()
@@ -178,12 +176,6 @@ final class RoundClosing {
             });
   }
 
-  private Procedure awaitDeliveryDuringUpgrade() {
-    return rounds.waitsInPlaceOfHorizon() && hasUndeliveredWrites()
-        ? fail("the delivery of hints or batches, or 'nodetool upgrade finalize'")
-        : NOTHING;
-  }
-
   private boolean isInGracePeriod() {
     return node.clock().nanos() - beginNanos < rounds.graceNanos();
   }
@@ -240,7 +232,6 @@ final class RoundClosing {
     if (mayAllLack) {
       lacking.retainAll(Set.of(node.hostId()));
     }
-    boolean hasUndelivered = metadata.has(ClusterVersion.HINT_WAIT) && hasUndeliveredWrites();
     closed.accept(
         new CloseRound(
             round,
@@ -250,7 +241,7 @@ final class RoundClosing {
             lacking,
             mayAllLack,
             backdated,
-            hasUndelivered));
+            hasUndeliveredWrites()));
     return NOTHING;
   }
 }

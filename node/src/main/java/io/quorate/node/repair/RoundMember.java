@@ -16,7 +16,6 @@ import io.quorate.metadata.MetadataChange.RewindRounds;
 import io.quorate.metadata.repair.RepairRound;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.NodeInfo;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.core.Downtime;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Worker;
@@ -31,7 +30,6 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p>The working node with the lowest host id begins a round every hour. It leaves out the nodes
  * that have been down or unable to store for ten minutes. Any node begins a round earlier in two
  * cases: it was left out of the last round, or it knows of a live node that may lack writes. A node
- * that is behind does not, because it stays out of the rounds until it has caught up. During an
- * upgrade, a round {@linkplain RoundServices#waitsInPlaceOfHorizon waits} for such nodes instead.
+ * that is behind does not, because it stays out of the rounds until it has caught up.
  *
  * <p>Owned by the first shard.
  */
@@ -74,7 +71,6 @@ public final class RoundMember implements NodeService {
   private final Worker proposals;
   private final Executor files;
   private final RepairCounters counters = new RepairCounters();
-  private final Consumer<String> wentBack;
 
   private volatile ClosedRound last;
 
@@ -105,16 +101,13 @@ public final class RoundMember implements NodeService {
 
   /**
    * @param last the last round that this node closed before its start
-   * @param wentBack stops this node, and gets the name of whoever knows a later state of its disk
    */
   RoundMember(
       RoundServices services,
       Downtime downtime,
       TableRepairs repairs,
       ClosedRound last,
-      FutureHorizon future,
-      Consumer<String> wentBack) {
-    this.wentBack = wentBack;
+      FutureHorizon future) {
     this.future = future;
     this.node = services.node();
     this.services = services;
@@ -175,15 +168,6 @@ public final class RoundMember implements NodeService {
     return now == null ? null : now.waitsFor();
   }
 
-  /** Peers of release 0.4.0 send no marks. Until they are gone, a closed round serves as one. */
-  private boolean isOldCopy(ClusterMetadata metadata) {
-    NodeInfo self = metadata.node(node.hostId());
-    return !metadata.has(ClusterVersion.DISK_MARKS)
-        && self != null
-        && !self.isWitness()
-        && last.number() < metadata.repairRounds().closedRound(node.hostId());
-  }
-
   @Override
   public void start() {
     isStarted = true;
@@ -230,9 +214,6 @@ public final class RoundMember implements NodeService {
     RepairRounds rounds = node.metadata().repairRounds();
     RepairRound newest = rounds.newest();
     if (isStopped) {
-      return;
-    } else if (isOldCopy(node.metadata())) {
-      wentBack.accept("the metadata ring");
       return;
     }
     if (newest.stepEpoch() != stepEpoch) {
@@ -371,7 +352,7 @@ public final class RoundMember implements NodeService {
 
     if (newest.step() != RepairRound.Step.DONE) {
       leaveOutLate(metadata, now);
-    } else if (isDue(metadata, now) && (services.mayLeaveOut() || metadata.missed().isEmpty())) {
+    } else if (isDue(metadata, now)) {
       proposals.start(
           node.offer(
               new BeginRound(
@@ -379,7 +360,7 @@ public final class RoundMember implements NodeService {
                   node.checkedClock().earliestSeconds(),
                   marginSeconds(),
                   absent(metadata),
-                  node.config().hints().holdsPurge() || !metadata.has(ClusterVersion.HINT_WAIT))));
+                  node.config().hints().holdsPurge())));
     }
   }
 
@@ -428,8 +409,7 @@ public final class RoundMember implements NodeService {
     SortedSet<UUID> absent = new TreeSet<>(metadata.missed().nodes());
     for (NodeInfo each : metadata.nodes()) {
       boolean isKnown = metadata.repairRounds().absences().containsKey(each.hostId());
-      if (services.mayLeaveOut()
-          && downtime.isAtLeast(each.hostId(), isKnown ? 0 : services.graceNanos())) {
+      if (downtime.isAtLeast(each.hostId(), isKnown ? 0 : services.graceNanos())) {
         absent.add(each.hostId());
       }
     }
@@ -460,9 +440,8 @@ public final class RoundMember implements NodeService {
       }
     }
     // If no node is left, the round ends, and this node begins the next one.
-    boolean mayAbandon =
-        newest.absent().contains(node.hostId()) && metadata.has(ClusterVersion.ABANDONED_ROUNDS);
-    if (!late.isEmpty() && services.mayLeaveOut() && (late.size() < present.size() || mayAbandon)) {
+    boolean mayAbandon = newest.absent().contains(node.hostId());
+    if (!late.isEmpty() && (late.size() < present.size() || mayAbandon)) {
       log.warn(
           "repair round {} continues without {}. These nodes are down or late, and are compared when they are back. Start them again",
           newest.number(),

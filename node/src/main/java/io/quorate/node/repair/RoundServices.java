@@ -3,7 +3,6 @@ package io.quorate.node.repair;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.repair.RepairRound;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
 import java.util.List;
@@ -28,20 +27,6 @@ public record RoundServices(NodeCore node, DataParts data, List<? extends RoundC
     return Math.min(MAX_GRACE_NANOS, intervalNanos());
   }
 
-  /**
-   * Returns whether a round must wait for undelivered hints and batches, and for each node that may
-   * have some. Before an upgrade is finalized, the metadata cannot hold the horizon for them.
-   */
-  public boolean waitsInPlaceOfHorizon() {
-    return node.config().hints().holdsPurge() && !node.metadata().has(ClusterVersion.HINT_WAIT);
-  }
-
-  /** Returns whether a round may now begin or go on without a node. */
-  boolean mayLeaveOut() {
-    RepairRound.Step step = node.metadata().repairRounds().newest().step();
-    return step == RepairRound.Step.COMPARING || !waitsInPlaceOfHorizon();
-  }
-
   /** Returns whether this node has damaged rows that it can fetch from other replicas. */
   boolean hasDamage() {
     return DamagedRows.canFetchSome(
@@ -52,7 +37,7 @@ public record RoundServices(NodeCore node, DataParts data, List<? extends RoundC
   public void leaveRound() {
     ClusterMetadata metadata = node.metadata();
     RepairRound newest = metadata.repairRounds().newest();
-    if (mayLeaveOut() && metadata.nodes().size() - newest.absent().size() > 1) {
+    if (metadata.nodes().size() - newest.absent().size() > 1) {
       SortedSet<UUID> self = new TreeSet<>(Set.of(node.hostId()));
       node.worker().start(node.offer(new MetadataChange.LeaveOutOfRound(newest.number(), self)));
     }

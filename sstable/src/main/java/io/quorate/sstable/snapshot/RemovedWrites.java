@@ -21,8 +21,7 @@ import java.util.UUID;
  * horizon := fenceEpoch i64 | micros i64
  * </pre>
  *
- * <p>Version 0.4.0 writes and reads only the first line. It has one horizon for all rows, so it
- * gets the latest one.
+ * <p>A record of version 0.4.0 has only the first line, with one horizon for all rows.
  *
  * @param epoch the epoch of the statement
  * @param sinceEpochs the epoch of the previous truncation of each table, or 0

@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   GET  /health/ready?for=clients    this node serves clients, if only at ONE
  * </pre>
  *
- * <p>The last one is a parameter, because release 0.3.0 ignores it, and so gives the same answer.
- * Safe for concurrent use.
+ * <p>Safe for concurrent use.
  */
 final class HealthApi {
   /** No task of a shard waits for a disk or a link, and a busy shard is late by milliseconds. */

@@ -7,6 +7,7 @@ import io.quorate.admin.http.AdminServer.Request;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Printable;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.ChangeSetting;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.settings.ClusterSettings;
@@ -112,7 +113,7 @@ final class InitScriptsApi {
     ChangeSetting change = new ChangeSetting(ClusterSettings.INIT_SCRIPTS, text);
     node.ring()
         .change(
-            node.metadata().requested(request.requester(), change),
+            MetadataChange.requested(request.requester(), change),
             node.ringDeadlineNanos(),
             Callback.of(
                 _ -> reply.accept(outcome(text)),

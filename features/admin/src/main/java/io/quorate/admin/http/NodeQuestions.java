@@ -10,17 +10,13 @@ import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Requester;
-import io.quorate.metadata.roles.Role;
-import io.quorate.metadata.roles.Roles;
 import io.quorate.node.core.NodeCore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Calls routes of the admin port on other nodes, through the connections between nodes.
@@ -51,17 +47,8 @@ final class NodeQuestions {
   /** The routes of this node, by name. Complete before the messaging starts. */
   private final Map<String, Route> routes = new TreeMap<>();
 
-  /**
-   * The message to a node.
-   *
-   * @param role the name of the requester, for release 0.4.0
-   * @param requester null in a message of release 0.4.0
-   */
-  private record Question(
-      String route,
-      Map<String, String> parameters,
-      @Nullable String role,
-      @Nullable Requester requester) {}
+  /** The message to a node. */
+  private record Question(String route, Map<String, String> parameters, Requester requester) {}
 
   /** Registers a message handler, so it must be created before the messaging starts. */
   NodeQuestions(NodeCore node) {
@@ -90,7 +77,7 @@ final class NodeQuestions {
       Map<String, String> parameters,
       Requester requester,
       Callback<String, String> answer) {
-    Question question = new Question(route, parameters, requester.role(), requester);
+    Question question = new Question(route, parameters, requester);
     long epoch = node.internode().epoch();
     if (to.hostId().equals(node.hostId())) {
       answer(question, epoch, answer);
@@ -125,7 +112,7 @@ final class NodeQuestions {
       return;
     }
     ClusterMetadata metadata = node.metadata();
-    Requester requester = requester(question, metadata.roles());
+    Requester requester = question.requester();
     String refusal = metadata.epoch() < epoch ? null : requester.refusal(metadata.roles());
     if (refusal != null) {
       answer.failed(refusal);
@@ -146,18 +133,6 @@ final class NodeQuestions {
     } catch (IllegalArgumentException e) {
       answer.failed(String.valueOf(e.getMessage()));
     }
-  }
-
-  /** Release 0.4.0 names only the role. So this node can check only that the role exists. */
-  private static Requester requester(Question question, Roles roles) {
-    if (question.requester() != null) {
-      return question.requester();
-    }
-    String name = Objects.requireNonNullElse(question.role(), "");
-    Role role = roles.named(name);
-    return role == null
-        ? new Requester(name, Requester.NODE.loginDigest(), List.of())
-        : roles.access(role).requester(List.of());
   }
 
   private static void send(Internode.Reply reply, String body) {

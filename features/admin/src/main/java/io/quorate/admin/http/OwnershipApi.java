@@ -477,7 +477,7 @@ final class OwnershipApi {
     long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(node.config().timeouts().metadataMillis());
     node.ring()
         .change(
-            node.metadata().requested(request.requester(), change),
+            MetadataChange.requested(request.requester(), change),
             node.clock().nanos() + timeoutNanos,
             Callback.of(
                 outcome -> {

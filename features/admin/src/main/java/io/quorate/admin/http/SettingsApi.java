@@ -8,6 +8,7 @@ import io.quorate.cql.system.SettingsTable.Setting;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.ChangeSetting;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.config.LogLevels;
@@ -108,7 +109,7 @@ final class SettingsApi {
         new ChangeSetting(key, text == null ? null : node.settings().checked(key, text));
     node.ring()
         .change(
-            node.metadata().requested(request.requester(), change),
+            MetadataChange.requested(request.requester(), change),
             node.clock().nanos() + node.ring().timeoutNanos(TIMEOUT_NANOS),
             Callback.of(
                 outcome -> {

@@ -91,7 +91,7 @@ final class UpgradeApi {
     }
     MetadataChange raise = new MetadataChange.RaiseVersion(highestVersion(node.metadata()));
     return node.propose(
-        node.metadata().requested(request.requester(), raise),
+        MetadataChange.requested(request.requester(), raise),
         outcome -> {
           reply.accept(
               outcome instanceof ChangeOutcome.Invalid invalid

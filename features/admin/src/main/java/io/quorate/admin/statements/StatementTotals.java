@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param rowsRead the live rows that the coordinator has examined
  * @param rowsFiltered the rows that a filter has rejected
  * @param buckets the {@link Histogram} of the durations, in microseconds
- * @param levels null from a node of release 0.4.0
  */
 public record StatementTotals(
     Fingerprint fingerprint,
@@ -41,7 +39,7 @@ public record StatementTotals(
     long tombstones,
     List<Long> buckets,
     StatementSources sources,
-    @Nullable List<ConsistencyLevel> levels) {
+    List<ConsistencyLevel> levels) {
 
   /** Stands for all statements that have no totals of their own, because there are too many. */
   public static final Fingerprint OTHERS =
@@ -108,12 +106,7 @@ public record StatementTotals(
             .mapToObj(i -> buckets.get(i) + other.buckets.get(i))
             .toList(),
         sources.plus(other.sources()),
-        Stream.of(levels, other.levels)
-            .filter(Objects::nonNull)
-            .flatMap(List::stream)
-            .distinct()
-            .sorted()
-            .toList());
+        Stream.of(levels, other.levels).flatMap(List::stream).distinct().sorted().toList());
   }
 
   /** Returns the durations of the calls, in microseconds. */

@@ -17,7 +17,6 @@ import io.quorate.metadata.backup.Restore;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.DataParts;
 import io.quorate.paxos.DroppedProposals;
@@ -112,9 +111,7 @@ public final class ImportAdmission {
         if (table != null) {
           tables.add(table.id());
         }
-        if (metadata.has(ClusterVersion.ABSENT_UNDO)) {
-          tables.add(RepairRounds.undoKey(saved.name()));
-        }
+        tables.add(RepairRounds.undoKey(saved.name()));
       }
     }
     return holdPurge(node, tables, Requester.NODE);
@@ -126,7 +123,7 @@ public final class ImportAdmission {
     }
     Procedure record =
         node.propose(
-            node.metadata().requested(by, new MetadataChange.ExpectImport(tables)),
+            MetadataChange.requested(by, new MetadataChange.ExpectImport(tables)),
             outcome ->
                 outcome instanceof ChangeOutcome.Invalid invalid
                     ? fail(invalid.message())

@@ -4,15 +4,12 @@ import io.quorate.backup.ArchivedLogs;
 import io.quorate.backup.ArchivedLogs.Part;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.MissingKeyException;
-import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.backup.RestoreScope;
 import io.quorate.metadata.backup.RunningBackup;
-import io.quorate.metadata.codec.MetadataCodec;
+import io.quorate.metadata.log.MetadataLog;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.rules.DataLossCheck;
-import io.quorate.metadata.rules.MetadataRules;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
@@ -294,16 +291,8 @@ final class LogHistory {
       return null;
     }
     try {
-      MetadataChange decoded = MetadataCodec.decodeChange(change.bytes());
-      if (MetadataRules.apply(before, decoded) instanceof ChangeOutcome.Applied applied) {
-        return applied.metadata();
-      }
-      // Releases before 0.4.0 had other rules for these, which concern no table and no owner.
-      boolean isOutdated =
-          decoded instanceof MetadataChange.RaiseVersion
-              || decoded instanceof MetadataChange.BackupChange
-              || decoded instanceof MetadataChange.TransactionChange;
-      return isOutdated && before.isUnsupported() ? before.atNextEpoch() : null;
+      ClusterMetadata next = MetadataLog.apply(before, change.bytes()).metadata();
+      return next.epoch() > before.epoch() ? next : null;
     } catch (IllegalArgumentException ofLaterVersion) {
       return null;
     }

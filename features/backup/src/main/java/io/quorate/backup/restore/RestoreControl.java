@@ -19,7 +19,6 @@ import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.roles.Resource;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.core.NodeCore;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayList;
@@ -50,13 +49,10 @@ public final class RestoreControl {
   }
 
   /** Begins a restore, unless it is running already. */
-  public void begin(RestoreRequest wanted, Requester by, Callback<RestoreStatus, String> answer) {
+  public void begin(RestoreRequest request, Requester by, Callback<RestoreStatus, String> answer) {
     command(
         answer,
         () -> {
-          RestoreRequest request =
-              wanted.withConfirmation(
-                  wanted.isConfirmed() && node.metadata().has(ClusterVersion.CHECKED_RESTORES));
           Restore last = node.metadata().restore();
           if (last != null
               && last.isRunning()
@@ -95,7 +91,7 @@ public final class RestoreControl {
   }
 
   private Procedure propose(Requester by, RestoreChange content) {
-    MetadataChange change = node.metadata().requested(by, content);
+    MetadataChange change = MetadataChange.requested(by, content);
     return Procedure.steps()
         .<ChangeOutcome, RequestFailure>ask(
             answer -> node.ring().change(change, node.ringDeadlineNanos(), answer),

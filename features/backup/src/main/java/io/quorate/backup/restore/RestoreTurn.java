@@ -30,7 +30,6 @@ import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.rules.MetadataRules;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.repair.TableRepairs;
 import io.quorate.sstable.row.TokenRange;
@@ -196,11 +195,6 @@ final class RestoreTurn {
     return lack == null ? NOTHING : fail(lack);
   }
 
-  /** A cluster with nodes of release 0.4.0 cannot record a confirmation. It gets only warnings. */
-  private boolean isConfirmed() {
-    return request.isConfirmed() || !node.metadata().has(ClusterVersion.CHECKED_RESTORES);
-  }
-
   // ---- the source ----
 
   /** Finds the backup that leads to the time. Blocks. */
@@ -265,13 +259,13 @@ final class RestoreTurn {
   private Restore.Found searchAutoSnapshot(Exports place) throws IOException {
     List<SnapshotManifest> own = place.named(request.backup());
     if (own.isEmpty()) {
-      if (!request.isOfColumns() && !sendsMovedRows()) {
+      if (!request.isOfColumns() && request.isLocal()) {
         acceptGap(node.self().internode() + " has no auto snapshot " + request.backup());
       }
       return new Restore.Found(hostsOf(own), hostsOf(own), "", new TreeMap<>(), false);
     }
     RestoreSource source = RestoreSource.of(place, request.backup(), null, request.scope());
-    if (!request.isOfColumns() && !sendsMovedRows()) {
+    if (!request.isOfColumns() && request.isLocal()) {
       checkRanges(source);
     }
     for (SavedTable table : source.savedTables()) {
@@ -290,11 +284,6 @@ final class RestoreTurn {
     }
     String created = Instant.ofEpochMilli(own.getFirst().createdMillis()).toString();
     return new Restore.Found(hostsOf(own), hostsOf(own), created, new TreeMap<>(), false);
-  }
-
-  /** Returns whether each node of this restore sends its {@link MovedRows}. */
-  private boolean sendsMovedRows() {
-    return !request.isLocal() && node.metadata().has(ClusterVersion.MOVED_UNDO);
   }
 
   /** A gap in the auto snapshots may have had the only copy of a write. */
@@ -318,7 +307,7 @@ final class RestoreTurn {
         acceptGap(metadata.addressOf(host) + " has no auto snapshot " + request.backup());
       }
     }
-    if (!sendsMovedRows() && restore.step() == Restore.Step.VERIFYING) {
+    if (request.isLocal() && restore.step() == Restore.Step.VERIFYING) {
       checkRanges(source); // a client may have created the keyspace since the search
     }
   }
@@ -430,7 +419,7 @@ final class RestoreTurn {
             restore.number(),
             plan.restoresRoles(),
             plan.restoresSettings(),
-            isConfirmed(),
+            request.isConfirmed(),
             !awaitsAllNodes && node.metadata().placement().readingNodes().size() > 1);
     return changeSchema(() -> new SchemaRestoration(node, source, stage, options), 0);
   }
@@ -527,7 +516,7 @@ final class RestoreTurn {
         _ -> {
           ImportTargets targets =
               imports
-                  .targets(source, merges, restore.emptied(), request.role(), isConfirmed())
+                  .targets(source, merges, restore.emptied(), request.role(), request.isConfirmed())
                   .replacing(request.presentRows() == PresentRows.REPLACE);
           return new Prepared(targets, targets.request(onlyVerify, request.isPartial()));
         },

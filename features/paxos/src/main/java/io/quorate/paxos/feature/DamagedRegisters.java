@@ -157,10 +157,6 @@ public final class DamagedRegisters implements NodeService {
       forgottenEpoch = node.metadata().epoch();
       rounds.data().lacking().add(node.hostId(), forgottenEpoch);
       trouble = "it waits for the next repair round";
-      if (rounds.waitsInPlaceOfHorizon()) {
-        trouble +=
-            ". If a node is down or behind, run 'nodetool upgrade finalize', or set purge_waits_for_hints to false";
-      }
       state.explainDamage(TABLE, trouble);
     }
 
