@@ -525,7 +525,7 @@ public final class BatchReplay {
                   },
                   _ -> sendIfLoggedAlone()));
       progress.asked = logging.asked();
-      logging.start();
+      logging.startCopy();
     }
 
     private @Nullable NodeInfo partner() {

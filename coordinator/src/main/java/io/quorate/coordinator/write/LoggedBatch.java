@@ -85,6 +85,13 @@ final class LoggedBatch extends TimeoutWheel.Entry {
     waitForAnswers();
   }
 
+  /** The same for an entry that this node has already. Its disk may be full now. */
+  void startCopy() {
+    stored = 1;
+    askAnother();
+    waitForAnswers();
+  }
+
   /** Returns a view of the nodes that were asked for a copy. */
   List<NodeInfo> asked() {
     return Collections.unmodifiableList(asked);

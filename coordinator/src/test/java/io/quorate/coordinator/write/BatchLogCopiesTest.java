@@ -10,6 +10,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.RecordingCallback;
+import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.InternalTable;
@@ -337,6 +338,27 @@ class BatchLogCopiesTest {
     nodes.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
     assertThat(List.of(first.has(own), nodes.peer(2).has(second))).containsOnly(true);
     assertThat(first.loggedBatches()).isZero();
+  }
+
+  /** The entry of the replaying node counts, although that node could not store it again. */
+  @Test
+  void aNodeWithAFullDiskReplaysItsBatch() throws IOException {
+    SimulatedReplicas pair = cluster(1, 2, true);
+    Peer full = pair.peer(1);
+    int key = pair.keyOf(pair.peer(2), 0);
+    int next = pair.keyOf(pair.peer(2), key);
+    byte[] both = BatchEntry.encode(List.of(pair.mutation(key), pair.mutation(next)));
+    BatchEntry entry =
+        new BatchEntry(
+            new UUID(1, 1), 1, pair.metadata().epoch(), both, false, pair.peer(2).info.hostId(), 1);
+    full.onShard(() -> full.batchLog.store(entry, Callback.ended(() -> {})));
+    pair.run(MOMENT_NANOS);
+    full.host.disk().fail(SimulatedFileSystem.Operation.WRITE, "commitlog");
+
+    BatchLogTest.startReplay(full);
+    pair.run(3 * SimulatedReplicas.BATCH_AGE_NANOS);
+
+    assertThat(List.of(pair.peer(2).has(key), pair.peer(2).has(next))).containsOnly(true);
   }
 
   /** The node would take the table for a dropped one. */
