@@ -124,25 +124,32 @@ final class Proposals {
     UnaryOperator<byte[]> decider = state.decider();
     for (int i = 0; i < MAX_DECISIONS && !undecided.isEmpty(); i++) {
       RaftProposal next = undecided.firstEntry().getValue();
-      byte[] entry = state.find(next.id()) == null ? entryOf(next, decider) : null;
+      boolean isDecided = state.find(next.id()) != null;
+      byte[] entry = isDecided ? null : entryOf(next, decider);
       if (entry != null && running.propose(entry) != RaftCore.ProposeResult.ACCEPTED) {
         return;
       }
       undecidedBytes -= undecided.pollFirstEntry().getValue().sizeBytes();
+      if (entry == null && !isDecided) {
+        return; // the decider may count on the dropped entry, so the others get a new one
+      }
     }
   }
 
   /** Returns null for a proposal that is dropped. */
-  private static byte @Nullable [] entryOf(RaftProposal proposal, UnaryOperator<byte[]> decider) {
+  private byte @Nullable [] entryOf(RaftProposal proposal, UnaryOperator<byte[]> decider) {
+    String why;
     try {
-      return new RaftProposal(proposal.id(), decider.apply(proposal.command())).encode();
+      byte[] decided = decider.apply(proposal.command());
+      if (decided.length <= config.maxCommandBytes()) {
+        return new RaftProposal(proposal.id(), decided).encode();
+      }
+      why = "its result has " + decided.length + " bytes";
     } catch (RuntimeException e) {
-      log.warn(
-          "a proposal of {} bytes is dropped, and nothing is changed: {}. Report this as a bug",
-          proposal.sizeBytes(),
-          e.toString());
-      return null;
+      why = e.toString();
     }
+    log.warn("a proposal is dropped, and nothing is changed: {}. Report this as a bug", why);
+    return null;
   }
 
   /**

@@ -32,9 +32,7 @@ final class RecordCodec<T> implements Codec<T> {
     /** A field that may be null: {@code is present u8 | value, if it is}. */
     OPTIONAL,
     /** A section, which is left out while the component has its usual value. */
-    SECTION,
-    /** Only differences have the component. A whole record stores it elsewhere. */
-    ELSEWHERE
+    SECTION
   }
 
   /**
@@ -79,7 +77,6 @@ final class RecordCodec<T> implements Codec<T> {
             case FIELD -> true;
             case OPTIONAL -> value != null;
             case SECTION -> !Objects.equals(value, part.usual);
-            case ELSEWHERE -> false;
           };
       if (part.form == Form.OPTIONAL) {
         out.writeBoolean(isStored);
@@ -104,7 +101,6 @@ final class RecordCodec<T> implements Codec<T> {
             case FIELD -> true;
             case OPTIONAL -> in.readBoolean();
             case SECTION -> in.beginSection(part.number - FIRST_SECTION);
-            case ELSEWHERE -> false;
           };
       if (!isStored) {
         values[part.index] = part.usual;

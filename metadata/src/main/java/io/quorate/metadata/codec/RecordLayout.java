@@ -3,6 +3,8 @@ package io.quorate.metadata.codec;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.codec.RecordCodec.Form;
 import io.quorate.metadata.codec.RecordCodec.Part;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +30,7 @@ final class RecordLayout<T> {
   private final SortedMap<Integer, Section> sections = new TreeMap<>();
   private final Map<String, Codec<?>> codecs = new HashMap<>();
 
-  private record Section(String component, Form form, @Nullable Object usual) {}
+  private record Section(String component, @Nullable Object usual) {}
 
   RecordLayout(Layouts layouts, Class<T> type) {
     this.layouts = layouts;
@@ -52,17 +54,8 @@ final class RecordLayout<T> {
 
   /** Stores a component only if it differs from its usual value. Never reuse a tag. */
   RecordLayout<T> section(int tag, String name, @Nullable Object usual) {
-    return add(tag, new Section(name, Form.SECTION, usual));
-  }
-
-  /** Stores a component only in differences. A whole record is read with the usual value. */
-  RecordLayout<T> elsewhere(int tag, String name, Object usual) {
-    return add(tag, new Section(name, Form.ELSEWHERE, usual));
-  }
-
-  private RecordLayout<T> add(int tag, Section section) {
-    Invariant.check(fields.remove(section.component), "a section is a component");
-    Invariant.check(sections.put(tag, section) == null, "a tag is used once");
+    Invariant.check(fields.remove(name), "a section is a component");
+    Invariant.check(sections.put(tag, new Section(name, usual)) == null, "a tag is used once");
     return this;
   }
 
@@ -87,6 +80,34 @@ final class RecordLayout<T> {
     return layouts.add(type, new RecordCodec<>(type, parts(), true));
   }
 
+  /** Ends the declaration of a record that has this layout only in differences. */
+  Codec<T> wholeAs(Codec<T> whole) {
+    Codec<T> differences = new RecordCodec<>(type, parts(), false);
+    return layouts.add(
+        type,
+        new Codec<>() {
+          @Override
+          public void write(DataOutput out, T value) throws IOException {
+            whole.write(out, value);
+          }
+
+          @Override
+          public T read(MetadataInput in) throws IOException {
+            return whole.read(in);
+          }
+
+          @Override
+          public void writeDifference(DataOutput out, T before, T after) throws IOException {
+            differences.writeDifference(out, before, after);
+          }
+
+          @Override
+          public T readDifference(MetadataInput in, T before) throws IOException {
+            return differences.readDifference(in, before);
+          }
+        });
+  }
+
   private List<Part> parts() {
     List<Part> parts = new ArrayList<>();
     for (String name : fields) {
@@ -94,7 +115,7 @@ final class RecordLayout<T> {
           part(name, parts.size() + 1, optional.contains(name) ? Form.OPTIONAL : Form.FIELD, null));
     }
     sections.forEach((tag, it) ->
-        parts.add(part(it.component, RecordCodec.FIRST_SECTION + tag, it.form, it.usual)));
+        parts.add(part(it.component, RecordCodec.FIRST_SECTION + tag, Form.SECTION, it.usual)));
     return parts;
   }
 

@@ -59,16 +59,15 @@ final class SchemaLayouts {
     all.bare(Annotations.Key.class, Annotations.class, CreatedType.class);
     all.keyed(CreatedType.class, created -> created.type.name());
     all.keyed(KeyspaceMetadata.class, KeyspaceMetadata::name);
-    all.add(
-        KeyspaceMetadata.class,
-        all.record(StoredKeyspace.class)
-            .section(1, "types", Collections.emptySortedMap())
-            .section(2, "tables", Collections.emptySortedMap())
-            .section(ANNOTATIONS, "annotations", Annotations.NONE)
-            // A backup must not take these epochs to another cluster.
-            .elsewhere(4, "truncations", Collections.emptySortedMap())
-            .closed()
-            .standingFor(StoredKeyspace::of, StoredKeyspace::restored));
+    // A whole keyspace lacks its truncations, because a backup must not take them elsewhere.
+    all.record(KeyspaceMetadata.class)
+        .wholeAs(
+            all.record(StoredKeyspace.class)
+                .section(1, "types", Collections.emptySortedMap())
+                .section(2, "tables", Collections.emptySortedMap())
+                .section(ANNOTATIONS, "annotations", Annotations.NONE)
+                .closed()
+                .standingFor(StoredKeyspace::of, StoredKeyspace::restored));
   }
 
   /** A user type includes its fields, so that a type can be decoded without the schema. */
@@ -182,8 +181,7 @@ final class SchemaLayouts {
       SyncMode sync,
       SortedMap<String, CreatedType> types,
       SortedMap<String, TableMetadata> tables,
-      Annotations annotations,
-      SortedMap<UUID, Long> truncations) {
+      Annotations annotations) {
     static StoredKeyspace of(KeyspaceMetadata keyspace) {
       return new StoredKeyspace(
           keyspace.name(),
@@ -194,8 +192,7 @@ final class SchemaLayouts {
               keyspace.types(),
               (name, type) -> new CreatedType(type, keyspace.typeEpochs().getOrDefault(name, 0L))),
           keyspace.tables(),
-          keyspace.annotations(),
-          keyspace.truncations());
+          keyspace.annotations());
     }
 
     KeyspaceMetadata restored() {
@@ -206,7 +203,7 @@ final class SchemaLayouts {
           sync,
           tables,
           Persistent.updated(types, (_, created) -> created.type),
-          truncations,
+          Collections.emptySortedMap(),
           Persistent.updated(types, (_, created) -> created.epoch),
           annotations);
     }

@@ -52,8 +52,7 @@ final class StateLayouts {
 
   private static void declareRoles(Layouts all) {
     all.add(Cidr.class, all.of(String.class).standingFor(Cidr::toString, Cidr::parse));
-    all.bare(Credentials.class, Resource.class, Requester.Need.class);
-    all.record(RoleLimits.class).elsewhere(1, "isBatch", false).bare();
+    all.bare(StoredLimits.class, Credentials.class, Resource.class, Requester.Need.class);
     all.keyed(Role.class, Role::name);
     all.add(
         Role.class,
@@ -142,13 +141,29 @@ final class StateLayouts {
 
   private record StoredRoles(long epoch, SortedMap<String, Role> byName) {}
 
+  private record StoredLimits(
+      List<String> datacenters, List<Cidr> networks, int perSecond, int connections, int scans) {
+    static StoredLimits of(RoleLimits it) {
+      return new StoredLimits(
+          it.datacenters(),
+          it.networks(),
+          it.requestsPerSecond(),
+          it.connections(),
+          it.concurrentScans());
+    }
+
+    RoleLimits restored(boolean isBatch) {
+      return new RoleLimits(datacenters, networks, perSecond, connections, scans, isBatch);
+    }
+  }
+
   private record StoredRole(
       UUID id,
       String name,
       boolean canLogin,
       boolean isSuperuser,
       Credentials credentials,
-      RoleLimits limits,
+      StoredLimits limits,
       SortedSet<String> memberOf,
       SortedMap<Resource, Set<Permission>> permissions,
       boolean isBatch) {
@@ -159,14 +174,14 @@ final class StateLayouts {
           role.canLogin(),
           role.isSuperuser(),
           role.credentials(),
-          role.limits().withBatch(false),
+          StoredLimits.of(role.limits()),
           role.memberOf(),
           role.permissions(),
           role.limits().isBatch());
     }
 
     Role restored() {
-      RoleLimits all = limits.withBatch(isBatch);
+      RoleLimits all = limits.restored(isBatch);
       return new Role(id, name, canLogin, isSuperuser, credentials, all, memberOf, permissions);
     }
   }

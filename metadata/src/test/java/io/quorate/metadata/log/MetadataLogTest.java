@@ -18,10 +18,12 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.metadata.settings.ClusterSettings;
 import io.quorate.metadata.settings.ClusterVersion;
+import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -139,6 +141,9 @@ class MetadataLogTest {
     commit(
         new MetadataChange.CreateKeyspace(
             new KeyspaceMetadata("k", new Replication.Simple(3), true), false));
+    commit(
+        new MetadataChange.CreateType(
+            new CqlType.UserType("k", "u", List.of("f"), List.of(Scalar.INT), false), false));
     List<byte[]> entries = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       entries.add(
@@ -163,6 +168,8 @@ class MetadataLogTest {
     assertThat(metadata.epoch()).isEqualTo(before.epoch() + 203);
     assertThat(entries).allSatisfy(entry -> assertThat(entry).hasSizeLessThan(SMALL_BYTES));
     assertThat(metadata.table("k", "t0")).isSameAs(before.table("k", "t0"));
+    assertThat(Objects.requireNonNull(metadata.keyspace("k")).types())
+        .isSameAs(Objects.requireNonNull(before.keyspace("k")).types());
     assertThat(metadata.topology()).isSameAs(before.topology());
   }
 

@@ -4,6 +4,7 @@ import static io.quorate.environment.Procedure.steps;
 
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
+import io.quorate.environment.Endpoint;
 import io.quorate.environment.NodeAddress;
 import io.quorate.environment.RetryTimeout;
 import io.quorate.metadata.ChangeOutcome;
@@ -233,7 +234,14 @@ public final class Joining {
     } else if (registered != null && registered.clusterVersion() != self.clusterVersion()) {
       change(new MetadataChange.RegisterNode(asConfigured(registered)));
     } else {
-      report("waits for the upgrade of the other nodes: start all of them with this version");
+      List<Endpoint> awaited =
+          metadata.members().stream()
+              .filter(node -> node.clusterVersion() == last)
+              .map(NodeInfo::internode)
+              .toList();
+      report(
+          "waits for the upgrade of %s. If these nodes are lost, go back to 0.5.0 and remove them"
+              .formatted(awaited));
       retry();
     }
   }
