@@ -341,6 +341,26 @@ class ArchitectureTest {
     useOnlyLowerPackages(METADATA_PACKAGES);
   }
 
+  /** A corrected rule must not change what an old log means. */
+  @Test
+  void theReaderOfOldCommandsUsesNoRuleAndOnlyTheLogUsesIt() {
+    String old = "io.quorate.metadata.old";
+    noClasses()
+        .that()
+        .resideInAPackage(old)
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.quorate.metadata.rules")
+        .check(classes);
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(old, "io.quorate.metadata.log")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(old)
+        .check(classes);
+  }
+
   @Test
   void packagesOfTheSimulationUseOnlyLowerPackages() {
     useOnlyLowerPackages(SIMULATION_PACKAGES);

@@ -15,7 +15,9 @@ import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.maintenance.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.transfer.TransferSizes;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -228,6 +230,13 @@ class ConfigFileTest {
     assertThatValues(parse("")).isEqualTo(expected);
     assertThatValues(parse("# nothing but a comment\n")).isEqualTo(expected);
     assertThatValues(parse("rack:\n")).as("a key without a value").isEqualTo(expected);
+  }
+
+  /** A file is stored data too. The list has the keys of the releases 0.1.0 to 0.5.0. */
+  @Test
+  void eachKeyOfAnEarlierReleaseIsKnown() throws IOException {
+    assertThat(ConfigFile.KEYS)
+        .containsAll(Files.readAllLines(Path.of("src/test/resources/released-keys.txt")));
   }
 
   @Test

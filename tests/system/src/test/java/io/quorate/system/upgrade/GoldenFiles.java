@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files of a release: all that three nodes leave behind when they end, with their backups. Each
- * release has a zip file in {@link #FOLDER}, which is never changed.
+ * release has a zip file in {@link #FOLDER}, which is never changed. The commit ef33f523 counts as
+ * a release of 0.1.0, and has added views and vectors to it.
  *
  * <pre>
  *   127.0.243.N/    a node: SSTables with indexes, commit log, hints, Paxos state, Raft log and
@@ -82,6 +83,12 @@ record GoldenFiles(
     String secondPage,
     @Nullable String cursor) {
   static final Path FOLDER = Path.of("src/test/golden");
+
+  /**
+   * The files of ef33f523, after each release up to 0.5.0 has run on them and has added its own.
+   */
+  static final Path OF_ALL_RELEASES = FOLDER.resolve("0.1.0-to-0.5.0.zip");
+
   static final Path OWN = FOLDER.resolve(ReleaseVersion.OWN + ".zip");
 
   /** The addresses of the nodes are part of their metadata, so a test cannot choose others. */
@@ -99,6 +106,13 @@ record GoldenFiles(
 
   /** A table whose dropped column has no auto snapshot any more. */
   static final String ERASED = "shop.erased";
+
+  static final String WITH_DROPPED_COLUMN =
+      """
+      CREATE TABLE %1$s (code text CHECK REGEXP() = '\\p{Upper}+' PRIMARY KEY, note text);
+      INSERT INTO %1$s (code, note) VALUES ('A', 'hidden');
+      ALTER TABLE %1$s DROP note;
+      """;
 
   static final String BALANCES = "SELECT k, balance FROM shop.accounts";
 
@@ -124,9 +138,13 @@ record GoldenFiles(
     List<String> searches = new ArrayList<>(EveryFeature.SEARCHES);
     searches.add("LIST ALL PERMISSIONS OF anna");
     searches.add(STEMS);
-    GoldenFiles golden =
-        runEncrypted(directory, subnet, searches, runPlain(directory, subnet, searches));
-    Files.writeString(directory.resolve(EXPECTED), Json.writeIndented(golden));
+    runEncrypted(directory, subnet, searches, runPlain(directory, subnet, searches))
+        .pack(directory, subnet, zip);
+  }
+
+  /** Packs the files of three nodes that have ended, with these answers. */
+  void pack(Path directory, Subnet subnet, Path zip) throws IOException {
+    Files.writeString(directory.resolve(EXPECTED), Json.writeIndented(this));
     for (int number = 1; number <= 3; number++) {
       // The configuration belongs to the test.
       Files.delete(directory.resolve(subnet.address(number)).resolve("quorate.yaml"));
@@ -224,15 +242,9 @@ record GoldenFiles(
       session.execute("DROP TABLE " + table);
     }
     cluster.tool(0, "autosnapshot", "restore", "shop.undone", "--yes");
-    String script =
-        """
-        CREATE TABLE %1$s (code text CHECK REGEXP() = '\\p{Upper}+' PRIMARY KEY, note text);
-        INSERT INTO %1$s (code, note) VALUES ('A', 'hidden');
-        ALTER TABLE %1$s DROP note;
-        """;
-    EveryFeature.run(session, EveryFeature.split(script.formatted(ERASED)), ALL);
+    EveryFeature.run(session, EveryFeature.split(WITH_DROPPED_COLUMN.formatted(ERASED)), ALL);
     cluster.tool(0, "autosnapshot", "clear", ERASED);
-    EveryFeature.run(session, EveryFeature.split(script.formatted(CODES)), ALL);
+    EveryFeature.run(session, EveryFeature.split(WITH_DROPPED_COLUMN.formatted(CODES)), ALL);
   }
 
   /** Makes the backup "plain". All batches have the same rows, so its contents are known. */

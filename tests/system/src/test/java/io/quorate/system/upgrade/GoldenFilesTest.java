@@ -25,30 +25,32 @@ import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * If this breaks, a user who upgrades from a release cannot start the nodes or restore a backup, or
  * gets other rows. Change the code, never the {@link GoldenFiles}.
  */
-@Tag("ci")
 class GoldenFilesTest {
 
   private static final String NEW_NODE = Subnet.reserve().address(1);
 
   @TempDir Path directory;
+  private Path zip;
   private GoldenFiles golden;
+  private @Nullable Subnet subnet;
+  private TestCluster cluster;
 
   /** The nodes live a minute after the files were written, so that no TTL ever expires. */
   private long behindSeconds;
@@ -59,11 +61,8 @@ class GoldenFilesTest {
     }
   }
 
-  /** Returns the releases whose data directories this build opens. */
-  static List<Path> supportedReleases() throws IOException {
-    return releases().stream()
-        .filter(zip -> isAtLeast(zip.toFile().getName().replace(".zip", ""), "0.4.0"))
-        .toList();
+  static List<Path> singleReleases() throws IOException {
+    return releases().stream().filter(zip -> !zip.equals(GoldenFiles.OF_ALL_RELEASES)).toList();
   }
 
   @Test
@@ -74,91 +73,79 @@ class GoldenFilesTest {
     assertThat(Files.exists(GoldenFiles.OWN)).isEqualTo(!ReleaseVersion.OWN.endsWith("-SNAPSHOT"));
   }
 
+  /** The third node stays down. So the others have the only copies of the last writes. */
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0"})
-  void theFilesOfAnEarlierReleaseAreRefusedAndLeftAsTheyAre(String release) throws Exception {
-    unpack(GoldenFiles.FOLDER.resolve(release + ".zip"));
-    Subnet subnet = Subnet.await(GoldenFiles.ADDRESSES);
-    Path data = directory.resolve(subnet.address(1)).resolve("data");
-    Map<Path, Integer> before = hashes(data);
-    try (TestCluster cluster = new TestCluster(directory, subnet).with(ENCRYPTED)) {
-      assertThatThrownBy(() -> cluster.startNodes(1))
-          .hasStackTraceContaining("was created by a release before 0.4.0: back the cluster up");
-    } finally {
-      subnet.release();
-    }
-    assertThat(hashes(data)).isEqualTo(before);
-  }
+  @MethodSource("releases")
+  void theDirectoriesOfAReleaseOpen(Path zip) throws Exception {
+    start(zip);
 
-  private static Map<Path, Integer> hashes(Path data) throws IOException {
-    Map<Path, Integer> hashes = new HashMap<>();
-    try (Stream<Path> files = Files.walk(data)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        hashes.put(file, Arrays.hashCode(Files.readAllBytes(file)));
-      }
+    assertHas(golden.atEnd(), cluster.session(), QUORUM);
+    assertThat(pendingHints(cluster)).isPositive();
+    assertThat(cluster.shell("LIST ROLES OF anna")).contains("anna", "reader");
+    assertThat(cluster.tool(0, "settings", "list")).containsPattern("slow_query_log_timeout +7s");
+    byte[] state = HexFormat.of().parseHex(golden.pagingState());
+    assertThat(cluster.session().execute(GoldenFiles.PAGED.withPagingState(state)).first())
+        .hasToString(golden.secondPage());
+    if (golden.cursor() != null) {
+      assertThat(changesAfter(golden.cursor()))
+          .containsAllEntriesOf(Map.of(2, 90, 3, 110, 4, 90, 5, 110));
     }
-    return hashes;
   }
 
   @ParameterizedTest
-  @MethodSource("supportedReleases")
-  void nodesStartOnTheFilesOfARelease(Path zip) throws Exception {
-    unpack(zip);
-    Subnet subnet = Subnet.await(GoldenFiles.ADDRESSES);
-    try (TestCluster cluster =
-        new TestCluster(directory, subnet)
-            .with(ENCRYPTED)
-            .withEnvironment(this::inThePast)
-            .startNodes(2)) {
-      assertHas(golden.atEnd(), cluster.session(), QUORUM);
-      assertThat(pendingHints(cluster)).isPositive();
-      if (isSince("0.5.0")) {
-        ClusterMetadata metadata = cluster.node(1).metadata();
-        assertThat(metadata.repairRounds().waitsForHints()).isTrue();
-        assertThat(requireNonNull(metadata.restore()).request().isConfirmed()).isTrue();
-      }
-      cluster.start(3).awaitSettled();
-      TestTimeout.await().until(() -> pendingHints(cluster) == 0);
+  @MethodSource("releases")
+  @Tag("soak")
+  void aClusterGoesOnWithTheFilesOfARelease(Path zip) throws Exception {
+    start(zip);
+    if (isSince("0.5.0") && !isOfAllReleases()) {
+      ClusterMetadata metadata = cluster.node(1).metadata();
+      assertThat(metadata.repairRounds().waitsForHints()).isTrue();
+      assertThat(requireNonNull(metadata.restore()).request().isConfirmed()).isTrue();
+    }
+    cluster.start(3).awaitSettled();
+    TestTimeout.await().until(() -> pendingHints(cluster) == 0);
 
-      byte[] state = HexFormat.of().parseHex(golden.pagingState());
-      assertThat(cluster.session().execute(GoldenFiles.PAGED.withPagingState(state)).first())
-          .hasToString(golden.secondPage());
-      assertThat(cluster.tool(0, "settings", "list")).containsPattern("slow_query_log_timeout +7s");
-      assertThat(cluster.tool(0, "autosnapshot", "list")).doesNotContain(GoldenFiles.ERASED);
-      assertThat(cluster.tool(0, "listsnapshots")).contains("kept");
-      assertThat(cluster.tool(0, "events", "shop.address"))
-          .contains("type shop.address is created");
-      assertThat(cluster.tool(0, "backup", "status")).contains("Schedule  none", "3 backups");
-      cluster.tool(0, "backup", "verify", "encrypted");
+    assertThat(cluster.tool(0, "autosnapshot", "list")).doesNotContain(GoldenFiles.ERASED);
+    assertThat(cluster.tool(0, "listsnapshots")).contains("kept");
+    assertThat(cluster.tool(0, "events", "shop.address")).contains("type shop.address is created");
+    assertThat(cluster.tool(0, "backup", "status"))
+        .contains(isSince("0.4.0") && !isOfAllReleases() ? "Schedule  none" : "every 30d");
+    cluster.tool(0, "backup", "verify", "encrypted");
 
-      // A compaction merges the old files with those of this build.
-      cluster.atEachNode("flush");
-      cluster.atEachNode("compact");
-      for (int node : cluster.running()) {
-        try (Session session = cluster.connect(node)) {
-          assertHas(golden.atEnd(), session, ONE);
-        }
+    // A compaction merges the old files with those of this build.
+    cluster.atEachNode("flush");
+    cluster.atEachNode("compact");
+    for (int node : cluster.running()) {
+      try (Session session = cluster.connect(node)) {
+        assertHas(golden.atEnd(), session, ONE);
       }
-      assertThat(cluster.shell("UPDATE shop.locks SET version = 3 WHERE k = 6 IF version = 2"))
-          .contains("true");
-      assertTransactionsAndTheFeedGoOn(cluster.session(), requireNonNull(golden.cursor()));
+    }
+    assertThat(cluster.shell("UPDATE shop.locks SET version = 3 WHERE k = 6 IF version = 2"))
+        .contains("true");
+    if (golden.cursor() != null) {
+      GoldenFiles.transfer(cluster.session(), 1, 6, QUORUM);
+      assertThat(changesAfter(golden.cursor())).containsAllEntriesOf(Map.of(1, 100, 4, 90, 6, 110));
+    }
+    if (isSince("0.3.0")) {
       assertThat(cluster.shell("LIST ROLES OF reader")).contains("batch");
       cluster.tool(0, "autosnapshot", "restore", GoldenFiles.DROPPED);
       assertThat(cluster.session().execute("SELECT k FROM " + GoldenFiles.DROPPED)).hasSize(1);
+    }
+    if (isSince("0.4.0")) {
       assertThat(Clients.admin(cluster.address(1)).ask("GET", "/health/init", Map.of()).body())
           .contains("the init scripts have run");
       assertThePatternHoldsAndTheColumnReturns(cluster);
-      cluster.tool(0, "backup", "unfinalized", "shop.locks");
-      assertThat(cluster.tool(0, "restore", "unfinalized", "--replace")).contains(": 1 table");
-      assertThat(cluster.tool(0, "restore", "--status")).contains("restored unfinalized");
-      assertThat(cluster.shell("UPDATE shop.locks SET version = 4 WHERE k = 6 IF version = 3"))
-          .contains("true");
-      cluster.tool(0, "upgrade", "finalize");
+    }
+    cluster.tool(0, "backup", "unfinalized", "shop.locks");
+    assertThat(cluster.tool(0, "restore", "unfinalized", "--replace")).contains(": 1 table");
+    assertThat(cluster.tool(0, "restore", "--status")).contains("restored unfinalized");
+    assertThat(cluster.shell("UPDATE shop.locks SET version = 4 WHERE k = 6 IF version = 3"))
+        .contains("true");
+    cluster.tool(0, "upgrade", "finalize");
+    if (isSince("0.3.0")) {
       // This comes last, because a schedule that was off begins a backup at once.
       assertThat(cluster.tool(0, "backup", "schedule", "--every", "30d"))
           .contains("4 weekly, 6 monthly");
-    } finally {
-      subnet.release();
     }
   }
 
@@ -170,13 +157,13 @@ class GoldenFilesTest {
     assertThat(cluster.shell("SELECT note FROM " + GoldenFiles.CODES)).contains("hidden");
   }
 
-  private static void assertTransactionsAndTheFeedGoOn(Session session, String cursor)
-      throws InterruptedException {
-    GoldenFiles.transfer(session, 1, 6, QUORUM);
+  /** Returns the balances of the accounts that have changed since a cursor. */
+  private Map<Integer, Integer> changesAfter(String cursor) throws InterruptedException {
     Map<Integer, Integer> changed = new HashMap<>();
     GoldenFiles.catchUp(
-        session.changes(GoldenFiles.BALANCES).after(HexFormat.of().parseHex(cursor)), changed);
-    assertThat(changed).containsAllEntriesOf(Map.of(1, 100, 2, 90, 3, 110, 4, 90, 5, 110, 6, 110));
+        cluster.session().changes(GoldenFiles.BALANCES).after(HexFormat.of().parseHex(cursor)),
+        changed);
+    return changed;
   }
 
   private static long pendingHints(TestCluster cluster) {
@@ -184,7 +171,8 @@ class GoldenFilesTest {
   }
 
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource("singleReleases")
+  @Tag("soak")
   void theBackupsOfAReleaseAreRestored(Path zip) throws Exception {
     unpack(zip);
     String settings = ENCRYPTED + "backup_directory: ../backups\nseeds: none\n";
@@ -205,7 +193,36 @@ class GoldenFilesTest {
     }
   }
 
+  @Test
+  @Tag("ci")
+  void theBackupsOfTheLastReleaseAreRestored() throws Exception {
+    theBackupsOfAReleaseAreRestored(singleReleases().getLast());
+  }
+
+  private void start(Path zip) throws Exception {
+    unpack(zip);
+    subnet = Subnet.await(GoldenFiles.ADDRESSES);
+    cluster = new TestCluster(directory, subnet).with(ENCRYPTED).withEnvironment(this::inThePast);
+    cluster.startNodes(2);
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    if (subnet != null) {
+      try {
+        cluster.close();
+      } finally {
+        subnet.release();
+      }
+    }
+  }
+
+  private boolean isOfAllReleases() {
+    return zip.equals(GoldenFiles.OF_ALL_RELEASES);
+  }
+
   private void unpack(Path zip) throws IOException {
+    this.zip = zip;
     golden = GoldenFiles.unpack(zip, directory);
     behindSeconds = Instant.now().getEpochSecond() - golden.killedSeconds() - 60;
   }
