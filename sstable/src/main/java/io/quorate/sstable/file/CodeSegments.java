@@ -1,5 +1,6 @@
 package io.quorate.sstable.file;
 
+import io.quorate.environment.CorruptFileException;
 import io.quorate.sstable.block.BlockBuffers;
 import io.quorate.sstable.block.BlockFile;
 import io.quorate.sstable.block.StoredBlock;
@@ -62,6 +63,25 @@ final class CodeSegments implements CodeSearch.Source, CodeSearch.Lists {
     return new Extent(
         ByteReader.longAt(directory.keys(), offset),
         ByteReader.intAt(directory.keys(), offset + Long.BYTES));
+  }
+
+  /**
+   * Returns whether a vector index has codes that no search reads any more. Its SSTable then counts
+   * as one without this index, and gets it again. Blocks.
+   */
+  static boolean areOutdated(BlockFile file, byte[] root) throws IOException {
+    IndexCursor segments = new IndexCursor(root, new UncachedPages(file.path(), file.file()));
+    if (segments.blockCount() == 0) {
+      return false;
+    }
+    try {
+      segments.moveTo(0);
+      return CodeList.lacksSecondBits(
+          StoredBlock.read(file.path(), file.file(), segments.position(), segments.storedLength()),
+          Long.BYTES + Integer.BYTES);
+    } catch (CorruptFileException damage) {
+      return false; // the first search reports it, and the rows stay readable
+    }
   }
 
   /** Reads all directories and lists of a vector index from the file, and verifies them. */

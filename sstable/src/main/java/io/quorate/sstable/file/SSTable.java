@@ -100,7 +100,10 @@ public final class SSTable {
         postings.put(signature, IndexPage.checked(path, sections.content(name)));
       } else if (name.startsWith(Sections.CODES)) {
         String signature = name.substring(Sections.CODES.length());
-        codes.put(signature, IndexPage.checked(path, sections.content(name)));
+        byte[] root = IndexPage.checked(path, sections.content(name));
+        if (!CodeSegments.areOutdated(blocks, root)) {
+          codes.put(signature, root);
+        }
       }
     }
     signatures.addAll(postings.keySet());

@@ -82,6 +82,19 @@ public final class CodeList {
         centroid, block, records, count, block, records + count * recordBytes(centroid.length));
   }
 
+  /**
+   * Returns whether a whole block has one bit for each dimension of a short point. The commit
+   * ef33f523 wrote such lists, with the same first byte.
+   *
+   * @param keyBytes the length of each key
+   */
+  public static boolean lacksSecondBits(byte[] block, int keyBytes) {
+    CodeList list = read(block);
+    int oneBitBytes = list.centroid.length / Byte.SIZE + TAIL_BYTES;
+    return oneBitBytes < list.recordBytes
+        && block.length - list.recordsOffset == (long) list.count * (oneBitBytes + keyBytes);
+  }
+
   public int count() {
     return count;
   }
