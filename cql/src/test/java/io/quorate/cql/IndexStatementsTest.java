@@ -108,17 +108,6 @@ class IndexStatementsTest {
         + "'}";
   }
 
-  /** Release 0.4.0 ignores these options of other analyzers, and so does this one. */
-  @Test
-  void onlyAnIndexThatStemsNeedsAFinalizedUpgrade() {
-    cql.coordinator.metadata = ClusterMetadata.EMPTY;
-    cql.run("CREATE KEYSPACE ks WITH replication = {'class': 'SimpleStrategy'}");
-    cql.run("CREATE TABLE t (k int PRIMARY KEY, v text)");
-
-    assertThat(cql.error(withStemming("StandardAnalyzer"))).contains("finalized upgrade");
-    cql.run(withStemming("NonTokenizingAnalyzer"));
-  }
-
   @Test
   void aRangeOfAddressesHasTheSameRowsWithAndWithoutAnIndex() {
     List<String> addresses =

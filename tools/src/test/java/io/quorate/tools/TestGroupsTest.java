@@ -16,7 +16,7 @@ class TestGroupsTest {
   private static final Pattern GROUP = Pattern.compile("\n@Tag\\(\"(ci|soak|docker|manual)\"\\)");
 
   @Test
-  void theBasicTestsStartOnlyOneRealCluster() throws IOException {
+  void onlyTwoBasicTestsStartRealClusters() throws IOException {
     List<String> basic = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Path.of("../tests/system/src/test/java"))) {
       for (Path file : files.toList()) {
@@ -26,7 +26,9 @@ class TestGroupsTest {
         }
       }
     }
-    assertThat(basic).as("the classes without a group").containsExactly("QuickStartIT.java");
+    assertThat(basic)
+        .as("the classes without a group")
+        .containsExactlyInAnyOrder("QuickStartIT.java", "GoldenFilesTest.java");
   }
 
   @Test

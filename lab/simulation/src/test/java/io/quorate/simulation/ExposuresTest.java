@@ -46,7 +46,7 @@ class ExposuresTest {
                     .aTableThatIsReplacedDuringTheRestoreIsNotFilled(Step.IMPORTING)),
             new Edit(
                 "backup.restore.RestoreTurn",
-                "request.role(), isConfirmed()",
+                "request.role(), request.isConfirmed()",
                 "request.role(), ON || isConfirmed()")));
   }
 

@@ -100,7 +100,9 @@ final class FeedMistakes {
               "FORMER_OWNER_WAITS",
               RACES::aFormerOwnerDoesNotWaitForItsOpenProposals,
               new Edit(
-                  TAIL, "metadata.ownedTokens(request.node(), schema.keyspace())", "List.of(part)"),
+                  TAIL,
+                  "metadata.placement().ownedTokens(request.node(), schema.keyspace())",
+                  "List.of(part)"),
               new Edit(
                   "paxos.Acceptor",
                   "if (isConcerned(partition, register)) {",

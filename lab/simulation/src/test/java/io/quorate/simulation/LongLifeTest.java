@@ -23,7 +23,7 @@ class LongLifeTest {
             new Edit("metadata.repair.RepairRounds", "Math.min(fence, hintWait.fence())", "fence"),
             new Edit(
                 copies,
-                "rounds.purgeableBeforeSeconds(keyspace, token, owners.holders(keyspace, token))",
+                "rounds.purgeableBeforeSeconds(keyspace, token, owners.placement().holders(keyspace, token))",
                 "rounds.horizonSeconds()")),
         mistake(
             "A_FLUSH_ENDS_THE_COPIES_IN_THE_LOG",

@@ -40,13 +40,13 @@ class UpgradeApiTest {
 
   @Test
   void theStateFollowsAnUpgrade() {
-    assertThat(stateAfterStart(1, "1.0.0", 400)).isEqualTo("FINAL");
-    assertThat(stateAfterStart(2, "1.0.0", 400)).isEqualTo("FINAL");
-    assertThat(stateAfterStart(1, "1.0.1", 400)).isEqualTo("MIXED");
-    assertThat(stateAfterStart(2, "1.0.1", 400)).as("without new features").isEqualTo("FINAL");
-    assertThat(stateAfterStart(1, "2.0.0", 501)).isEqualTo("MIXED");
-    assertThat(stateAfterStart(2, "2.0.0", 501)).isEqualTo("UPGRADED");
-    assertThat(UpgradeApi.describe(metadata).pendingFeatures()).containsExactly("moved-undo");
-    assertThat(stateAfter(new MetadataChange.RaiseVersion(501))).isEqualTo("FINAL");
+    assertThat(stateAfterStart(1, "1.0.0", 511)).isEqualTo("FINAL");
+    assertThat(stateAfterStart(2, "1.0.0", 511)).isEqualTo("FINAL");
+    assertThat(stateAfterStart(1, "1.0.1", 511)).isEqualTo("MIXED");
+    assertThat(stateAfterStart(2, "1.0.1", 511)).as("without new features").isEqualTo("FINAL");
+    assertThat(stateAfterStart(1, "2.0.0", 601)).isEqualTo("MIXED");
+    assertThat(stateAfterStart(2, "2.0.0", 601)).isEqualTo("UPGRADED");
+    assertThat(UpgradeApi.describe(metadata).pendingFeatures()).containsExactly("guarded-totals");
+    assertThat(stateAfter(new MetadataChange.RaiseVersion(601))).isEqualTo("FINAL");
   }
 }

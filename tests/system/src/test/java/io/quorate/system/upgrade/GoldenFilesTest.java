@@ -128,12 +128,16 @@ class GoldenFilesTest {
     }
     if (isSince("0.3.0")) {
       assertThat(cluster.shell("LIST ROLES OF reader")).contains("batch");
-      cluster.tool(0, "autosnapshot", "restore", GoldenFiles.DROPPED);
+      // Before 0.5.0, a snapshot did not record who could read its table.
+      cluster.tool(0, "autosnapshot", "restore", GoldenFiles.DROPPED, "--yes");
       assertThat(cluster.session().execute("SELECT k FROM " + GoldenFiles.DROPPED)).hasSize(1);
     }
     if (isSince("0.4.0")) {
       assertThat(Clients.admin(cluster.address(1)).ask("GET", "/health/init", Map.of()).body())
-          .contains("the init scripts have run");
+          .contains(
+              isOfAllReleases()
+                  ? "the cluster has keyspaces already"
+                  : "the init scripts have run");
       assertThePatternHoldsAndTheColumnReturns(cluster);
     }
     cluster.tool(0, "backup", "unfinalized", "shop.locks");
@@ -153,7 +157,7 @@ class GoldenFilesTest {
     String insert = "INSERT INTO " + GoldenFiles.CODES + " (code) VALUES (?)";
     cluster.session().execute(insert, "C");
     assertThatThrownBy(() -> cluster.session().execute(insert, "c")).hasMessageContaining("Upper");
-    cluster.tool(0, "autosnapshot", "restore", GoldenFiles.CODES);
+    cluster.tool(0, "autosnapshot", "restore", GoldenFiles.CODES, "--yes");
     assertThat(cluster.shell("SELECT note FROM " + GoldenFiles.CODES)).contains("hidden");
   }
 
