@@ -1,8 +1,8 @@
 package io.quorate.metadata.codec;
 
-import io.quorate.metadata.schema.Persistent;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,18 +55,22 @@ record MapCodec<K extends Comparable<K>, V>(
   public void writeDifference(DataOutput out, Map<K, V> before, Map<K, V> after)
       throws IOException {
     List<Map.Entry<K, V>> changed = new ArrayList<>();
-    int kept = 0;
+    List<K> removed = new ArrayList<>();
+    // Both maps are walked in their order, because a comparison of keys may be slow.
+    ArrayDeque<Map.Entry<K, V>> rest = new ArrayDeque<>(before.entrySet());
     for (Map.Entry<K, V> entry : after.entrySet()) {
-      V earlier = before.get(entry.getKey());
-      kept += earlier == null ? 0 : 1;
-      if (!Objects.equals(earlier, entry.getValue())) {
+      K own = entry.getKey();
+      while (!rest.isEmpty()
+          && !rest.element().getKey().equals(own)
+          && rest.element().getKey().compareTo(own) < 0) {
+        removed.add(rest.remove().getKey());
+      }
+      boolean isKnown = !rest.isEmpty() && rest.element().getKey().equals(own);
+      if (!isKnown || !Objects.equals(rest.remove().getValue(), entry.getValue())) {
         changed.add(entry);
       }
     }
-    List<K> removed =
-        kept == before.size()
-            ? List.of()
-            : before.keySet().stream().filter(each -> !after.containsKey(each)).toList();
+    rest.forEach(entry -> removed.add(entry.getKey()));
     new ListCodec<>(key).write(out, removed);
     out.writeInt(changed.size());
     for (Map.Entry<K, V> entry : changed) {
@@ -82,13 +86,20 @@ record MapCodec<K extends Comparable<K>, V>(
 
   @Override
   public SortedMap<K, V> readDifference(MetadataInput in, Map<K, V> before) throws IOException {
-    TreePMap<K, V> after = Persistent.map(before).minusAll(new ListCodec<>(key).read(in));
+    List<K> removed = new ListCodec<>(key).read(in);
+    SortedMap<K, V> changed = new TreeMap<>();
     for (int left = in.readInt(); left > 0; left--) {
-      K changed = key.read(in);
-      V earlier = before.get(changed);
-      after =
-          after.plus(changed, earlier == null ? value.read(in) : value.readDifference(in, earlier));
+      K own = key.read(in);
+      V earlier = before.get(own);
+      changed.put(own, earlier == null ? value.read(in) : value.readDifference(in, earlier));
     }
+    if (before instanceof TreePMap<K, V> persistent) {
+      return persistent.minusAll(removed).plusAll(changed);
+    }
+    SortedMap<K, V> after = new TreeMap<>();
+    after.putAll(before);
+    removed.forEach(after::remove);
+    after.putAll(changed);
     return after;
   }
 }
