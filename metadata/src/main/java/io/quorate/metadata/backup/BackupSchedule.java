@@ -41,10 +41,6 @@ public record BackupSchedule(
     this(everySeconds, offsetSeconds, keep, keepDays, 0, 0);
   }
 
-  public boolean keepsWeeksOrMonths() {
-    return keepWeeks != 0 || keepMonths != 0;
-  }
-
   public boolean isOn() {
     return everySeconds > 0;
   }

@@ -1,6 +1,5 @@
 package io.quorate.metadata.backup;
 
-import io.quorate.metadata.settings.ClusterVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param isLocal true to restore only the node that was asked
  * @param isPartial true to go on without nodes that are down, and without missing or damaged files
  * @param role the role whose permissions apply; empty if the node needs no login
- * @param isConfirmed true to go on although a role will see more than before. Needs {@link
- *     ClusterVersion#CHECKED_RESTORES}
+ * @param isConfirmed true to go on although a role will see more than before
  */
 public record RestoreRequest(
     String backup,

@@ -3,7 +3,10 @@ package io.quorate.fuzz;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.fuzz.FuzzTarget.Parser;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.codec.MetadataCodec;
+import io.quorate.metadata.log.MetadataLog;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.commitlog.ArchivePart;
 import java.io.IOException;
@@ -201,11 +204,15 @@ final class PeerFuzzing {
     };
   }
 
-  /** The first byte tells a snapshot of the metadata from a change. */
+  /** The first byte tells a snapshot of the metadata, an entry of its log and a change apart. */
   static List<byte[]> metadataSeeds() throws IOException {
-    Specimens specimens = Specimens.get();
+    ClusterMetadata metadata = Specimens.get().nodes.first().metadata();
+    byte[] command = MetadataCodec.encode(new MetadataChange.ChangeSetting("a_setting", "1"));
     List<byte[]> seeds = new ArrayList<>();
-    seeds.add(Inputs.of(0, MetadataCodec.encode(specimens.nodes.first().metadata())));
+    seeds.add(Inputs.of(0, MetadataCodec.encode(metadata)));
+    seeds.add(Inputs.of(1, MetadataLog.decide(metadata, command)));
+    seeds.add(Inputs.of(1, command));
+    seeds.add(Inputs.of(2, command));
     for (byte[] part : FileFuzzing.seeds(".*\\.changes")) {
       FileFuzzing.archivedLog(
           part,
@@ -219,12 +226,13 @@ final class PeerFuzzing {
     return seeds;
   }
 
-  static void metadata(byte[] input) {
+  static void metadata(byte[] input) throws IOException {
     byte[] bytes = Inputs.after(input, 1);
-    if (Inputs.choice(input, 2) == 0) {
-      MetadataCodec.encode(MetadataCodec.decode(bytes));
-    } else {
-      MetadataCodec.encode(MetadataCodec.decodeChange(bytes));
+    ClusterMetadata present = Specimens.get().nodes.first().metadata();
+    switch (Inputs.choice(input, 3)) {
+      case 0 -> MetadataCodec.encode(MetadataCodec.decode(bytes));
+      case 1 -> MetadataCodec.encode(MetadataLog.apply(present, bytes).metadata());
+      default -> MetadataCodec.encode(MetadataCodec.decodeChange(bytes));
     }
   }
 }
