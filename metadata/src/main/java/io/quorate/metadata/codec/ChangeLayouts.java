@@ -121,10 +121,12 @@ final class ChangeLayouts {
                 out.writeShort(0);
               }
             },
-            in ->
-                in.beginSection(0) && in.beginSection(0)
-                    ? Optional.empty()
-                    : Optional.of(present.read(in)));
+            in -> {
+              boolean isFirstByteZero = in.beginSection(0);
+              return isFirstByteZero && in.beginSection(0)
+                  ? Optional.empty()
+                  : Optional.of(present.read(in));
+            });
     all.add(
         RestoreChange.Report.class,
         all.record(StoredReport.class)

@@ -3,7 +3,6 @@ package io.quorate.metadata.codec;
 import io.quorate.metadata.settings.ClusterVersion;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -44,7 +43,7 @@ final class VersionCodec {
   }
 
   private static List<String> encode(int version) {
-    SortedSet<String> texts = new TreeSet<>();
+    Set<String> texts = new TreeSet<>();
     if (version < FIRST_WITHOUT_NAMES) {
       NAMES.stream().limit(version / 100).forEach(texts::addAll);
     }

@@ -144,7 +144,7 @@ record OldTransitions(
     if (known == null) {
       boolean fits =
           begun.dead().stream()
-              .map(topology.nodes()::get)
+              .map(host -> topology.nodes().get(host))
               .filter(Objects::nonNull)
               .anyMatch(it ->
                   it.tokens().equals(node.tokens()) && it.datacenter().equals(node.datacenter()));

@@ -26,7 +26,7 @@ import io.quorate.environment.Network.Handler;
 import io.quorate.environment.Printable;
 import io.quorate.environment.Timer;
 import io.quorate.environment.TlsMode;
-import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Requester;
@@ -125,7 +125,7 @@ public final class AdminServer {
    * The parameters of a request.
    *
    * @param requester the role that has sent it. Each change of the metadata that the request
-   *     proposes must {@linkplain ClusterMetadata#requested name it}
+   *     proposes must {@linkplain MetadataChange#requested name it}
    */
   public record Request(Map<String, List<String>> parameters, Requester requester) {
     /** Returns the name of the role; empty if the node needs no login. */
