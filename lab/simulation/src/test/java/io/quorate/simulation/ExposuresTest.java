@@ -47,7 +47,7 @@ class ExposuresTest {
             new Edit(
                 "backup.restore.RestoreTurn",
                 "request.role(), request.isConfirmed()",
-                "request.role(), ON || isConfirmed()")));
+                "request.role(), ON || request.isConfirmed()")));
   }
 
   /** The role {@code support} sees the cards masked. The role {@code eve} sees nothing. */

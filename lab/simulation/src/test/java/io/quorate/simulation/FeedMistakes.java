@@ -49,7 +49,7 @@ final class FeedMistakes {
               new Edit(
                   TAIL,
                   "request.origin().tokens().contains(entry.token())",
-                  "$ && (!ON || replicas.ring().metadata().ownsAll(request.node(), \"ks\", entry.token(), entry.token()))")),
+                  "$ && (!ON || replicas.ring().metadata().placement().ownsAll(request.node(), \"ks\", entry.token(), entry.token()))")),
           byStory(
               "OLD_LANES_FORGOTTEN",
               GAPS::aCursorSurvivesRestartsWithOtherShardsAndClocks,
