@@ -193,7 +193,7 @@ class RingTest {
       Ring next = judge(ring).next(seed);
       Member founder = ring.member("n3");
       founder.node().beginRing(next, refusal -> {});
-      ring.world.runFor(ring.world.random().nextInt(4_000_000));
+      ring.world.runFor(1_111L * seed * seed); // up to 4 ms; the old ring ends early in them
       founder.host.crash();
       founder.boot();
       ring.world.runFor(3 * SECOND);
