@@ -61,7 +61,7 @@ enum FuzzTarget {
       () -> PeerFuzzing.oneWaySeeds(Verb.RAFT),
       () -> RaftFuzzing::message,
       MalformedRaftMessage.class),
-  METADATA(PeerFuzzing::metadataSeeds, () -> PeerFuzzing::metadata, IllegalArgumentException.class),
+  METADATA(PeerFuzzing::metadataSeeds, PeerFuzzing::metadata, IllegalArgumentException.class),
 
   // From disks and object stores
   SSTABLE(

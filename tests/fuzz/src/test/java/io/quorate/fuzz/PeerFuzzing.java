@@ -204,15 +204,14 @@ final class PeerFuzzing {
     };
   }
 
-  /** The first byte tells a snapshot of the metadata, an entry of its log and a change apart. */
+  /** The first byte tells a snapshot of the metadata from an entry of its log. */
   static List<byte[]> metadataSeeds() throws IOException {
     ClusterMetadata metadata = Specimens.get().nodes.first().metadata();
     byte[] command = MetadataCodec.encode(new MetadataChange.ChangeSetting("a_setting", "1"));
     List<byte[]> seeds = new ArrayList<>();
     seeds.add(Inputs.of(0, MetadataCodec.encode(metadata)));
-    seeds.add(Inputs.of(1, MetadataLog.decide(metadata, command)));
+    seeds.add(Inputs.of(1, MetadataLog.decide(new FuzzedNodes(NODES).first().metadata(), command)));
     seeds.add(Inputs.of(1, command));
-    seeds.add(Inputs.of(2, command));
     for (byte[] part : FileFuzzing.seeds(".*\\.changes")) {
       FileFuzzing.archivedLog(
           part,
@@ -226,13 +225,17 @@ final class PeerFuzzing {
     return seeds;
   }
 
-  static void metadata(byte[] input) throws IOException {
-    byte[] bytes = Inputs.after(input, 1);
-    ClusterMetadata present = Specimens.get().nodes.first().metadata();
-    switch (Inputs.choice(input, 3)) {
-      case 0 -> MetadataCodec.encode(MetadataCodec.decode(bytes));
-      case 1 -> MetadataCodec.encode(MetadataLog.apply(present, bytes).metadata());
-      default -> MetadataCodec.encode(MetadataCodec.decodeChange(bytes));
-    }
+  static Parser metadata() {
+    ClusterMetadata present = new FuzzedNodes(NODES).first().metadata();
+    return input -> {
+      byte[] bytes = Inputs.after(input, 1);
+      if (Inputs.choice(input, 2) == 0) {
+        MetadataCodec.encode(MetadataCodec.decode(bytes));
+      } else if (MetadataLog.isCommand(bytes)) {
+        MetadataCodec.encode(MetadataCodec.decodeChange(bytes));
+      } else {
+        MetadataCodec.encode(MetadataLog.apply(present, bytes).metadata());
+      }
+    };
   }
 }
