@@ -19,7 +19,7 @@ final class QueryMistakes {
               1,
               "cql.request.ElementIds",
               "int number =",
-              "if (ON) { return () -> TimeUuids.at(0, newListCount++); } $"),
+              "if (ON) { return () -> TimeUuids.at(0, addedCount++); } $"),
           mistake(
               Scenario.WRITERS,
               "A_RETRY_DOUBLES_A_LIST",
