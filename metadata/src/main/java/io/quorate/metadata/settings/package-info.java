@@ -1,6 +1,6 @@
 /**
- * What operators set for the whole cluster: the {@link ClusterSettings} that were changed at run
- * time, and the {@link ClusterVersion}.
+ * The settings of the whole cluster: the {@link ClusterSettings} that were changed at run time, and
+ * the {@link ClusterVersion}.
  *
  * <p>Threading: everything here is immutable.
  */
