@@ -30,8 +30,19 @@ public record BackupConfig(Path directory, @Nullable Bucket bucket, long bytesPe
     URI endpoint = endpoint(values);
     String region = values.name("backup_s3_region", NONE);
     Path credentials = values.path("backup_s3_credentials_file");
+    Path authorities = values.path("backup_s3_ca_file");
+    boolean isVirtualHosted =
+        !values.oneOf("backup_s3_addressing", "path", "virtual").equals("path");
+    values.refuseIgnored(
+        isVirtualHosted && (endpoint == null || endpoint.getAuthority().matches("[0-9.:]+|\\[.*")),
+        "backup_s3_addressing",
+        "without a host name in backup_s3_endpoint: set that, or remove this key");
+    values.refuseIgnored(
+        authorities != null && endpoint != null && endpoint.getScheme().equals("http"),
+        "backup_s3_ca_file",
+        "without TLS: let backup_s3_endpoint begin with https://");
     if (address.equals(NONE)) {
-      if (endpoint != null || !region.equals(NONE) || credentials != null) {
+      if (endpoint != null || !region.equals(NONE) || credentials != null || authorities != null) {
         throw values.error("the other backup_s3 keys have no effect without backup_s3_url");
       }
       return new BackupConfig(directory, null, bytesPerSecond);
@@ -47,7 +58,9 @@ public record BackupConfig(Path directory, @Nullable Bucket bucket, long bytesPe
             url.group(2).replaceFirst("^/", ""),
             endpoint,
             region.equals(NONE) ? null : region,
-            credentials),
+            credentials,
+            authorities,
+            isVirtualHosted),
         bytesPerSecond);
   }
 

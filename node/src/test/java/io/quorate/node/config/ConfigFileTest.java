@@ -113,6 +113,8 @@ class ConfigFileTest {
       backup_s3_endpoint: https://s3.example.com:8333
       backup_s3_region: eu-west-1
       backup_s3_credentials_file: s3-keys
+      backup_s3_ca_file: s3-ca.pem
+      backup_s3_addressing: virtual
       backup_throughput: 5
       admin_host_names: [node7, DB.example.org]
       replace_node: 10.0.0.5
@@ -240,6 +242,15 @@ class ConfigFileTest {
   }
 
   @Test
+  void aKeyOfTheBucketThatWouldBeIgnoredIsRefused() {
+    String bucket = "backup_s3_url: s3://backups\nbackup_s3_endpoint: http://10.0.0.1:8333\n";
+    assertThatThrownBy(() -> parse(bucket + "backup_s3_addressing: virtual"))
+        .hasMessageContaining("backup_s3_addressing has no effect without a host name");
+    assertThatThrownBy(() -> parse(bucket + "backup_s3_ca_file: ca.pem"))
+        .hasMessageContaining("backup_s3_ca_file has no effect without TLS");
+  }
+
+  @Test
   void everyKeyIsParsed() {
     for (String key : ConfigFile.KEYS) {
       assertThat(EVERY_KEY).contains(key + ": ");
@@ -335,7 +346,9 @@ class ConfigFileTest {
                         "quorate/orders",
                         URI.create("https://s3.example.com:8333"),
                         "eu-west-1",
-                        Path.of("/etc/quorate/s3-keys")),
+                        Path.of("/etc/quorate/s3-keys"),
+                        Path.of("/etc/quorate/s3-ca.pem"),
+                        /* isVirtualHosted= */ true),
                     5L << 20),
                 new SecurityConfig(
                     new AccessConfig(
