@@ -51,7 +51,7 @@ services:
     networks: {quorate: {ipv4_address: 172.30.0.13}}
 
   prometheus:
-    image: prom/prometheus:v2.53.0
+    image: prom/prometheus:v3.17.0
     profiles: [monitoring]
     restart: unless-stopped
     ports: ["127.0.0.1:9090:9090"]
@@ -60,7 +60,7 @@ services:
       - ./docs/monitoring/alerts.yml:/etc/prometheus/alerts.yml:ro
     networks: [quorate]
   grafana:
-    image: grafana/grafana:11.3.0
+    image: grafana/grafana:13.4.1-distroless
     profiles: [monitoring]
     restart: unless-stopped
     environment:

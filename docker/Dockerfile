@@ -1,7 +1,7 @@
 # A small image: the server, its tools, and a part of the JDK.
 # BASE is any image with glibc, bash and setpriv. BUILDER is any image with Maven and JDK 25 in JAVA_HOME.
 # Dependabot proposes newer ones in images.Dockerfile.
-ARG BASE=debian:12-slim
+ARG BASE=debian:13-slim
 ARG BUILDER=maven:3-eclipse-temurin-25
 
 # Compiles the sources. docker/build.sh has compiled them already, and sets IS_BUILT.
