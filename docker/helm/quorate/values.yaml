@@ -22,6 +22,7 @@ oneNodePerMachine: true
 # A size such as 8g, or a share of the memory limit, which gives at most 30 GiB. Leave at least half
 # of the memory for caches and indexes.
 heap: 50%
+# A node has one shard for each core of the limit, or else of the request.
 resources:
   requests: {cpu: "2", memory: 4Gi}
   limits: {memory: 4Gi}
@@ -36,11 +37,10 @@ userId: 999
 config: {}
 
 tls:
-  # A secret with `tls.crt`, `tls.key` and `ca.crt`, as cert-manager writes it. It switches on TLS
-  # for clients and administrators, whose passwords travel in plain text without it. The nodes
-  # always use TLS among each other.
+  # A secret with `tls.crt`, `tls.key` and `ca.crt`, as cert-manager writes it, for clients and
+  # administrators. Without it, the chart generates a certificate.
   secretName: ""
-  # Refuses connections without TLS, if secretName is set.
+  # Refuses connections without TLS.
   required: true
 
 encryption:

@@ -31,11 +31,30 @@ securityContext:
   capabilities: {drop: [ALL]}
 {{- end }}
 
+{{/* The secret with the certificate. It is empty if the values under config decide about TLS. */}}
+{{- define "quorate.tlsSecret" -}}
+{{- $config := .Values.config }}
+{{- if .Values.tls.secretName }}
+{{- .Values.tls.secretName }}
+{{- else if not (or (hasKey $config "client_tls") $config.tls_certificate_file (eq (toString $config.allow_anonymous) "true")) }}
+{{- .Release.Name }}-generated-tls
+{{- end }}
+{{- end }}
+
+{{/* The token with which a container asks Kubernetes. */}}
+{{- define "quorate.api" -}}
+name: kubernetes-api
+projected:
+  sources:
+    - serviceAccountToken: {path: token}
+    - configMap: {name: kube-root-ca.crt}
+{{- end }}
+
 {{/* The variables with which cqlsh and nodetool log in. */}}
 {{- define "quorate.login" -}}
 - {name: QUORATE_USERNAME, value: admin}
 - {name: QUORATE_PASSWORD_FILE, value: /etc/quorate/password}
-{{- if .Values.tls.secretName }}
+{{- if include "quorate.tlsSecret" . }}
 - {name: QUORATE_CA_FILE, value: /etc/quorate/ca.crt}
 {{- end }}
 {{- end }}
@@ -50,18 +69,19 @@ projected:
     {{- range uniq (compact (list .Values.tls.secretName .Values.encryption.secretName .Values.backup.s3.secretName)) }}
     - secret: {name: {{ . }}}
     {{- end }}
+    {{- if not .Values.tls.secretName }}{{ with include "quorate.tlsSecret" . }}
+    - secret: {name: {{ . }}, optional: true} # the job before an upgrade may come first
+    {{- end }}{{ end }}
 {{- end }}
 
 {{/* The keys of quorate.yaml, as YAML. */}}
 {{- define "quorate.config" -}}
 {{- $name := .Release.Name -}}
 seeds: [{{ $name }}-0.{{ $name }}-nodes, {{ $name }}-1.{{ $name }}-nodes, {{ $name }}-2.{{ $name }}-nodes]
-# Other pods may need 30 s to find seeds that have lost their volumes, because DNS has a cache.
-founding_delay: 35s
 admin_host_names: [{{ $name }}]
 cluster_secret_file: /etc/quorate/cluster-secret
 superuser_password_file: /etc/quorate/password
-{{- with .Values.tls }}{{ if .secretName }}
+{{- with .Values.tls }}{{ if include "quorate.tlsSecret" $ }}
 tls_certificate_file: /etc/quorate/tls.crt
 tls_key_file: /etc/quorate/tls.key
 client_tls: {{ ternary "required" "optional" .required }}

@@ -1,4 +1,4 @@
-# Maintenance of the machines stops one node at a time, so that QUORUM is always reached.
+# Upgrades and the maintenance of machines stop one node at a time, so that QUORUM is always reached.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

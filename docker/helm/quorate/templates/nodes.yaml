@@ -7,7 +7,8 @@ metadata:
 spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: {{ .Values.replicas }}
-  podManagementPolicy: Parallel # the first start waits until all seeds are running
+  podManagementPolicy: Parallel # a node is not ready without the others
+  updateStrategy: {type: OnDelete, rollingUpdate: null} # see restart.yaml
   minReadySeconds: 10 # drivers connect to a node that is back, before the next one restarts
   selector:
     matchLabels: {{- include "quorate.nodes" . | nindent 6 }}
@@ -60,8 +61,14 @@ spec:
             - name: QUORATE_BROADCAST_RPC_ADDRESS # for drivers
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - {name: QUORATE_HEAP, value: {{ .Values.heap }}}
+            {{- $cores := ternary "limits" "requests" (empty (dig "limits" "cpu" "" .Values.resources) | not) }}
+            {{- $_ := required "set resources.requests.cpu: a node has a shard for each core" (dig $cores "cpu" "" .Values.resources) }}
+            - name: CORES # without a limit, the JVM would count all cores of the machine
+              valueFrom: {resourceFieldRef: {resource: {{ $cores }}.cpu}}
+            - name: QUORATE_JAVA_OPTS
+              value: {{ print "-XX:ActiveProcessorCount=$(CORES) " (.Values.config.java_opts | default "") | trim | quote }}
             {{- include "quorate.login" . | nindent 12 }}
-            {{- range $key, $value := mergeOverwrite (include "quorate.config" . | fromYaml) .Values.config }}
+            {{- range $key, $value := omit (mergeOverwrite (include "quorate.config" . | fromYaml) .Values.config) "java_opts" }}
             - {name: QUORATE_{{ upper $key }}, value: {{ toJson $value | quote }}}
             {{- end }}
           resources: {{ toJson .Values.resources }}
@@ -99,11 +106,7 @@ spec:
         - {name: tmp, emptyDir: {}} # for native libraries, also when the data disk is full
         {{- if .Values.rackFromZone }}
         - {name: zone, emptyDir: {}}
-        - name: kubernetes-api
-          projected:
-            sources:
-              - serviceAccountToken: {path: token}
-              - configMap: {name: kube-root-ca.crt}
+        - {{- include "quorate.api" . | nindent 10 }}
         {{- end }}
   volumeClaimTemplates:
     - metadata: {name: data}

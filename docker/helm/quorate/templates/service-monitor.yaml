@@ -16,7 +16,7 @@ spec:
         password: {name: {{ $secret }}, key: password}
       # The alerts and the dashboard expect this job.
       relabelings: [{action: replace, targetLabel: job, replacement: quorate}]
-      {{- with .Values.tls.secretName }}
+      {{- with include "quorate.tlsSecret" . }}
       scheme: https
       tlsConfig:
         serverName: {{ $.Release.Name }}

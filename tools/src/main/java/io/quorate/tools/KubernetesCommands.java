@@ -41,6 +41,7 @@ final class KubernetesCommands {
   private static final int SEEDS = 3;
   private static final int ADMIN_PORT = 7080;
   private static final int ANSWER_MILLIS = 30_000;
+  private static final int POLL_MILLIS = 2_000;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -49,8 +50,8 @@ final class KubernetesCommands {
     public record Metadata(@Nullable Map<String, String> labels) {}
   }
 
-  @Command(description = "Prints the zone of a machine. A pod cannot see this label otherwise.")
-  void zone(@Parameters(paramLabel = "MACHINE") String machine) throws IOException {
+  /** Returns a client of Kubernetes with the present token, which expires after an hour. */
+  private static AdminClient api() throws IOException {
     String host = System.getenv("KUBERNETES_SERVICE_HOST");
     String port = System.getenv("KUBERNETES_SERVICE_PORT");
     if (host == null || port == null) {
@@ -62,9 +63,29 @@ final class KubernetesCommands {
             "",
             Files.readString(API_FILES.resolve("token")),
             PemFiles.clientContext(API_FILES.resolve("ca.crt"), null));
-    AdminClient api = new AdminClient(host, Integer.parseInt(port), ANSWER_MILLIS, account);
+    return new AdminClient(host, Integer.parseInt(port), ANSWER_MILLIS, account);
+  }
+
+  @Command(description = "Replaces the outdated pods of a StatefulSet, one at a time.")
+  void restart(
+      @Parameters(paramLabel = "NAMESPACE") String namespace,
+      @Parameters(paramLabel = "STATEFUL_SET") String name)
+      throws IOException, InterruptedException {
+    PodRestarts restarts = new PodRestarts(namespace, name);
+    String said = "";
+    for (String news = restarts.step(api()); news != null; news = restarts.step(api())) {
+      if (!news.equals(said)) {
+        spec.commandLine().getOut().println(news);
+        said = news;
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  @Command(description = "Prints the zone of a machine. A pod cannot see this label otherwise.")
+  void zone(@Parameters(paramLabel = "MACHINE") String machine) throws IOException {
     Map<String, String> labels =
-        api.get("/api/v1/nodes/" + machine, Machine.class).metadata().labels();
+        api().get("/api/v1/nodes/" + machine, Machine.class).metadata().labels();
     String zone = labels == null ? null : labels.get(ZONE_LABEL);
     if (zone == null) {
       throw new CommandFailed(

@@ -8,7 +8,7 @@
  *       CommandSuggestions}: the names that a user may have meant.
  *   <li>{@code CassandraCommands}, {@code CassandraOptions}: explain the parts of Cassandra's
  *       nodetool and cqlsh that Quorate lacks. {@code NodeToolHelp}: groups commands by task.
- *   <li>{@code KubernetesCommands}: steps of the Helm chart.
+ *   <li>{@code KubernetesCommands}: steps of the Helm chart. {@code PodRestarts}: its upgrade.
  * </ul>
  *
  * <p>The packages, from the lowest to the highest. Each may use only the ones before it:

@@ -162,8 +162,18 @@ public final class AdminClient {
    * @throws CommandFailed when the node cannot be reached or does not answer in time
    */
   public Answer ask(String method, String path, Map<String, String> parameters) {
+    return ask(method, path, parameters, null);
+  }
+
+  /** Sends {@code POST path} with a body, and returns the response, whatever its status. */
+  public Answer postJson(String path, String json) {
+    return ask("POST", path, Map.of(), json);
+  }
+
+  private Answer ask(
+      String method, String path, Map<String, String> parameters, @Nullable String json) {
     try {
-      return askOnce(method, path, parameters);
+      return askOnce(method, path, parameters, json);
     } catch (ConnectException | UnknownHostException e) {
       String hint =
           port == 7199
@@ -222,7 +232,8 @@ public final class AdminClient {
     return "Bearer " + token.strip();
   }
 
-  private Answer askOnce(String method, String path, Map<String, String> parameters)
+  private Answer askOnce(
+      String method, String path, Map<String, String> parameters, @Nullable String json)
       throws IOException {
     StringBuilder query = new StringBuilder();
     parameters.forEach((name, value) ->
@@ -249,6 +260,11 @@ public final class AdminClient {
     if (!method.equals("GET")) {
       // When a reused connection breaks, HttpURLConnection sends the request a second time.
       connection.setRequestProperty("Connection", "close");
+    }
+    if (json != null) {
+      connection.setRequestProperty("Content-Type", "application/json");
+      connection.setDoOutput(true);
+      connection.getOutputStream().write(json.getBytes(StandardCharsets.UTF_8));
     }
     int status = connection.getResponseCode();
     try (InputStream body =

@@ -16,21 +16,29 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.quorate.environment.TlsMode;
 import io.quorate.lab.AllCommands;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
+import io.quorate.node.config.TlsConfig;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
 import io.quorate.system.Subnet;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,15 +88,8 @@ class KubernetesTest {
   static void render() throws Exception {
     assumeTrue(
         new ProcessBuilder("sh", "-c", "command -v helm").start().waitFor() == 0, "needs helm");
-    String values =
-        "image=quorate,tls.secretName=tls,backup.s3.url=s3://bucket/a,config.datacenter=vienna";
-    Process helm =
-        new ProcessBuilder("helm", "template", "quorate", "helm/quorate", "--set", values)
-            .directory(DOCKER.toFile())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    rendered = new String(helm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(helm.waitFor()).isZero();
+    String values = "image=quorate,backup.s3.url=s3://bucket/a,config.datacenter=vienna";
+    rendered = helm(0, "template quorate helm/quorate --set " + values);
   }
 
   @BeforeEach
@@ -166,8 +167,8 @@ class KubernetesTest {
     Map<String, String> fields = Map.of("metadata.name", "quorate-0", "status.podIP", "10.1.2.3");
     StringBuilder yaml = new StringBuilder("listen_address: 0.0.0.0\n");
     for (EnvVar variable : container().getEnv()) {
-      String key = variable.getName().substring("QUORATE_".length()).toLowerCase(Locale.ROOT);
-      if (!key.matches("heap|username|password_file|ca_file")) {
+      String key = variable.getName().replace("QUORATE_", "").toLowerCase(Locale.ROOT);
+      if (!key.matches("heap|java_opts|cores|username|password_file|ca_file")) {
         String value =
             variable.getValueFrom() == null
                 ? variable.getValue().replace("$(QUORATE_NODE_NAME)", "quorate-0")
@@ -181,9 +182,55 @@ class KubernetesTest {
 
   @Test
   void theImageHasTheCommandsOfTheChart() {
-    assertThat(rendered).contains("quorate kubernetes zone ", "[quorate, kubernetes, shrink, ");
+    assertThat(rendered)
+        .contains("quorate kubernetes zone ", "kubernetes, shrink, ", "kubernetes, restart, ");
     assertThat(AllCommands.commandLine().getSubcommands().get("kubernetes").getSubcommands())
-        .containsKeys("zone", "shrink");
+        .containsKeys("zone", "shrink", "restart");
+  }
+
+  /** With parallel pods, a rolling update of Kubernetes would not look at the lower numbers. */
+  @Test
+  void onlyTheJobOfTheChartRestartsPods() {
+    assertThat(nodes.getSpec().getUpdateStrategy())
+        .extracting(strategy -> strategy.getType())
+        .isEqualTo("OnDelete");
+    assertThat(rendered).contains("helm.sh/hook: post-upgrade,post-rollback");
+  }
+
+  @Test
+  void aPodCountsItsOwnCoresAndNotThoseOfItsMachine() throws Exception {
+    assertThat(rendered).contains("-XX:ActiveProcessorCount=$(CORES)", "resource: requests.cpu");
+    assertThat(helm(0, "template q helm/quorate --set image=q,resources.limits.cpu=4"))
+        .contains("resource: limits.cpu");
+    assertThat(install(1, ",resources.requests.cpu=null")).contains("resources.requests.cpu");
+  }
+
+  @Test
+  void theChartGeneratesACertificateForItsNames() throws Exception {
+    assertThat(settings().security().tls())
+        .extracting(TlsConfig::clients, TlsConfig::admin)
+        .containsOnly(TlsMode.REQUIRED);
+    X509Certificate certificate = generated("tls.crt");
+    certificate.verify(generated("ca.crt").getPublicKey());
+    assertThat(certificate.getSubjectAlternativeNames())
+        .<Object>extracting(name -> name.get(1))
+        .contains("quorate", "*.quorate-nodes", "localhost", "127.0.0.1");
+  }
+
+  private static X509Certificate generated(String key) throws Exception {
+    Matcher value = Pattern.compile("  " + key + ": (\\S+)").matcher(rendered);
+    assertThat(value.find()).as(key).isTrue();
+    byte[] pem = Base64.getDecoder().decode(value.group(1));
+    return (X509Certificate)
+        CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem));
+  }
+
+  /** The applications of a running cluster cannot know the new authority yet. */
+  @Test
+  void anUpgradeDoesNotRequireACertificateThatItGenerates() throws Exception {
+    String upgrade = "template q helm/quorate --is-upgrade --set image=q";
+    assertThat(helm(1, upgrade)).contains("tls.required");
+    helm(0, upgrade + ",tls.required=false");
   }
 
   @Test
@@ -247,20 +294,28 @@ class KubernetesTest {
 
   /** Returns the notes or the error of an installation with some values. */
   private static String install(int code, String values) throws Exception {
-    String command = "helm install quorate helm/quorate --dry-run=client --set image=q" + values;
+    String output =
+        helm(code, "install quorate helm/quorate --dry-run=client --set image=q" + values);
+    return output.substring(Math.max(0, output.indexOf("NOTES:")));
+  }
+
+  private static String helm(int code, String words) throws Exception {
     Process helm =
-        new ProcessBuilder(command.split(" "))
+        new ProcessBuilder(("helm " + words).split(" "))
             .directory(DOCKER.toFile())
-            .redirectErrorStream(true)
+            .redirectErrorStream(code != 0)
             .start();
     String output = new String(helm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(helm.waitFor()).as(output).isEqualTo(code);
-    return output.substring(Math.max(0, output.indexOf("NOTES:")));
+    String errors = new String(helm.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(helm.waitFor()).as("%s%s", errors, output).isEqualTo(code);
+    return output;
   }
 
   @Test
   void theNotesSayWhenPasswordsTravelWithoutTls() throws Exception {
-    assertThat(install(0, "")).contains("Passwords and rows travel without TLS");
+    assertThat(install(0, "")).doesNotContain("WARNING");
+    assertThat(install(0, ",config.client_tls=off"))
+        .contains("Passwords and rows travel without TLS");
     assertThat(install(0, ",tls.secretName=t,tls.required=false")).contains("without TLS");
     assertThat(install(0, ",tls.secretName=t")).doesNotContain("WARNING");
     assertThat(install(0, ",config.allow_anonymous=true,config.superuser_password_file=none"))
