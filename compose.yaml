@@ -14,6 +14,8 @@ x-node: &node
 x-environment: &environment
   QUORATE_HEAP: 512m
   QUORATE_SEEDS: "[172.30.0.11, 172.30.0.12, 172.30.0.13]"
+  # For a trial only: nodes that have all lost their volumes form an empty cluster without a permit.
+  QUORATE_JAVA_OPTS: -Dquorate.founds.automatically=true
   QUORATE_ALLOW_ANONYMOUS: "true"
   # The browser is outside of the container. Both ports are published to the same addresses.
   QUORATE_QUERY_EDITOR: anywhere

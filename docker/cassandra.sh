@@ -155,7 +155,8 @@ require_security() {
     "to the environment of each node:" \
     '    QUORATE_ALLOW_ANONYMOUS: "true"' \
     "In a list, or after 'docker run -e', write QUORATE_ALLOW_ANONYMOUS=true. To require logins, set" \
-    "QUORATE_SUPERUSER_PASSWORD, and the same QUORATE_CLUSTER_SECRET (openssl rand -hex 32) on all nodes."
+    "QUORATE_SUPERUSER_PASSWORD, and the same QUORATE_CLUSTER_SECRET (openssl rand -hex 32) on all nodes." \
+    "Logins also need a certificate in QUORATE_TLS_*, or QUORATE_CLIENT_TLS=off."
 }
 
 # Quorate's seeds all have to run at the first start. But with Cassandra, each container often waits

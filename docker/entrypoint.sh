@@ -32,6 +32,12 @@ fi
 read -r address _ < <(hostname -i 2> /dev/null) || true
 [[ -n $address || $(hostname -I) == *[.:]* ]] || address=127.0.0.1 # as with --network none
 
+# A container like Cassandra's forms a cluster by itself. One with Quorate's seeds needs a permit, and
+# so does one that has asked 0.5.0 for that.
+founding=
+[[ -n ${QUORATE_SEEDS+set} || ${QUORATE_FOUNDING_PERMIT_FILE:-none} != none ]] ||
+  founding=-Dquorate.founds.automatically=true
+
 follow_cassandra "$@"
 [ -n "$address${QUORATE_BROADCAST_ADDRESS:-}" ] || refuse \
   "the host name of this container, $HOSTNAME, does not resolve to an address." \
@@ -108,5 +114,5 @@ if [[ -z ${QUORATE_HEAP:-} && ${QUORATE_JAVA_OPTS:-} != *-Xm[sx]* ]]; then
   export QUORATE_HEAP=25% QUORATE_JAVA_OPTS="-XX:MinHeapSize=512m ${QUORATE_JAVA_OPTS:-}"
 fi
 echo "this container is configured by variables: a key such as replace_node is QUORATE_REPLACE_NODE"
-export QUORATE_JAVA_OPTS="-Dquorate.container=true ${QUORATE_JAVA_OPTS:-}"
+export QUORATE_JAVA_OPTS="-Dquorate.container=true $founding ${QUORATE_JAVA_OPTS:-}"
 exec quorate node --config "$home/quorate.yaml"

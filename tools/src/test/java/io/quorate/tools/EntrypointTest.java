@@ -48,7 +48,7 @@ class EntrypointTest {
                   root + "$0"));
     }
     program("startup.sh", "#!/bin/sh\n");
-    program("quorate", "#!/bin/sh\necho \"heap $QUORATE_HEAP: $*\"\n");
+    program("quorate", "#!/bin/sh\necho \"$QUORATE_JAVA_OPTS\"\necho \"heap $QUORATE_HEAP: $*\"\n");
     program("id", "#!/bin/sh\necho 999\n");
     program("hostname", "#!/bin/sh\n[ $1 = -f ] && echo $HOSTNAME.db.east.svc || echo 10.9.8.7\n");
     program(
@@ -104,7 +104,9 @@ class EntrypointTest {
   private NodeConfig start(String... words) throws Exception {
     assertThat(run("entrypoint.sh", words)).as(() -> output).isZero();
     assertThat(output).endsWith(": node --config " + yaml() + "\n");
-    return InstalledNode.read(yaml()).config();
+    // A node with logins needs this line or a certificate.
+    String text = Files.readString(yaml()) + "client_tls: off\n";
+    return InstalledNode.read(write("var/lib/quorate/checked.yaml", text)).config();
   }
 
   private String refusal(String... words) throws Exception {
@@ -118,6 +120,22 @@ class EntrypointTest {
   void aContainerWithoutSeedsIsAlone() throws Exception {
     assertThat(start().seeds()).isEmpty();
     assertThat(start(OPEN, "CASSANDRA_PORT=tcp://10.96.0.7:9042").seeds()).isEmpty();
+  }
+
+  @Test
+  void onlyAContainerLikeCassandrasFormsAClusterByItself() throws Exception {
+    assertThat(foundsByItself(OPEN)).isTrue();
+    assertThat(foundsByItself(OPEN, "CASSANDRA_SEEDS=own")).isTrue();
+    assertThat(foundsByItself(OPEN, "QUORATE_SEEDS=own")).isFalse();
+    assertThat(foundsByItself(OPEN, "QUORATE_SEEDS=none")).isFalse();
+    assertThat(foundsByItself(OPEN, "QUORATE_FOUNDING_PERMIT_FILE=/permit"))
+        .as("a container of 0.5.0 keeps its protection")
+        .isFalse();
+  }
+
+  private boolean foundsByItself(String... variables) throws Exception {
+    start(variables);
+    return output.contains("-Dquorate.founds.automatically=true");
   }
 
   @Test

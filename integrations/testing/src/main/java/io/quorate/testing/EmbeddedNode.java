@@ -174,6 +174,7 @@ public final class EmbeddedNode implements AutoCloseable {
                   "--enable-native-access=ALL-UNNAMED",
                   "--sun-misc-unsafe-memory-access=allow",
                   "-Dquorate.ends.with.parent=true",
+                  "-Dquorate.founds.automatically=true",
                   "-cp",
                   directory.resolve("lib") + File.separator + "*",
                   "io.quorate.all.NodeProcess",

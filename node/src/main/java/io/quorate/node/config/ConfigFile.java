@@ -38,6 +38,9 @@ public final class ConfigFile {
    */
   public static final Set<String> KEYS = keys();
 
+  /** The keys of earlier releases that a file may still have. They have no effect. */
+  static final Set<String> REMOVED_KEYS = Set.of("founding_permit_file");
+
   /** Takes the place of the file name in the messages about a change at run time. */
   private static final String INVALID = "invalid setting";
 
@@ -107,7 +110,9 @@ public final class ConfigFile {
     }
     map.forEach((key, value) -> {
       String name = String.valueOf(key);
-      if (!KEYS.contains(name)) {
+      if (REMOVED_KEYS.contains(name)) {
+        return;
+      } else if (!KEYS.contains(name)) {
         throw new ConfigException(source + ": unknown key '" + name + "'" + suggestion(name, KEYS));
       }
       if (value != null) {
@@ -174,9 +179,10 @@ public final class ConfigFile {
           "'seeds: none' is for a cluster with a single node: set seeds, or remove role,"
               + " replace_node and metadata_voters");
     }
+    Path data = values.path("data_directory", "data");
     return new NodeConfig(
         values.name("cluster_name", "quorate"),
-        values.path("data_directory", "data"),
+        data,
         values.name("datacenter", "datacenter1"),
         values.name("rack", "rack1"),
         isWitness,
@@ -198,7 +204,7 @@ public final class ConfigFile {
         new NodeConfig.MetadataRing(
             endpoints("metadata_voters", internodePort, isAlone ? self : seeds),
             values.duration("founding_delay", "2s"),
-            values.path("founding_permit_file"),
+            machine.isServer() ? data.resolve("new-cluster") : null,
             voterPolicy(),
             (int) values.number("metadata_snapshot_entries", 10_000, 10, 1_000_000)),
         new NodeConfig.Joining(

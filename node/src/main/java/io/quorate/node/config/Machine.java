@@ -16,9 +16,18 @@ import java.util.Map;
  * @param cores the cores that the process may use
  * @param diskBytes the size of the file system with the data directory; 0 if it is unknown
  * @param variables the environment variables of the process, which may contain secrets
+ * @param isServer whether the node forms a new cluster only with a permit of its operator
  */
 public record Machine(
-    long heapBytes, long memoryBytes, int cores, long diskBytes, Map<String, String> variables) {
+    long heapBytes,
+    long memoryBytes,
+    int cores,
+    long diskBytes,
+    Map<String, String> variables,
+    boolean isServer) {
+  /** The system property with which {@code quorate up} and its like start a node as no server. */
+  public static final String FOUNDS_AUTOMATICALLY = "quorate.founds.automatically";
+
   /** The most compactions, and the most shards: the driver accepts no more. */
   static final int MAX_THREADS = 256;
 
@@ -27,9 +36,9 @@ public record Machine(
   /** A start after a crash replays this in about 40 s. */
   private static final long MOST_LOG_BYTES = 16L << 30;
 
-  /** Creates a machine with an unknown disk. */
+  /** Creates a machine with an unknown disk, which is no server. */
   public Machine(long heapBytes, long memoryBytes, int cores, Map<String, String> variables) {
-    this(heapBytes, memoryBytes, cores, 0, variables);
+    this(heapBytes, memoryBytes, cores, 0, variables, false);
   }
 
   /** Creates a machine with an unknown disk, and without environment variables. */
@@ -42,12 +51,18 @@ public record Machine(
     Runtime runtime = Runtime.getRuntime();
     long memoryBytes =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    boolean isServer = !Boolean.getBoolean(FOUNDS_AUTOMATICALLY);
     return new Machine(
-        runtime.maxMemory(), memoryBytes, runtime.availableProcessors(), System.getenv());
+        runtime.maxMemory(),
+        memoryBytes,
+        runtime.availableProcessors(),
+        0,
+        System.getenv(),
+        isServer);
   }
 
   public Machine withDisk(long bytes) {
-    return new Machine(heapBytes, memoryBytes, cores, bytes, variables);
+    return new Machine(heapBytes, memoryBytes, cores, bytes, variables, isServer);
   }
 
   /** Returns the least advised heap. Each shard has statistics and buffers of a fixed size. */

@@ -29,9 +29,8 @@ public record SecurityConfig(
 
   static SecurityConfig read(ConfigValues values, String listenAddress) {
     AccessConfig access = AccessConfig.read(values, listenAddress);
-    boolean hasPortForNodes = !"none".equals(values.get("seeds"));
-    boolean isExposed = hasPortForNodes && !AccessConfig.isLoopback(listenAddress);
-    TlsConfig tls = TlsConfig.read(values, isExposed && !access.allowsAnonymous());
+    boolean guardsLogins = !access.allowsAnonymous() && !AccessConfig.isLoopback(listenAddress);
+    TlsConfig tls = TlsConfig.read(values, guardsLogins);
     return new SecurityConfig(access, tls, encryptionKeys(values));
   }
 

@@ -30,9 +30,9 @@ public record TlsConfig(
           + " tls_ca_file";
 
   /**
-   * @param needsGuard whether the port for other nodes would be a way around the login of clients
+   * @param guardsLogins whether the node requires logins, and other machines can reach it
    */
-  static TlsConfig read(ConfigValues values, boolean needsGuard) {
+  static TlsConfig read(ConfigValues values, boolean guardsLogins) {
     Path certificate = values.path("tls_certificate_file");
     Path key = values.path("tls_key_file");
     if ((certificate == null) != (key == null)) {
@@ -43,14 +43,25 @@ public record TlsConfig(
     SecretSource secret = values.secret("cluster_secret_file", "QUORATE_CLUSTER_SECRET");
     boolean hasCertificate = certificate != null;
     boolean hasNodeKeys = secret != null || (hasCertificate && ca != null);
-    if (needsGuard && !hasNodeKeys && !values.has("internode_tls")) {
+    boolean hasPortForNodes = !"none".equals(values.get("seeds"));
+    if (guardsLogins && hasPortForNodes && !hasNodeKeys && !values.has("internode_tls")) {
       throw values.error(
           "anyone could get around the login through the port for other nodes: set "
               + NODE_KEYS
               + "; or set 'internode_tls: off' if only nodes can reach that port");
     }
-    TlsMode clients = mode(values, "client_tls", hasCertificate, TlsMode.OPTIONAL, CERTIFICATE);
-    TlsMode admin = mode(values, "admin_tls", hasCertificate, TlsMode.OPTIONAL, CERTIFICATE);
+    if (guardsLogins && !hasCertificate && !values.has("client_tls")) {
+      throw values.error(
+          "clients would send their passwords in plain text: set "
+              + CERTIFICATE
+              + ", which 'quorate certificates' creates; or set 'client_tls: off' if nobody else"
+              + " can read the network");
+    }
+    TlsMode usual = guardsLogins ? TlsMode.REQUIRED : TlsMode.OPTIONAL;
+    TlsMode clients = mode(values, "client_tls", hasCertificate, usual, CERTIFICATE);
+    // The admin port takes the same passwords.
+    TlsMode usualOfAdmin = clients == TlsMode.REQUIRED ? usual : TlsMode.OPTIONAL;
+    TlsMode admin = mode(values, "admin_tls", hasCertificate, usualOfAdmin, CERTIFICATE);
     TlsMode internode = mode(values, "internode_tls", hasNodeKeys, TlsMode.REQUIRED, NODE_KEYS);
     boolean servesClients = clients != TlsMode.OFF || admin != TlsMode.OFF;
     String unused = "while client_tls and admin_tls are off: switch one on, or remove it";

@@ -48,7 +48,6 @@ class ConfigFileTest {
       seeds: [10.0.0.7, 10.0.0.8:7005]
       metadata_voters: 10.0.0.8:7005, 10.0.0.9
       founding_delay: 10s
-      founding_permit_file: /var/lib/quorate/new-cluster
       metadata_voter_count: 5
       metadata_voter_patience_ms: 1500
       metadata_snapshot_entries: 77
@@ -237,8 +236,10 @@ class ConfigFileTest {
   /** A file is stored data too. The list has the keys of the releases 0.1.0 to 0.5.0. */
   @Test
   void eachKeyOfAnEarlierReleaseIsKnown() throws IOException {
-    assertThat(ConfigFile.KEYS)
-        .containsAll(Files.readAllLines(Path.of("src/test/resources/released-keys.txt")));
+    assertThat(Files.readAllLines(Path.of("src/test/resources/released-keys.txt")))
+        .filteredOn(key -> !ConfigFile.KEYS.contains(key))
+        .containsExactlyInAnyOrderElementsOf(ConfigFile.REMOVED_KEYS)
+        .allSatisfy(key -> assertThatValues(parse(key + ": old")).isEqualTo(parse("")));
   }
 
   @Test
@@ -279,7 +280,7 @@ class ConfigFileTest {
                 new NodeConfig.MetadataRing(
                     List.of(new Endpoint("10.0.0.8", 7005), new Endpoint("10.0.0.9", 7001)),
                     /* foundingDelayMillis= */ 10_000,
-                    Path.of("/var/lib/quorate/new-cluster"),
+                    /* permitFile= */ null,
                     new VoterPolicy(5, 1_500),
                     /* snapshotEntries= */ 77),
                 new NodeConfig.Joining(
@@ -399,7 +400,7 @@ class ConfigFileTest {
   void votersDefaultToTheSeeds() {
     NodeConfig config =
         parse(
-            "seeds: [10.0.0.1, 10.0.0.2, 10.0.0.3]\nlisten_address: 10.0.0.2\ninternode_tls: off");
+            "seeds: [10.0.0.1, 10.0.0.2, 10.0.0.3]\nlisten_address: 10.0.0.2\nallow_anonymous: true");
     assertThat(config.metadataRing().voters()).isEqualTo(config.seeds()).hasSize(3);
     assertThat(config.internode()).isEqualTo(config.seeds().get(1));
   }
@@ -426,7 +427,7 @@ class ConfigFileTest {
 
   @Test
   void thePortForOtherNodesIsNoWayAroundTheLogin() {
-    String exposed = "listen_address: 10.0.0.2\n";
+    String exposed = "listen_address: 10.0.0.2\nclient_tls: off\n";
     assertThatThrownBy(() -> parse(exposed))
         .hasMessageContainingAll("get around the login", "cluster_secret_file");
     assertThat(tlsModes(exposed + "cluster_secret_file: s")).endsWith("required");

@@ -60,6 +60,7 @@ public final class ForkedNode extends TestNode {
     // The command of another release ends with its own main class.
     boolean hasMain = command.getLast().endsWith(".NodeProcess");
     String main = hasMain ? command.removeLast() : NodeProcess.class.getName();
+    command.add("-Dquorate.founds.automatically=true");
     command.addAll(List.of("-Dquorate.ends.with.parent=true", main, configFile.toString()));
     process =
         new ProcessBuilder(command)

@@ -42,7 +42,6 @@ import picocli.CommandLine.Spec;
  *   profile.yaml            for --profile
  *   certificates/ca.crt     the authority, with its key beside it
  *   10.0.0.1/               the files for /etc/quorate of one server, without that key
- *   10.0.0.1/new-cluster    the permit to form the cluster, which the first start uses up
  * </pre>
  *
  * <p>The nodes recognise each other by the secret, not by their certificates. So a certificate that
@@ -71,7 +70,6 @@ public final class InitCommand implements Callable<Integer> {
   private static final int RACKS = 3;
   private static final int SECRET_BYTES = 32;
   private static final int MAX_CREDENTIALS_BYTES = 64 << 10;
-  private static final String PERMIT = "new-cluster";
   private static final String CREDENTIALS = "s3-credentials";
 
   @Parameters(
@@ -264,7 +262,6 @@ public final class InitCommand implements Callable<Integer> {
     String port = overrides.getOrDefault("internode_port", "7000");
     keys.put(
         "seeds", Json.write(seeds.stream().map(seed -> withPort(seed.address(), port)).toList()));
-    keys.put("founding_permit_file", "/var/lib/quorate/" + PERMIT);
     List<String> hostNames = server.names().stream().filter(host -> !host.contains(":")).toList();
     if (!hostNames.isEmpty()) {
       keys.put("admin_host_names", Json.write(hostNames));
@@ -332,7 +329,6 @@ public final class InitCommand implements Callable<Integer> {
       create(own.resolve("quorate.yaml"), each.getValue());
       create(own.resolve("quorate.env"), "QUORATE_HEAP=" + heap + "\n");
       create(own.resolve("secret"), secret);
-      create(own.resolve(PERMIT), "In /var/lib/quorate, this file lets the node form a cluster.\n");
       create(own.resolve("password"), password);
       if (credentials != null) {
         create(own.resolve(CREDENTIALS), credentials);

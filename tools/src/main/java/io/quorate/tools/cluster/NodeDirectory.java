@@ -314,9 +314,11 @@ public final class NodeDirectory {
         new ProcessBuilder(detacher(), launcher.toString(), "node", "--config", config);
     builder.environment().keySet().removeAll(withheld);
     builder.environment().put("QUORATE_HEAP", heapOr(heap));
+    String options = "-D" + Machine.FOUNDS_AUTOMATICALLY + "=true";
     if (Files.exists(path.resolve(IMPAIRMENT_FILE))) {
-      builder.environment().merge("QUORATE_JAVA_OPTS", IMPAIRMENT_OPTION, (a, b) -> a + " " + b);
+      options += " " + IMPAIRMENT_OPTION;
     }
+    builder.environment().merge("QUORATE_JAVA_OPTS", options, (a, b) -> a + " " + b);
     builder.directory(path.toFile());
     builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));

@@ -66,7 +66,6 @@ class InitCommandTest {
             "quorate.yaml",
             "quorate.env",
             "secret",
-            "new-cluster",
             "password",
             "ca.crt",
             "node-10.0.0.2.crt",

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 class QueryApiTest {
   private static boolean serves(String settings, String address) {
-    String yaml = "listen_address: 10.0.0.1\nseeds: none\n" + settings;
+    String yaml = "listen_address: 10.0.0.1\nseeds: none\nclient_tls: off\n" + settings;
     return QueryApi.refusal(
             ConfigFile.parse("test", yaml, Path.of("/node"), new Machine(256L << 20, 4L << 30, 2))
                 .security(),

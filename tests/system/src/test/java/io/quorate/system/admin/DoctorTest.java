@@ -102,7 +102,6 @@ class DoctorTest {
         "--dir=" + directory(),
         "--backups=" + parent.resolve("backups"),
         "--set=data_directory=data",
-        "--set=founding_permit_file=none",
         "--set=audit_directory=audit");
     List.of(start(1), start(2), start(3)).forEach(InProcessNode::awaitReady);
     run(0, "shell", "-e", "CREATE KEYSPACE shop" + REPLICATION + "3}");

@@ -354,7 +354,7 @@ class CassandraComposeTest {
         services:
           db:
             image: *image
-            environment: {QUORATE_SUPERUSER_PASSWORD: first, QUORATE_ADMIN_HOST_NAMES: db}
+            environment: {QUORATE_SUPERUSER_PASSWORD: first, QUORATE_CLIENT_TLS: "off", QUORATE_ADMIN_HOST_NAMES: db}
             healthcheck: {test: 'nodetool status && /opt/quorate/healthcheck.sh', interval: 2s, retries: 60}
         """);
     String change = "ALTER ROLE admin WITH PASSWORD = 'second'";

@@ -115,6 +115,8 @@ class ContainerClusterTest {
         .withNetwork(network)
         .withCreateContainerCmdModifier(command -> command.withIpv4Address(address))
         .withEnv("QUORATE_SUPERUSER_PASSWORD", "secret")
+        .withEnv("QUORATE_CLIENT_TLS", "off")
+        .withEnv("QUORATE_JAVA_OPTS", "-Dquorate.founds.automatically=true")
         .withEnv("QUORATE_CLUSTER_SECRET", "0123456789abcdef".repeat(2))
         .withEnv("QUORATE_SEEDS", "[" + SUBNET + "11, " + SUBNET + "12, " + SUBNET + "13]")
         .waitingFor(Wait.forHealthcheck().withStartupTimeout(Duration.ofMinutes(2)));

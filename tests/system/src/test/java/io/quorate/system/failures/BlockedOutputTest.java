@@ -44,6 +44,7 @@ class BlockedOutputTest {
         new ProcessBuilder(
                 TestLauncher.java(
                     "-Dquorate.ends.with.parent=true",
+                    "-Dquorate.founds.automatically=true",
                     NodeProcess.class.getName(),
                     file.toString()))
             .start();

@@ -137,6 +137,8 @@ class LauncherIT {
       quorate.run("", "down");
     }
     assertStartsInLittleMemory();
+    // Machine code would end in SIGILL on an older processor.
+    assertThat(serverOptions("-Xlog:aot+codecache+init")).contains("AOT Code Cache is empty");
     assertThat(serverOptions("-XX:+UseZGC")).doesNotContain("[aot");
     // Otherwise a shard would link these classes at its first backup, join, hint or repair.
     assertThat(serverOptions("-Xlog:class+load"))
@@ -155,6 +157,7 @@ class LauncherIT {
   private void assertStartsInLittleMemory() throws Exception {
     Path config = Files.createDirectory(home.resolve("alone")).resolve("quorate.yaml");
     Files.writeString(config, "listen_address: " + address + "\nseeds: none\n");
+    Files.createFile(Files.createDirectory(config.resolveSibling("data")).resolve("new-cluster"));
     ProcessBuilder builder =
         new ProcessBuilder("/bin/sh", home + "/quorate", "node", "--config", config.toString());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
