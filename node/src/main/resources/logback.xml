@@ -12,6 +12,8 @@
   <logger name="io.netty" level="WARN"/>
   <!-- It warns on machines whose network has no hardware address, where Netty takes random bytes. -->
   <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
+  <!-- At DEBUG it would log the credentials and the bytes of each request to S3. -->
+  <logger name="org.apache.hc" level="WARN"/>
   <root level="${quorate.log.level:-INFO}">
     <appender-ref ref="console"/>
   </root>

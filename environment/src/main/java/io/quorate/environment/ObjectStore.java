@@ -21,7 +21,18 @@ public interface ObjectStore extends Closeable {
   int MAX_SMALL_BYTES = 256 << 20;
 
   /** An object of a listing, with the size that it takes in the store. */
-  record Entry(String key, long storedBytes) {}
+  record Entry(String key, long storedBytes, Tier tier) {
+    public Entry(String key, long storedBytes) {
+      this(key, storedBytes, Tier.WARM);
+    }
+  }
+
+  /** The answer of {@link #isCold}, as far as a listing shows it. */
+  enum Tier {
+    WARM,
+    COLD,
+    UNKNOWN
+  }
 
   /** Returns the full name of an object or folder, for messages: {@code s3://bucket/key}. */
   String describe(String key);
@@ -43,8 +54,8 @@ public interface ObjectStore extends Closeable {
   StoredFile open(String key) throws IOException;
 
   /**
-   * Stores a small object unless the key has one. Of several callers, exactly one succeeds. The
-   * object is not encrypted.
+   * Stores a small object unless the key has one. Of several callers with different bytes, at most
+   * one succeeds. Callers at the same moment may all fail. The object is not encrypted.
    *
    * @return the object that the key has now, which equals {@code bytes} if the claim has succeeded
    */
@@ -69,6 +80,14 @@ public interface ObjectStore extends Closeable {
 
   /** Returns whether an object is encrypted otherwise than a new one would be. */
   default boolean hasOutdatedEncryption(String key) throws IOException {
+    return false;
+  }
+
+  /**
+   * Returns whether an object is in a storage class whose reads fail with a {@link
+   * ColdObjectException}. An object that was thawed for some days still counts as cold.
+   */
+  default boolean isCold(String key) throws IOException {
     return false;
   }
 

@@ -29,6 +29,11 @@ record EncryptedObjects(EncryptedFiles files, ObjectStore unencrypted) implement
   }
 
   @Override
+  public boolean isCold(String key) throws IOException {
+    return unencrypted.isCold(key);
+  }
+
+  @Override
   public String describe(String key) {
     return unencrypted.describe(key);
   }

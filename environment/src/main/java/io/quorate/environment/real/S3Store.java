@@ -1,20 +1,27 @@
 package io.quorate.environment.real;
 
 import io.quorate.environment.Bucket;
+import io.quorate.environment.ColdObjectException;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.ObjectStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
@@ -22,16 +29,19 @@ import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
+import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
+import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.StorageClass;
 
 /**
  * A bucket of S3 or of a compatible store, through the AWS SDK. The SDK retries a failed request a
@@ -55,37 +65,60 @@ final class S3Store implements ObjectStore {
     this.silenceLimit = silenceLimit;
   }
 
-  private synchronized S3Client client() {
+  private synchronized S3Client client() throws IOException {
     if (client == null) {
       client = connect();
     }
     return client;
   }
 
-  private S3Client connect() {
+  private S3Client connect() throws IOException {
+    Apache5HttpClient.Builder http =
+        Apache5HttpClient.builder()
+            .connectionTimeout(CONNECT_LIMIT)
+            .socketTimeout(silenceLimit)
+            .maxConnections(Integer.MAX_VALUE); // each thread has at most one
+    if (bucket.caFile() != null) {
+      TrustManager[] trust = {readAuthorities(bucket.caFile())};
+      http.tlsTrustManagersProvider(() -> trust);
+    }
     // Many compatible stores refuse the SDK's default checksums. Uploads send Content-MD5 instead.
     S3ClientBuilder builder =
         S3Client.builder()
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(CONNECT_LIMIT)
-                    .socketTimeout(silenceLimit))
+            .httpClientBuilder(http)
             .overrideConfiguration(all -> all.apiCallAttemptTimeout(silenceLimit.multipliedBy(4)))
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false));
     if (bucket.endpoint() != null) {
-      // A signature needs a region. Most compatible stores ignore it.
-      builder.endpointOverride(bucket.endpoint()).forcePathStyle(true).region(Region.US_EAST_1);
+      builder.endpointOverride(bucket.endpoint()).forcePathStyle(!bucket.isVirtualHosted());
     }
     if (bucket.region() != null) {
       builder.region(Region.of(bucket.region()));
+    } else if (bucket.endpoint() != null) {
+      // A signature needs a region. That of a cloud machine says nothing about another store.
+      builder.region(
+          new AwsRegionProviderChain(
+                  new SystemSettingsRegionProvider(),
+                  new AwsProfileRegionProvider(),
+                  () -> Region.US_EAST_1)
+              .getRegion());
     }
     Path file = bucket.credentialsFile();
     if (file != null) {
       builder.credentialsProvider(() -> readCredentials(file));
     }
     return builder.build();
+  }
+
+  private static TrustManager readAuthorities(Path file) throws IOException {
+    try {
+      return PemFiles.trust(PemFiles.read(file));
+    } catch (IOException e) {
+      throw SdkException.create("correct backup_s3_ca_file: " + FileFailure.describe(e), null);
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot use " + file + ": " + e.getMessage(), e);
+    }
   }
 
   /** The messages of the SDK are left out, because they can quote the file. */
@@ -136,10 +169,17 @@ final class S3Store implements ObjectStore {
       if (e.statusCode() == NOT_FOUND && (code.isEmpty() || code.equals("NoSuchKey"))) {
         throw new NoSuchFileException(describe(key));
       }
+      if (code.equals("InvalidObjectState")) {
+        throw new ColdObjectException(describe(key));
+      }
       throw new IOException(describe(key) + ": " + explain(e, code), e);
     } catch (ApiCallAttemptTimeoutException e) {
       throw new IOException(describe(key) + ": the store is too slow: a request timed out", e);
-    } catch (SdkException | UncheckedIOException e) {
+    } catch (SdkException
+        | UncheckedIOException
+        | IllegalStateException
+        | RejectedExecutionException e) {
+      // The SDK throws the last two if the store is closed during a request.
       throw new IOException(describe(key) + ": " + explain(e), e);
     }
   }
@@ -147,9 +187,12 @@ final class S3Store implements ObjectStore {
   private String explain(S3Exception refusal, String code) {
     String answer = code.isEmpty() ? "HTTP status " + refusal.statusCode() : code;
     return switch (refusal.statusCode()) {
-      case 301 -> "the bucket is in another region (" + answer + ")";
+      case 301 -> "the bucket is in another region (" + answer + "); correct backup_s3_region";
       case 401, 403 ->
-          "access is denied (" + answer + "); check the credentials and their permissions";
+          "access is denied ("
+              + answer
+              + "); check the credentials and their permissions"
+              + (bucket.endpoint() == null ? "" : ", backup_s3_region and backup_s3_addressing");
       case PRECONDITION_FAILED -> "the object was replaced while it was read";
       default ->
           code.equals("NoSuchBucket")
@@ -175,8 +218,14 @@ final class S3Store implements ObjectStore {
         return "the connection to "
             + Objects.toString(bucket.endpoint(), "S3")
             + " has failed: "
-            + FileFailure.describe(broken);
+            + FileFailure.describe(broken)
+            + (broken.getCause() instanceof CertificateException
+                ? "; if the store has a private certificate authority, name it in backup_s3_ca_file"
+                : "");
       }
+    }
+    if (failure instanceof RejectedExecutionException) {
+      return "the node is stopping";
     }
     return message.lines().findFirst().orElse("");
   }
@@ -193,29 +242,58 @@ final class S3Store implements ObjectStore {
 
   @Override
   public StoredFile open(String key) throws IOException {
-    HeadObjectResponse head =
-        call(key, s3 -> s3.headObject(it -> it.bucket(bucket.name()).key(fullKey(key))));
+    HeadObjectResponse head = head(key);
     return new S3Download(this, key, head.contentLength(), head.eTag());
   }
 
+  private HeadObjectResponse head(String key) throws IOException {
+    return call(key, s3 -> s3.headObject(it -> it.bucket(bucket.name()).key(fullKey(key))));
+  }
+
   @Override
-  public byte[] claim(String key, byte[] bytes) throws IOException {
-    try {
-      call(
-          key,
-          s3 ->
-              s3.putObject(
-                  it ->
-                      it.bucket(bucket.name())
-                          .key(fullKey(key))
-                          .contentMD5(S3Upload.md5(bytes, bytes.length))
-                          .ifNoneMatch("*"),
-                  RequestBody.fromBytes(bytes)));
-    } catch (IOException e) {
-      if (!(e.getCause() instanceof S3Exception s3 && s3.statusCode() == PRECONDITION_FAILED)) {
-        throw e;
+  public boolean isCold(String key) throws IOException {
+    HeadObjectResponse head = head(key);
+    if (head.storageClass() == StorageClass.UNKNOWN_TO_SDK_VERSION) {
+      // Other stores have classes of their own, so only a read can tell.
+      try (StoredFile object = open(key)) {
+        object.read(ByteBuffer.allocate(1), 0);
+      } catch (ColdObjectException _) {
+        return true;
       }
     }
+    return head.archiveStatus() != null || tier(head.storageClassAsString()) == Tier.COLD;
+  }
+
+  private static Tier tier(@Nullable String storageClass) {
+    return switch (StorageClass.fromValue(storageClass)) {
+      case GLACIER, DEEP_ARCHIVE -> Tier.COLD;
+      case INTELLIGENT_TIERING, UNKNOWN_TO_SDK_VERSION -> Tier.UNKNOWN;
+      case null, default -> Tier.WARM;
+    };
+  }
+
+  /**
+   * Some stores refuse a conditional write, and others ignore the condition. So each caller first
+   * announces its content, and then looks for a rival. Of two rivals, the later one sees either the
+   * announcement of the earlier one, or its object.
+   */
+  @Override
+  public byte[] claim(String key, byte[] bytes) throws IOException {
+    String claims = key + ".claims";
+    String own = claims + "/" + UUID.nameUUIDFromBytes(bytes);
+    put(own, new byte[0]);
+    boolean hasRival = list(claims).stream().anyMatch(each -> !each.key().equals(own));
+    if (!exists(key)) {
+      if (hasRival) {
+        throw new IOException(
+            describe(key)
+                + ": another cluster or node has begun to create it. Give each cluster its own"
+                + " folder, and delete "
+                + describe(claims));
+      }
+      put(key, bytes);
+    }
+    delete(own);
     return get(key);
   }
 
@@ -230,7 +308,11 @@ final class S3Store implements ObjectStore {
                 .contents()
                 .stream()
                 .filter(object -> !object.key().endsWith("/")) // the mark of an empty folder
-                .map(object -> new Entry(object.key().substring(skipped), object.size()))
+                .map(object ->
+                    new Entry(
+                        object.key().substring(skipped),
+                        object.size(),
+                        tier(object.storageClassAsString())))
                 .sorted(Comparator.comparing(Entry::key))
                 .toList());
   }

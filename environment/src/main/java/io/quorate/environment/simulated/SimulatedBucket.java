@@ -1,6 +1,7 @@
 package io.quorate.environment.simulated;
 
 import io.quorate.environment.Bucket;
+import io.quorate.environment.ColdObjectException;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.LimitedFile;
@@ -15,7 +16,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedBucket {
   private final Randomness random;
   private final NavigableMap<String, byte[]> objects = new TreeMap<>();
+  private final Set<String> cold = new TreeSet<>();
   private final List<Store.Upload> uploads = new ArrayList<>();
   private final LongConsumer block;
   private long readBytesPerSecond = Long.MAX_VALUE;
@@ -87,6 +91,11 @@ public final class SimulatedBucket {
     bytes[random.nextInt(bytes.length)] ^= 1;
   }
 
+  /** Moves an object to a storage class that serves no reads. */
+  public void freeze(String key) {
+    cold.add(key);
+  }
+
   /** Returns the keys of all objects, in order. */
   public List<String> keys() {
     return List.copyOf(objects.keySet());
@@ -138,6 +147,7 @@ public final class SimulatedBucket {
         throw new IOException(describe(key) + ": the store refuses the request (QuotaExceeded)");
       }
       objects.put(full(key), bytes);
+      cold.remove(full(key));
     }
 
     @Override
@@ -210,6 +220,9 @@ public final class SimulatedBucket {
             return -1;
           }
           send(Request.GET, key);
+          if (isCold(key)) {
+            throw new ColdObjectException(describe(key));
+          }
           if (!Arrays.equals(objects.get(full(key)), bytes)) {
             throw new IOException(describe(key) + ": the object was replaced while it was read");
           }
@@ -224,6 +237,11 @@ public final class SimulatedBucket {
           return bytes.length;
         }
       };
+    }
+
+    @Override
+    public boolean isCold(String key) {
+      return cold.contains(full(key));
     }
 
     @Override
@@ -242,7 +260,11 @@ public final class SimulatedBucket {
       int skipped = prefix("").length();
       return objects.tailMap(prefix).entrySet().stream()
           .takeWhile(object -> object.getKey().startsWith(prefix))
-          .map(object -> new Entry(object.getKey().substring(skipped), object.getValue().length))
+          .map(object ->
+              new Entry(
+                  object.getKey().substring(skipped),
+                  object.getValue().length,
+                  cold.contains(object.getKey()) ? Tier.COLD : Tier.WARM))
           .toList();
     }
 

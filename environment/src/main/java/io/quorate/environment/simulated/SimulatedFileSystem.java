@@ -47,6 +47,7 @@ public final class SimulatedFileSystem implements FileSystem {
   private final Randomness random;
   private boolean hasPageCache = true;
   private final String host;
+  private String serial;
   private final TreeMap<Path, Inode> names = new TreeMap<>();
   private final TreeMap<Path, Inode> durableNames = new TreeMap<>();
   private final TreeMap<Path, List<NameChange>> unsyncedNames = new TreeMap<>();
@@ -72,6 +73,7 @@ public final class SimulatedFileSystem implements FileSystem {
   public SimulatedFileSystem(Randomness random, String host) {
     this.random = random;
     this.host = host;
+    this.serial = host;
   }
 
   /** Shows a listener each file that is about to be created. */
@@ -364,7 +366,12 @@ public final class SimulatedFileSystem implements FileSystem {
 
   @Override
   public Origin origin(Path file) {
-    return new Origin("", host);
+    return new Origin("", serial);
+  }
+
+  /** Gives the disk another serial number, as a volume from a snapshot has. */
+  public void setSerial(String next) {
+    serial = next;
   }
 
   @Override

@@ -23,8 +23,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -171,6 +177,23 @@ class ObjectStoreTest {
   }
 
   @Test
+  @Tag("soak")
+  void ofClaimsAtTheSameTimeAtMostOneWins() throws Exception {
+    try (ObjectStore store = Kind.S3.newStore();
+        ExecutorService threads = Executors.newFixedThreadPool(2)) {
+      for (int round = 0; round < 10; round++) {
+        String key = "OWNER" + round;
+        Function<String, Callable<Boolean>> claim =
+            name -> () -> Arrays.equals(store.claim(key, bytes(name)), bytes(name));
+        assertThat(threads.invokeAll(List.of(claim.apply("a"), claim.apply("b"))))
+            .filteredOn(each -> each.state() == Future.State.SUCCESS && each.resultNow())
+            .hasSizeLessThan(2);
+      }
+    }
+  }
+
+  @Test
+  @Tag("soak")
   void aListingContinuesAfterItsFirstPage() throws IOException {
     try (ObjectStore store = Kind.S3.newStore()) {
       for (int i = 0; i < 1_001; i++) {
@@ -210,14 +233,17 @@ class ObjectStoreTest {
   @Test
   void eachMistakeInTheAddressHasAClearErrorAndNeverLooksLikeAnEmptyStore() throws IOException {
     URI endpoint = server.bucket("").endpoint();
+    Path ca = server.bucket("").caFile();
     Path good = server.bucket("").credentialsFile();
     Path wrong = directory.resolve("wrong");
     Files.writeString(wrong, Files.readString(good).replace("test-secret", "hunter2"));
     Path malformed = Files.writeString(directory.resolve("malformed"), "hunter2\n");
 
-    fails(new Bucket("backups", "", endpoint, null, wrong), "access is denied");
+    fails(new Bucket("backups", "", endpoint, null, wrong, ca, false), "access is denied");
     fails(new Bucket("backups", "", endpoint, null, malformed), "needs the lines [default]");
     fails(new Bucket("backups", "", endpoint, null, directory.resolve("no")), "does not exist");
+    fails(new Bucket("backups", "", endpoint, null, good), "backup_s3_ca_file");
+    fails(new Bucket("backups", "", endpoint, null, good, good, false), "has no certificate");
     fails(new Bucket("backups", "", URI.create("http://127.0.211.1:1"), null, good), "refused");
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       URI address = URI.create("http://127.0.0.1:" + silent.getLocalPort());
@@ -226,7 +252,8 @@ class ObjectStoreTest {
         assertThatThrownBy(() -> store.list("")).hasMessageContaining("timed out");
       }
     }
-    try (ObjectStore store = new S3Store(new Bucket("typo", "", endpoint, null, good), SILENCE)) {
+    try (ObjectStore store =
+        new S3Store(new Bucket("typo", "", endpoint, null, good, ca, false), SILENCE)) {
       assertThatThrownBy(() -> store.list(""))
           .hasMessage("s3://typo: there is no bucket typo; create it");
     }

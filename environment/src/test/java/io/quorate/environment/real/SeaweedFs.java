@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** A real S3 server with one bucket, in a process of its own. It checks signatures. */
+/**
+ * A real S3 server with one bucket, in a process of its own. It checks signatures, and takes only
+ * TLS, with a certificate of a private authority.
+ */
 public final class SeaweedFs implements AutoCloseable {
   public static final String BUCKET = "backups";
 
@@ -35,6 +38,7 @@ public final class SeaweedFs implements AutoCloseable {
   private final Process process;
   private final URI endpoint;
   private final Path credentialsFile;
+  private final Path caFile;
 
   /** Starts the server on free ports, or skips the test if SeaweedFS is not installed. */
   public SeaweedFs(Path directory) throws IOException {
@@ -45,8 +49,12 @@ public final class SeaweedFs implements AutoCloseable {
             .findFirst()
             .orElseGet(() -> abort("needs SeaweedFS"));
     Files.createDirectories(directory);
+    CertificateAuthority.in(directory)
+        .node(List.of("127.0.0.1"), Duration.ofDays(1))
+        .write(directory, "s3");
+    caFile = directory.resolve("ca.crt");
     reservation = reservePorts();
-    endpoint = URI.create("http://127.0.0.1:" + port(reservation, "s3"));
+    endpoint = URI.create("https://127.0.0.1:" + port(reservation, "s3"));
     credentialsFile =
         Files.writeString(
             directory.resolve("credentials"),
@@ -68,6 +76,8 @@ public final class SeaweedFs implements AutoCloseable {
                 "-s3",
                 "-s3.localSocket=s3.sock",
                 "-s3.port.iceberg=0",
+                "-s3.cert.file=" + directory.resolve("s3.crt"),
+                "-s3.key.file=" + directory.resolve("s3.key"),
                 "-s3.config=" + Files.writeString(directory.resolve("s3.json"), IDENTITIES))
             .directory(directory.toFile())
             .redirectErrorStream(true)
@@ -128,7 +138,7 @@ public final class SeaweedFs implements AutoCloseable {
 
   /** Returns the address of a folder in the bucket, with credentials. */
   public Bucket bucket(String prefix) {
-    return new Bucket(BUCKET, prefix, endpoint, null, credentialsFile);
+    return new Bucket(BUCKET, prefix, endpoint, "us-east-1", credentialsFile, caFile, false);
   }
 
   @Override
