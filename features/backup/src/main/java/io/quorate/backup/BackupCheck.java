@@ -1,6 +1,7 @@
 package io.quorate.backup;
 
 import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
+import io.quorate.environment.ColdObjectException;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem.StoredFile;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Reads all objects of a backup, and compares them with their checksums. It works in small steps,
  * between which the caller can pause. Owned by one thread at a time; all methods block.
  *
- * <p>An {@link IOException} means that the store fails. That says nothing about the backup.
+ * <p>An {@link IOException} means that the store fails. That says nothing about the backup. A cold
+ * object is a problem, but no damage: it can be thawed.
  */
 final class BackupCheck {
   private static final int MAX_PROBLEMS = 100;
@@ -42,6 +44,8 @@ final class BackupCheck {
   private final Queue<Expected> unreadFiles = new ArrayDeque<>();
   private final List<String> problems = new ArrayList<>();
   private final Map<UUID, Set<DataFile>> damagedFiles = new TreeMap<>();
+
+  private boolean isDamaged;
 
   // The file in progress, which is the first unread one.
   private @Nullable StoredFile object;
@@ -58,8 +62,8 @@ final class BackupCheck {
       BackupManifest manifest = folder.manifest(id);
       unreadHosts.addAll(BackupFolder.hosts(manifest));
       task.begin(manifest.bytes());
-    } catch (CorruptFileException e) {
-      problems.add(FileFailure.describe(e));
+    } catch (CorruptFileException | ColdObjectException e) {
+      add(e);
     }
   }
 
@@ -71,12 +75,22 @@ final class BackupCheck {
     return unreadHosts.isEmpty() && unreadFiles.isEmpty();
   }
 
-  /** Returns a line for each of the first objects that are damaged or missing. */
+  /** Returns a line for each of the first objects that are damaged, missing or cold. */
   List<String> problems() {
     return List.copyOf(problems);
   }
 
-  private void add(String problem) {
+  /** Returns whether an object is damaged or missing. */
+  boolean isDamaged() {
+    return isDamaged;
+  }
+
+  private void add(IOException problem) {
+    add(FileFailure.describe(problem), problem instanceof CorruptFileException);
+  }
+
+  private void add(String problem, boolean isDamage) {
+    isDamaged |= isDamage;
     if (problems.size() < MAX_PROBLEMS) {
       problems.add(problem);
     }
@@ -98,12 +112,16 @@ final class BackupCheck {
       problem = "it is missing";
     } catch (CorruptFileException e) {
       problem = "its header is damaged";
+    } catch (ColdObjectException e) {
+      add(e);
+      endFile();
+      return 0;
     } catch (IOException e) {
       endFile();
       throw e;
     }
     if (problem != null) {
-      add(folder.store().describe(key) + " of " + next.table().name() + ": " + problem);
+      add(folder.store().describe(key) + " of " + next.table().name() + ": " + problem, true);
       damagedFiles.computeIfAbsent(next.host(), any -> new HashSet<>()).add(next.file());
     }
     if (problem != null || position == next.file().bytes()) {
@@ -119,8 +137,8 @@ final class BackupCheck {
             .filter(file -> !file.missing())
             .forEach(file -> unreadFiles.add(new Expected(host, table, file)));
       }
-    } catch (CorruptFileException e) {
-      add(FileFailure.describe(e));
+    } catch (CorruptFileException | ColdObjectException e) {
+      add(e);
     }
   }
 
@@ -170,6 +188,8 @@ final class BackupCheck {
         export = folder.exports().manifest(ofHost.getKey(), BackupId.of(backup).toString());
       } catch (CorruptFileException e) {
         return true;
+      } catch (ColdObjectException _) {
+        continue;
       }
       if (export != null
           && export.tables().stream()

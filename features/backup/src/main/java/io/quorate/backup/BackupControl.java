@@ -7,6 +7,7 @@ import io.quorate.admin.api.SnapshotAnswers.FailedBackup;
 import io.quorate.admin.api.SnapshotAnswers.ListedBackup;
 import io.quorate.admin.api.SnapshotAnswers.ScheduleStatus;
 import io.quorate.environment.Callback;
+import io.quorate.environment.ColdObjectException;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
@@ -158,16 +159,20 @@ public final class BackupControl {
     BackupState state = node.metadata().backups();
     boolean isOwn = folder.isOwnAndReadable(state);
     Set<BackupId> sealed = new LinkedHashSet<>(folder.backups());
+    Set<BackupId> cold = folder.cold(List.copyOf(sealed), false);
     List<ListedBackup> listed = new ArrayList<>();
     if (isOwn) {
-      state.kept().forEach(each -> listed.add(listed(each, sealed.contains(BackupId.of(each)))));
+      for (KeptBackup each : state.kept()) {
+        BackupId id = BackupId.of(each);
+        listed.add(listed(each, sealed.contains(id), cold.contains(id)));
+      }
       return listed;
     }
     for (BackupId id : sealed) {
       try {
         BackupManifest manifest = folder.manifest(id);
-        listed.add(listed(kept(manifest), folder.hasExports(manifest)));
-      } catch (CorruptFileException | BackupFolder.Refusal unreadable) {
+        listed.add(listed(kept(manifest), folder.hasExports(manifest), cold.contains(id)));
+      } catch (CorruptFileException | ColdObjectException | BackupFolder.Refusal unreadable) {
         BackupMember.LOG.warn("cannot list backup {}: {}", id.name(), unreadable.getMessage());
         listed.add(new ListedBackup(id.name(), "UNREADABLE", 0, false, "", "", 0, 0, 0, 0));
       }
@@ -175,9 +180,9 @@ public final class BackupControl {
     return listed;
   }
 
-  private static ListedBackup listed(KeptBackup backup, boolean isThere) {
+  private static ListedBackup listed(KeptBackup backup, boolean isThere, boolean isCold) {
     BackupRequest request = backup.request();
-    String intact = request.acceptsGaps() ? "PARTIAL" : "COMPLETE";
+    String intact = isCold ? "COLD" : request.acceptsGaps() ? "PARTIAL" : "COMPLETE";
     return new ListedBackup(
         backup.name(),
         backup.isDamaged() || !isThere ? "DAMAGED" : intact,
@@ -266,11 +271,19 @@ public final class BackupControl {
             Procedure.steps()
                 .sleep(Math.max(limitedNanos, pacedNanos))
                 .run(() -> onThread(() -> read(check))));
-      } else if (check.problems().isEmpty()
-          || !folder.isOwnAndReadable(node.metadata().backups())) {
+        return;
+      }
+      if (!check.isDamaged()) {
         succeed(check);
-      } else if (node.metadata().backups().isGone(check.number())) {
+        return;
+      }
+      boolean isOwn = folder.isOwnAndReadable(node.metadata().backups());
+      if (isOwn
+          ? node.metadata().backups().isGone(check.number())
+          : !folder.backups().contains(new BackupId(name, check.number()))) {
         fail("backup " + name + " was deleted meanwhile");
+      } else if (!isOwn) {
+        succeed(check);
       } else {
         BackupMember.LOG.error("backup {} is damaged: {}", name, check.problems().getFirst());
         // From now on no backup takes over a file of this one. So the second list is complete.
@@ -324,7 +337,7 @@ public final class BackupControl {
                 schedule.keepMonths())
             : null,
         state.running() == null ? null : progress(metadata, state.running()),
-        newest == null ? null : listed(newest, true),
+        newest == null ? null : listed(newest, true, sweeper.isCold(newest)),
         failure == null
             ? null
             : new FailedBackup(
@@ -383,6 +396,14 @@ public final class BackupControl {
     if (upload != null) {
       problems.add(
           Alert.BACKUP_STORE_FAILS.because("this node cannot take part in backups: " + upload));
+    }
+    KeptBackup newest = node.metadata().backups().newestWhole();
+    if (newest != null && sweeper.isCold(newest)) {
+      problems.add(
+          Alert.BACKUP_DAMAGED.because(
+              "the newest backup, "
+                  + newest.name()
+                  + ", has files in a cold storage class: remove the rule that moves them there"));
     }
     String sweep = sweeper.problem();
     if (sweep != null) {

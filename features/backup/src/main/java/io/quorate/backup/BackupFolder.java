@@ -3,9 +3,13 @@ package io.quorate.backup;
 import io.quorate.admin.api.Json;
 import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
 import io.quorate.admin.api.SnapshotAnswers.BackupNode;
+import io.quorate.environment.ColdObjectException;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Crc32c;
+import io.quorate.environment.MissingKeyException;
 import io.quorate.environment.ObjectStore;
+import io.quorate.environment.ObjectStore.Tier;
+import io.quorate.environment.OtherVersionException;
 import io.quorate.metadata.backup.BackupState;
 import io.quorate.metadata.backup.KeptBackup;
 import io.quorate.sstable.snapshot.Exports;
@@ -16,8 +20,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,12 +39,16 @@ import org.jspecify.annotations.Nullable;
  * OWNER                    says which cluster may write and delete here
  * &lt;name&gt;@&lt;number&gt;.json     the manifest of a backup; written last, and deleted first
  * heartbeats/              tell a cluster from its clones; see {@link FolderHeartbeat}
+ * readers/                 the leases of the restores in other clusters
  * &lt;host id&gt;/backups/       the exports of a node; see {@link Exports}
  * </pre>
  *
  * <p>All methods block. Safe for concurrent use.
  */
 public final class BackupFolder {
+  /** The folder with the leases of readers. No sweep deletes anything while it has one. */
+  public static final String READERS = "readers";
+
   /** The version of {@code OWNER} and of the manifests. A new field needs no new version. */
   static final int VERSION = 1;
 
@@ -152,13 +164,18 @@ public final class BackupFolder {
     return backup != null && !state.keepsLogsOf(backup) && isOwnAndReadable(state);
   }
 
-  /** As {@link #isOwnedBy}, but false if the object with the owner is damaged. */
+  /** As {@link #isOwnedBy}, but false if the object with the owner cannot be read. */
   boolean isOwnAndReadable(BackupState state) throws IOException {
     try {
       return isOwnedBy(state);
-    } catch (CorruptFileException damaged) {
+    } catch (CorruptFileException | ColdObjectException _) {
       return false;
     }
+  }
+
+  /** Returns whether another cluster than that with this state may delete backups here. */
+  public boolean hasOtherOwner(BackupState state) throws IOException {
+    return isOwnAndReadable(state) ? isUsedByOriginal(state) : store.exists(exports.key(OWNER));
   }
 
   /** Fails unless the cluster with this state may write and delete here. */
@@ -182,16 +199,15 @@ public final class BackupFolder {
     }
     if (isUsedByOriginal(state)) {
       throw new Refusal(
-          "this node runs on a copy of a disk, and the original has used "
+          "this node or its cluster runs on a copy of a disk, and "
               + this
-              + " since: choose another folder. If the original is gone, then at this node "
+              + " belongs to the original: choose another folder."
+              + " If the original is gone, then at this node "
               + TAKE_OVER);
     }
   }
 
-  /**
-   * Returns whether this node runs on a copy of a disk, whose original has gone on writing here.
-   */
+  /** Returns whether this node may be part of a clone, whose original owns this folder. */
   boolean isUsedByOriginal(BackupState state) throws IOException {
     UUID id = state.folderId();
     return heartbeat != null && id != null && heartbeat.isCopy(id);
@@ -331,7 +347,7 @@ public final class BackupFolder {
   // ---- files ----
 
   /** An SSTable in the store, with the number of the backup that has uploaded it. */
-  record StoredCopy(String key, UUID table, long uploadedBy) {}
+  record StoredCopy(String key, UUID table, long uploadedBy, Tier tier) {}
 
   private static final Pattern FILE =
       Pattern.compile(
@@ -345,10 +361,58 @@ public final class BackupFolder {
       if (parts.matches()) {
         files.add(
             new StoredCopy(
-                entry.key(), UUID.fromString(parts.group(1)), Long.parseLong(parts.group(2))));
+                entry.key(),
+                UUID.fromString(parts.group(1)),
+                Long.parseLong(parts.group(2)),
+                entry.tier()));
       }
     }
     return files;
+  }
+
+  /**
+   * Returns those of some backups that have an object in a cold storage class.
+   *
+   * @param isThorough true to ask for each file whose tier the listing does not show
+   */
+  Set<BackupId> cold(List<BackupId> backups, boolean isThorough) throws IOException {
+    Set<BackupId> cold = new HashSet<>();
+    for (UUID host : exports.hosts()) {
+      Map<String, Tier> tiers = new HashMap<>();
+      store.list(exports.backupsFolder(host)).stream()
+          .filter(entry -> entry.tier() == Tier.COLD || (isThorough && entry.tier() != Tier.WARM))
+          .forEach(entry -> tiers.put(entry.key(), entry.tier()));
+      for (BackupId id : backups) {
+        if (!tiers.isEmpty() && !cold.contains(id) && hasColdObject(host, id, tiers)) {
+          cold.add(id);
+        }
+      }
+    }
+    return cold;
+  }
+
+  private boolean hasColdObject(UUID host, BackupId id, Map<String, Tier> tiers)
+      throws IOException {
+    try {
+      for (SnapshotManifest.SavedTable table : export(host, id).tables()) {
+        for (SnapshotManifest.DataFile file : table.files()) {
+          String key = exports.fileKey(host, table, file);
+          if (isCold(key, tiers.getOrDefault(key, Tier.WARM))) {
+            return true;
+          }
+        }
+      }
+      return false;
+    } catch (ColdObjectException _) {
+      return true;
+    } catch (CorruptFileException | MissingKeyException | OtherVersionException _) {
+      return false; // the backup lacks this node, or has a fault that a verification reports
+    }
+  }
+
+  /** Returns whether a listed object is cold. Asks the store only if the listing does not tell. */
+  boolean isCold(String key, Tier listed) throws IOException {
+    return listed == Tier.UNKNOWN ? store.isCold(key) : listed == Tier.COLD;
   }
 
   @Override

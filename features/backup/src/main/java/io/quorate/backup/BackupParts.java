@@ -20,6 +20,7 @@ import java.util.List;
  */
 public record BackupParts(
     ObjectStore store,
+    BackupFolder folder,
     BackupControl control,
     LogArchiver archiver,
     List<NodeService> metadataServices)
@@ -51,6 +52,7 @@ public record BackupParts(
     BackupSweeper sweeper = new BackupSweeper(node, folder);
     return new BackupParts(
         store,
+        folder,
         new BackupControl(node, folder, member, sweeper, throttle),
         archiver,
         List.of(heartbeat, archiver, member, sweeper, new BackupLeader(node, downtime)));

@@ -1,6 +1,8 @@
 package io.quorate.backup;
 
+import io.quorate.environment.ColdObjectException;
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.IoTask;
 import io.quorate.environment.MissingKeyException;
 import io.quorate.environment.ObjectStore;
 import io.quorate.environment.steps.IrreversibleStep;
@@ -69,8 +71,10 @@ public final class BackupSweep {
    * Blocks.
    *
    * @param isUploading tells whether a node takes part in a backup now
+   * @param checkReaders fails while another cluster reads the folder. It runs before the first
+   *     manifest is deleted, and again before the logs are
    */
-  public void run(Predicate<UUID> isUploading) throws IOException {
+  public void run(Predicate<UUID> isUploading, IoTask checkReaders) throws IOException {
     if (needed.isEmpty() && !folder.isOwnedBy(state)) {
       return; // this cluster has written nothing here
     }
@@ -80,6 +84,7 @@ public final class BackupSweep {
     if (newest != null && !sealed.contains(BackupId.of(newest))) {
       throw new IOException(folder + " is missing the newest backup, " + newest.name());
     }
+    checkReaders.run();
     for (BackupId id : sealed) {
       if (isGarbage(id)) {
         store.delete(folder.manifestKey(id));
@@ -95,6 +100,7 @@ public final class BackupSweep {
         store.abortUploads(folder.exports().backupsFolder(host));
       }
     }
+    checkReaders.run();
     deleteArchivedLogs();
     if (unreadable != null) {
       throw unreadable;
@@ -156,7 +162,7 @@ public final class BackupSweep {
           && backup.leftOut() > 0
           && !backup.isDamaged()
           && !includes(backup, host);
-    } catch (CorruptFileException e) {
+    } catch (CorruptFileException | ColdObjectException e) {
       unreadable = e;
       return false;
     }
@@ -194,7 +200,7 @@ public final class BackupSweep {
               .computeIfAbsent(next(first.getKey()), any -> new ArrayList<>())
               .addAll(undecided);
         }
-      } catch (CorruptFileException | MissingKeyException e) {
+      } catch (CorruptFileException | ColdObjectException | MissingKeyException e) {
         unreadable = e;
       }
     }

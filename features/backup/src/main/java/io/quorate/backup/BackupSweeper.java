@@ -6,11 +6,16 @@ import io.quorate.environment.Backoff;
 import io.quorate.environment.Procedure;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.backup.BackupState;
+import io.quorate.metadata.backup.KeptBackup;
 import io.quorate.metadata.backup.RunningBackup;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -20,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link BackupSweep} when the metadata have recorded garbage. The live node with the least
- * host ID does this. Two nodes that both take themselves for it do no harm.
+ * host ID does this. Two nodes that both take themselves for it do no harm. The same node checks
+ * each hour that the newest backup has not gone cold.
  *
  * <p>Owned by the first shard. The sweep has a thread of its own.
  */
@@ -28,12 +34,21 @@ public final class BackupSweeper implements NodeService {
   /** A single failure may come from a backup that was deleted during the sweep. */
   private static final int FAILURES_FOR_PROBLEM = 3;
 
+  /** A lease of a reader expires when it has been seen for this long. So clocks may differ. */
+  private static final long LEASE_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  private static final String IS_READ = "another cluster is restoring a backup from the folder";
+
   private final NodeCore node;
   private final BackupFolder folder;
   private final Executor thread;
   private final Backoff backoff;
   private final Worker worker;
 
+  /** The time at which each lease was first seen. Owned by the thread. */
+  private final Map<String, Long> leases = new HashMap<>();
+
+  private volatile Set<BackupId> cold = Set.of();
   private int failures;
   private volatile @Nullable String problem;
 
@@ -50,9 +65,31 @@ public final class BackupSweeper implements NodeService {
     return problem;
   }
 
+  /** Returns whether the last check of this node has found a backup cold. Any thread. */
+  boolean isCold(KeptBackup backup) {
+    return cold.contains(BackupId.of(backup));
+  }
+
   @Override
   public void start() {
     worker.every(TimeUnit.SECONDS.toNanos(1), this::reconcile);
+    // A node that starts takes itself for the chosen one until it has heard of the others.
+    node.shard()
+        .schedule(
+            TimeUnit.MINUTES.toNanos(1),
+            () -> worker.every(TimeUnit.HOURS.toNanos(1), this::checkNewest));
+  }
+
+  private void checkNewest() {
+    KeptBackup newest = node.metadata().backups().newestWhole();
+    if (newest == null || !isChosen()) {
+      cold = Set.of();
+    } else {
+      worker.start(
+          steps()
+              .on(thread, () -> cold = folder.cold(List.of(BackupId.of(newest)), true))
+              .ifFailed(why -> BackupMember.LOG.warn("cannot check the newest backup: {}", why)));
+    }
   }
 
   private void reconcile() {
@@ -87,7 +124,7 @@ public final class BackupSweeper implements NodeService {
         .on(
             thread,
             () -> {
-              sweep.run(this::isUploading);
+              sweep.run(this::isUploading, this::checkReaders);
               sweep.abortAbandonedUploads(hosts, node::isAlive);
             })
         .run(() -> {
@@ -97,10 +134,28 @@ public final class BackupSweeper implements NodeService {
         })
         .then(node.offer(new BackupChange.Swept(state.sweepEpoch())))
         .orElse(why -> {
+          if (why.equals(IS_READ)) {
+            BackupMember.LOG.info("old backups are deleted later: {}", why);
+            return pause();
+          }
           BackupMember.LOG.warn("cannot delete the objects of old backups: {}", why);
           problem = ++failures >= FAILURES_FOR_PROBLEM ? why : null;
           return pause();
         });
+  }
+
+  /** Fails while a reader has a lease, and deletes the expired ones. Blocks. */
+  private void checkReaders() throws IOException {
+    List<String> names = folder.store().children(BackupFolder.READERS);
+    long nowNanos = node.clock().nanos();
+    leases.keySet().retainAll(names);
+    names.forEach(name -> leases.putIfAbsent(name, nowNanos));
+    if (leases.values().stream().anyMatch(seenNanos -> nowNanos - seenNanos < LEASE_NANOS)) {
+      throw new IOException(IS_READ);
+    }
+    for (String name : names) {
+      folder.store().delete(BackupFolder.READERS + "/" + name);
+    }
   }
 
   private Procedure pause() {

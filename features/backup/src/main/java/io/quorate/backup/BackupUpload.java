@@ -1,8 +1,10 @@
 package io.quorate.backup;
 
+import io.quorate.environment.ColdObjectException;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileSystem.StoredFile;
 import io.quorate.environment.MissingKeyException;
+import io.quorate.environment.ObjectStore.Tier;
 import io.quorate.environment.OtherVersionException;
 import io.quorate.metadata.backup.BackupState;
 import io.quorate.metadata.backup.KeptBackup;
@@ -36,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * Uploads the snapshot of this node for a backup, in small steps, between which the caller can
  * pause. Several {@link Copier}s can work at once. All methods block.
  *
- * <p>A file is not uploaded, and not read either, if the store has it from one of these:
+ * <p>A file is not uploaded, and not read either, if the store has a copy that is not cold, from
+ * one of these:
  *
  * <ul>
  *   <li>the newest kept backup that has its table of this node. Never an older one: {@link
@@ -55,6 +58,9 @@ final class BackupUpload {
 
   /** The tables with the keys that their files have in the store, or will have. */
   private final List<SavedTable> tables = new ArrayList<>();
+
+  /** The trusted files of this node in the store, by their keys. */
+  private final Map<String, Tier> stored = new HashMap<>();
 
   private final Queue<Wanted> wanted = new ConcurrentLinkedQueue<>();
   private final AtomicInteger uploadedFiles = new AtomicInteger();
@@ -83,11 +89,10 @@ final class BackupUpload {
   }
 
   private void plan(long number) throws IOException {
-    Set<String> stored = new HashSet<>();
     SortedSet<Long> attempts = new TreeSet<>();
     for (BackupFolder.StoredCopy copy : folder.files(host)) {
       if (copy.uploadedBy() > state.distrustedNumber()) {
-        stored.add(copy.key());
+        stored.put(copy.key(), copy.tier());
         if (copy.uploadedBy() > state.settledNumber() && copy.uploadedBy() <= number) {
           attempts.add(copy.uploadedBy());
         }
@@ -98,8 +103,8 @@ final class BackupUpload {
       List<DataFile> files = new ArrayList<>();
       for (DataFile file : table.files()) {
         DataFile copy = file.missing() ? file : earlier.get(file);
-        if (copy == null || (!file.missing() && !stored.contains(key(table, copy)))) {
-          copy = leftByAttempt(table, file, attempts, stored);
+        if (copy == null || (!file.missing() && !isReadable(key(table, copy)))) {
+          copy = leftByAttempt(table, file, attempts);
         }
         if (copy == null) {
           copy = file.inBackup(number);
@@ -112,11 +117,16 @@ final class BackupUpload {
     task.begin(wanted.stream().mapToLong(each -> each.file().bytes()).sum());
   }
 
-  private @Nullable DataFile leftByAttempt(
-      SavedTable table, DataFile file, Set<Long> attempts, Set<String> stored) throws IOException {
+  private boolean isReadable(String key) throws IOException {
+    Tier tier = stored.get(key);
+    return tier != null && !folder.isCold(key, tier);
+  }
+
+  private @Nullable DataFile leftByAttempt(SavedTable table, DataFile file, Set<Long> attempts)
+      throws IOException {
     for (long attempt : attempts) {
       String key = key(table, file.inBackup(attempt));
-      if (stored.contains(key) && !folder.store().hasOutdatedEncryption(key)) {
+      if (isReadable(key) && !folder.store().hasOutdatedEncryption(key)) {
         return file.inBackup(attempt);
       }
     }
@@ -142,6 +152,7 @@ final class BackupUpload {
           break;
         }
       } catch (CorruptFileException
+          | ColdObjectException
           | MissingKeyException
           | OtherVersionException
           | BackupFolder.Refusal e) {

@@ -29,7 +29,8 @@
  *   <li>A backup or a restored time has each transaction completely or not at all, with the same
  *       exception.
  *   <li>No object of a kept or running backup is deleted or changed.
- *   <li>Only the cluster that owns a folder writes or deletes backups there.
+ *   <li>Only the cluster that owns a folder writes or deletes backups there. It deletes none while
+ *       another cluster has a lease.
  *   <li>If the names of a node's archived parts cover a time, the parts have all its records of
  *       that time.
  * </ul>

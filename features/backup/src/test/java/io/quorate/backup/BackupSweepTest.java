@@ -111,7 +111,7 @@ class BackupSweepTest {
             null,
             null,
             0);
-    new BackupSweep(folder, state).run(_ -> false);
+    new BackupSweep(folder, state).run(_ -> false, () -> {});
   }
 
   /** Returns the files of node A, each as its number and that of its backup. */

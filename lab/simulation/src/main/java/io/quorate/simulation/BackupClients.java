@@ -216,7 +216,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
     states.add(state());
     BackupState old = states.get(Math.max(0, states.size() - 1 - world.random().nextInt(20)));
     try {
-      new BackupSweep(new BackupFolder(store(), ""), old).run(host -> true);
+      new BackupSweep(new BackupFolder(store(), ""), old).run(host -> true, () -> {});
     } catch (IOException e) {
       // The store fails, or a backup of the old state is gone. A sweep may end anywhere.
     }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param isLocal true to restore only the node that was asked
  * @param isPartial true to go on without nodes that are down, and without missing or damaged files
  * @param role the role whose permissions apply; empty if the node needs no login
- * @param isConfirmed true to go on although a role will see more than before
+ * @param isConfirmed true to go on although a role will see more than before, or another cluster
+ *     could delete the backup
  */
 public record RestoreRequest(
     String backup,

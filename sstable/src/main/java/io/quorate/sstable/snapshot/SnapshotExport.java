@@ -130,7 +130,7 @@ public final class SnapshotExport {
 
   private boolean isThere(String key, DataFile file, Set<DataFile> known, CheckedCopy copy)
       throws IOException {
-    if (!store.exists(key) || store.hasOutdatedEncryption(key)) {
+    if (!store.exists(key) || store.isCold(key) || store.hasOutdatedEncryption(key)) {
       return false;
     }
     if (known.contains(file)) {

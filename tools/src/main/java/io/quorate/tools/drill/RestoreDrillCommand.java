@@ -109,6 +109,12 @@ public final class RestoreDrillCommand implements Callable<Integer> {
   private @Nullable Path credentialsFile;
 
   @Option(
+      names = "--s3-ca-file",
+      paramLabel = "FILE",
+      description = "the CAs of the store's certificate (default: those of the JDK)")
+  private @Nullable Path caFile;
+
+  @Option(
       names = "--every",
       paramLabel = "TIME",
       converter = TimeSpan.class,
@@ -232,6 +238,9 @@ public final class RestoreDrillCommand implements Callable<Integer> {
     if (credentialsFile == null && bucket != null) {
       credentialsFile = bucket.credentialsFile();
     }
+    if (caFile == null && bucket != null) {
+      caFile = bucket.caFile();
+    }
     if (keyFile == null && keyCommand == null) {
       KeySource keys = config.security().encryptionKeys();
       keyFile = keys instanceof KeySource.InFile source ? source.file() : null;
@@ -335,6 +344,12 @@ public final class RestoreDrillCommand implements Callable<Integer> {
           "backup_s3_endpoint", Json.write(Objects.requireNonNullElse(found.s3Endpoint(), "none")));
       settings.put(
           "backup_s3_region", Json.write(Objects.requireNonNullElse(found.s3Region(), "none")));
+      settings.put(
+          "backup_s3_addressing",
+          Json.write(Objects.requireNonNullElse(found.s3Addressing(), "path")));
+      if (caFile != null) {
+        settings.put("backup_s3_ca_file", Json.write(caFile.toAbsolutePath().toString()));
+      }
       if (credentialsFile != null) {
         settings.put(
             "backup_s3_credentials_file", Json.write(credentialsFile.toAbsolutePath().toString()));

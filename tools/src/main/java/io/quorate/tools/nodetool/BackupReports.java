@@ -138,11 +138,12 @@ final class BackupReports {
   }
 
   static String verified(Verified answer) {
+    boolean isOnlyCold = answer.problems().stream().allMatch(each -> each.contains("cold storage"));
     return Reports.lines("", answer.problems())
         + "backup "
         + answer.snapshot()
         + " is "
-        + (answer.problems().isEmpty() ? "intact" : "damaged")
+        + (answer.problems().isEmpty() ? "intact" : isOnlyCold ? "cold" : "damaged")
         + "\n";
   }
 }

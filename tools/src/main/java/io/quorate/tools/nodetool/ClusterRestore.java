@@ -32,9 +32,12 @@ public final class ClusterRestore {
     this.progress = progress;
   }
 
-  /** Restores the schema and the rows of a backup, without its roles and settings. */
+  /**
+   * Restores the schema and the rows of a backup, without its roles and settings. The caller has a
+   * lease of the backup, so the folder may be read-only.
+   */
   public Restored restore(String backup) {
-    return restore(Map.of("name", backup, "roles", "false", "settings", "false"));
+    return restore(Map.of("name", backup, "roles", "false", "settings", "false", "yes", "true"));
   }
 
   /** Restores with the parameters of {@code POST /v1/restore}. */

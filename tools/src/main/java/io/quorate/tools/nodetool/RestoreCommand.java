@@ -96,7 +96,7 @@ final class RestoreCommand extends NodeToolCommand {
   @Option(names = "--merge", description = MERGE)
   private boolean merges;
 
-  @Option(names = "--yes", description = YES)
+  @Option(names = "--yes", description = YES + ", or another cluster could delete the backup")
   private boolean isConfirmed;
 
   @Option(names = "--status", description = "only show the running restore, or the last one")

@@ -59,11 +59,12 @@ public interface SnapshotAnswers {
       String directory,
       @Nullable String s3Endpoint,
       @Nullable String s3Region,
+      @Nullable String s3Addressing,
       List<ListedBackup> backups) {}
 
   /**
-   * @param state {@code COMPLETE}, {@code PARTIAL}, {@code DAMAGED}, or {@code UNREADABLE} with
-   *     only a name
+   * @param state {@code COMPLETE}, {@code PARTIAL}, {@code COLD}, {@code DAMAGED}, or {@code
+   *     UNREADABLE} with only a name
    * @param keyspace empty for all keyspaces
    * @param table empty for all tables
    */

@@ -188,13 +188,15 @@ final class BackupControlApi {
     Bucket bucket = node.config().backups().bucket();
     String endpoint = bucket == null ? null : Objects.toString(bucket.endpoint(), null);
     String region = bucket == null ? null : bucket.region();
+    String style = bucket != null && bucket.isVirtualHosted() ? "virtual" : null;
     snapshots.inDirectory(
         request,
         reply,
         place ->
             backups.list(
                 place,
-                answering(reply, all -> new Backups(place.toString(), endpoint, region, all))));
+                answering(
+                    reply, all -> new Backups(place.toString(), endpoint, region, style, all))));
   }
 
   private void manifest(Request request, Consumer<Reply> reply) {

@@ -2,6 +2,7 @@ package io.quorate.backup.restore;
 
 import io.quorate.backup.ArchivedLogs;
 import io.quorate.backup.ArchivedLogs.Part;
+import io.quorate.environment.ColdObjectException;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.MissingKeyException;
 import io.quorate.metadata.ClusterMetadata;
@@ -230,8 +231,8 @@ final class LogHistory {
               }
             }
           });
-    } catch (MissingKeyException e) {
-      // A part from before the backup is seldom needed, and its key may have been retired.
+    } catch (MissingKeyException | ColdObjectException e) {
+      // A part from before the backup is seldom needed. It may be cold, or have a retired key.
       if (part.untilMicros() >= firstMicros) {
         throw e;
       }

@@ -23,6 +23,7 @@ final class RestoreMember implements NodeService {
   private final LocalImports imports;
   private final TableRepairs repairs;
   private final LogArchiver archiver;
+  private final FolderLease lease;
   private final Worker turns;
   private final Worker cancellations;
 
@@ -33,7 +34,13 @@ final class RestoreMember implements NodeService {
 
   private long taskNumber;
 
-  RestoreMember(NodeCore node, LocalImports imports, TableRepairs repairs, LogArchiver archiver) {
+  RestoreMember(
+      NodeCore node,
+      LocalImports imports,
+      TableRepairs repairs,
+      LogArchiver archiver,
+      FolderLease lease) {
+    this.lease = lease;
     this.node = node;
     this.imports = imports;
     this.repairs = repairs;
@@ -60,11 +67,12 @@ final class RestoreMember implements NodeService {
       return;
     }
     showAsTask(restore);
+    lease.follow(restore);
     RestoreTurn present = turn;
     if (present != null) {
       present.cancelIfOver();
     } else if (restore.awaited().contains(node.hostId()) && !node.life().isDraining()) {
-      RestoreTurn next = new RestoreTurn(node, imports, repairs, archiver, restore);
+      RestoreTurn next = new RestoreTurn(node, imports, repairs, archiver, lease, restore);
       turn = next;
       turns.start(
           next.take()

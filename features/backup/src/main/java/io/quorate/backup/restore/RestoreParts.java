@@ -26,7 +26,12 @@ public record RestoreParts(
               core.clients().backdatedWrites().addImport();
             });
     RestoreMember member =
-        new RestoreMember(node, imports, core.repair().tables(), backup.archiver());
+        new RestoreMember(
+            node,
+            imports,
+            core.repair().tables(),
+            backup.archiver(),
+            new FolderLease(node, imports, backup.folder()));
     return new RestoreParts(
         imports,
         new RestoreControl(node, member),

@@ -8,6 +8,7 @@ import io.quorate.backup.BackupId;
 import io.quorate.backup.restore.LogHistory.Obstacle;
 import io.quorate.backup.restore.LogHistory.WrongClock;
 import io.quorate.environment.Clock;
+import io.quorate.environment.ColdObjectException;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Randomness;
 import io.quorate.metadata.ClusterMetadata;
@@ -295,7 +296,7 @@ public final class RestoreSource {
     for (BackupId id : folder.backups()) {
       try {
         backups.add(folder.manifest(id));
-      } catch (CorruptFileException e) {
+      } catch (CorruptFileException | ColdObjectException e) {
         damage = ": " + e.getMessage(); // the logs lead on from an earlier backup
       }
     }

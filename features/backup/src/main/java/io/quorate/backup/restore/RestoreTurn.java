@@ -78,6 +78,7 @@ final class RestoreTurn {
   private final LocalImports imports;
   private final TableRepairs repairs;
   private final LogArchiver archiver;
+  private final FolderLease lease;
   private final Restore restore;
   private final RestoreRequest request;
   private final Backoff backoff;
@@ -93,11 +94,13 @@ final class RestoreTurn {
       LocalImports imports,
       TableRepairs repairs,
       LogArchiver archiver,
+      FolderLease lease,
       Restore restore) {
     this.node = node;
     this.imports = imports;
     this.repairs = repairs;
     this.archiver = archiver;
+    this.lease = lease;
     this.restore = restore;
     this.request = restore.request();
     this.backoff = Backoff.afterRefusal(node.environment().random());
@@ -136,6 +139,7 @@ final class RestoreTurn {
       case SEARCHING ->
           archiveLaterWrites()
               .await(node.engine().autoSnapshots()::whenTaken)
+              .then(() -> lease.take(request))
               .then(read(this::search, this::found));
       case CREATING -> withSource(this::create);
       case VERIFYING ->

@@ -11,6 +11,7 @@
  *   <li>{@code RestoreControl}: the commands of an operator.
  *   <li>{@code RestoreMember}: this node's part in the running restore. {@code RestoreTurn} has the
  *       steps; begin to read there. {@code RestoreLeader}: ends the wait for nodes that are down.
+ *   <li>{@code FolderLease}: keeps another cluster from deleting the backup meanwhile.
  *   <li>{@code RestoreSource}: the state that a restore brings back. {@code LogHistory}: the
  *       metadata at a time after a backup, and the reasons why its rows would be incomplete. {@code
  *       LogCoverage}: the times that the logs cover.

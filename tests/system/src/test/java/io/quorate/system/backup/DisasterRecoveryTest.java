@@ -165,6 +165,7 @@ class DisasterRecoveryTest {
         encryption_key_file: %s
         backup_s3_url: %s
         backup_s3_endpoint: %s
+        backup_s3_ca_file: %s
         backup_s3_credentials_file: %s
         write_request_timeout_ms: 20000
         commitlog_segment_bytes: 1048576
@@ -175,6 +176,7 @@ class DisasterRecoveryTest {
                 keys,
                 bucket.url(""),
                 bucket.endpoint(),
+                bucket.caFile(),
                 bucket.credentialsFile());
     for (String address : addresses) {
       nodes.add(new ForkedNode(directory, address, settings));

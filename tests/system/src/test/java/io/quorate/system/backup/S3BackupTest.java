@@ -46,8 +46,15 @@ class S3BackupTest {
       Bucket bucket = s3.bucket("shop");
       Path credentials = Objects.requireNonNull(bucket.credentialsFile());
       String settings =
-          "backup_s3_url: %s\nbackup_s3_endpoint: %s\nbackup_s3_credentials_file: %s\nencryption_key_file: %s\n"
-              .formatted(bucket.url(""), bucket.endpoint(), credentials, keys);
+          """
+          backup_s3_url: %s
+          backup_s3_endpoint: %s
+          backup_s3_region: us-east-1
+          backup_s3_ca_file: %s
+          backup_s3_credentials_file: %s
+          encryption_key_file: %s
+          """
+              .formatted(bucket.url(""), bucket.endpoint(), bucket.caFile(), credentials, keys);
 
       try (TestCluster cluster =
           new TestCluster(directory.resolve("old")).with(settings).startNodes(2)) {
@@ -100,6 +107,8 @@ class S3BackupTest {
                     Subnet.reserve().address(1),
                     "--key-file",
                     keys.toString(),
+                    "--s3-ca-file",
+                    String.valueOf(bucket.caFile()),
                     "--s3-credentials-file",
                     credentials.toString()))
             .containsPattern("app.t +" + ROWS);
