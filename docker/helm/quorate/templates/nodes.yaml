@@ -1,4 +1,11 @@
 {{- include "quorate.refuseIgnored" . -}}
+{{- /* Kubernetes has added this field to a set of 0.5.0. A server-side apply cannot remove it. */}}
+{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- range dig "metadata" "managedFields" list $live }}
+{{- if and (eq .operation "Apply") $live.spec.updateStrategy.rollingUpdate }}
+{{- fail (printf `Helm cannot change the update strategy of this StatefulSet. Run this command, which restarts no pod, and repeat the upgrade: kubectl -n %s patch statefulset %s -p '{"spec":{"updateStrategy":{"rollingUpdate":null}}}'` $.Release.Namespace $.Release.Name) }}
+{{- end }}
+{{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
