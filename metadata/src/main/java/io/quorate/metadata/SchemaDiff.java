@@ -1,5 +1,6 @@
 package io.quorate.metadata;
 
+import io.quorate.metadata.schema.MapDifference;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
@@ -59,8 +60,9 @@ public final class SchemaDiff {
       }
     }
     // Drivers get the changes of views as those of tables.
-    Map<String, TableMetadata> old = tablesAndViews(before);
-    Map<String, TableMetadata> present = tablesAndViews(now);
+    MapDifference<String, TableMetadata> tables = MapDifference.of(before.tables(), now.tables());
+    Map<String, TableMetadata> old = tablesAndViews(before.with(tables.before(), before.types()));
+    Map<String, TableMetadata> present = tablesAndViews(now.with(tables.after(), now.types()));
     for (TableMetadata table : present.values()) {
       TableMetadata known = old.get(table.name());
       if (known == null || !(table.equals(known) || differOnlyInViews(known, table))) {
@@ -85,12 +87,8 @@ public final class SchemaDiff {
   }
 
   private static Map<String, TableMetadata> tablesAndViews(KeyspaceMetadata keyspace) {
-    List<TableMetadata> views = keyspace.views();
-    if (views.isEmpty()) {
-      return keyspace.tables();
-    }
     Map<String, TableMetadata> all = new LinkedHashMap<>(keyspace.tables());
-    views.forEach(view -> all.put(view.name(), view));
+    keyspace.views().forEach(view -> all.put(view.name(), view));
     return all;
   }
 

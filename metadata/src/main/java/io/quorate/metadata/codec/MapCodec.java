@@ -1,5 +1,7 @@
 package io.quorate.metadata.codec;
 
+import static java.util.function.Predicate.not;
+import io.quorate.metadata.schema.MapDifference;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -54,28 +56,13 @@ record MapCodec<K extends Comparable<K>, V>(
   @Override
   public void writeDifference(DataOutput out, Map<K, V> before, Map<K, V> after)
       throws IOException {
-    List<Map.Entry<K, V>> changed = new ArrayList<>();
-    List<K> removed = new ArrayList<>();
-    // Both maps are walked in their order, because a comparison of keys may be slow.
-    ArrayDeque<Map.Entry<K, V>> rest = new ArrayDeque<>(before.entrySet());
-    for (Map.Entry<K, V> entry : after.entrySet()) {
-      K own = entry.getKey();
-      while (!rest.isEmpty()
-          && !rest.element().getKey().equals(own)
-          && rest.element().getKey().compareTo(own) < 0) {
-        removed.add(rest.remove().getKey());
-      }
-      boolean isKnown = !rest.isEmpty() && rest.element().getKey().equals(own);
-      if (!isKnown || !Objects.equals(rest.remove().getValue(), entry.getValue())) {
-        changed.add(entry);
-      }
-    }
-    rest.forEach(entry -> removed.add(entry.getKey()));
-    new ListCodec<>(key).write(out, removed);
-    out.writeInt(changed.size());
-    for (Map.Entry<K, V> entry : changed) {
+    MapDifference<K, V> found = MapDifference.of(before, after);
+    new ListCodec<>(key)
+        .write(out, found.before().keySet().stream().filter(not(after::containsKey)).toList());
+    out.writeInt(found.after().size());
+    for (Map.Entry<K, V> entry : found.after().entrySet()) {
       key.write(out, entry.getKey());
-      V earlier = before.get(entry.getKey());
+      V earlier = found.before().get(entry.getKey());
       if (earlier == null) {
         value.write(out, entry.getValue());
       } else {

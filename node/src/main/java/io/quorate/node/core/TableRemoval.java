@@ -1,5 +1,6 @@
 package io.quorate.node.core;
 
+import io.quorate.metadata.schema.MapDifference;
 import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
@@ -60,7 +61,11 @@ record TableRemoval(
       if (now == null) {
         found.add(new TableRemoval(Kind.DROP, old.name(), old, before, after, after.epoch()));
       } else if (now != old) {
-        for (TableMetadata table : old.tables().values()) {
+        Map<String, TableMetadata> concerned =
+            now.truncations().equals(old.truncations())
+                ? MapDifference.of(old.tables(), now.tables()).before()
+                : old.tables();
+        for (TableMetadata table : concerned.values()) {
           TableMetadata changed = after.table(table.id());
           if (changed != null && changed != table) {
             views.changed(table, changed, after.epoch());
