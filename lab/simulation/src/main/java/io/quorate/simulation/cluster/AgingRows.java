@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -239,7 +240,8 @@ public final class AgingRows {
    * Excuses the operations whose last copy is on a disk that is about to be lost. Either the rows
    * of that node have the operation, or no node but this one can have a hint or a log entry for it.
    * The rows of no other replica may have it. One replica of several is no quorum, so a logged
-   * batch must also have lost its log entries. All nodes must serve, and the clients must be idle.
+   * batch must also have lost its log entries; otherwise it is due at the end, after its replay.
+   * All nodes must serve, and the clients must be idle.
    */
   public void beforeLossOfDisk(SimulatedHost victim) {
     UUID victimId = cluster.node(victim).core().hostId();
@@ -248,6 +250,8 @@ public final class AgingRows {
         holders.isEmpty()
             ? cluster.hasHints(victim) && isKeptOnlyBy(victimId, request)
             : holders.equals(List.of(victim.name())) && !isStillLogged(request));
+    forEachOperation(
+        (_, holders) -> holders.equals(List.of(victim.name())), Operation::loseReplicas);
   }
 
   /** Returns whether a batch that only one replica has must be in the log of a node that stays. */
@@ -269,10 +273,20 @@ public final class AgingRows {
             && request.operations.size() == 1);
   }
 
-  /**
-   * @param isDestroyed gets the names of the replicas that have an operation, or a later one
-   */
   private void excuse(BiPredicate<Request, List<String>> isDestroyed) {
+    forEachOperation(
+        isDestroyed,
+        operation -> {
+          operation.destroy();
+          story.count("destroyed_operations");
+        });
+  }
+
+  /**
+   * @param isMeant gets the names of the replicas that have an operation, or a later one
+   */
+  private void forEachOperation(
+      BiPredicate<Request, List<String>> isMeant, Consumer<Operation> action) {
     TableMetadata table = Objects.requireNonNull(cluster.metadata().table(KEYSPACE, "t"));
     SmallRows rows = new SmallRows(cluster, table.id(), KEYSPACE, "t", table.options());
     Map<Integer, SortedMap<String, Long>> newest = new HashMap<>();
@@ -283,9 +297,8 @@ public final class AgingRows {
                 .filter(stored -> stored.getValue() >= request.micros)
                 .map(Map.Entry::getKey)
                 .toList();
-        if (isDestroyed.test(request, holders)) {
-          operation.destroy();
-          story.count("destroyed_operations");
+        if (isMeant.test(request, holders)) {
+          action.accept(operation);
         }
       }
     }

@@ -30,7 +30,9 @@ public final class RowLives {
   public enum Outcome {
     REFUSED,
     UNKNOWN,
-    /** Acknowledged at {@code ANY}. It must reach the replicas in the end. */
+    /**
+     * Acknowledged, but only a hint or a batch log has it. It must reach the replicas in the end.
+     */
     PROMISED,
     /** Acknowledged by at least one replica. */
     STORED
@@ -62,6 +64,11 @@ public final class RowLives {
     /** Notes that a fault has destroyed all copies of this operation. */
     public void destroy() {
       isDestroyed = true;
+    }
+
+    /** Notes that a fault has left this operation only in a batch log, whose replay takes time. */
+    public void loseReplicas() {
+      outcome = outcome == Outcome.STORED ? Outcome.PROMISED : outcome;
     }
 
     /**
