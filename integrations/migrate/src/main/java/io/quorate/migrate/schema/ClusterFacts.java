@@ -13,15 +13,20 @@ import java.util.TreeMap;
  * The kind and the nodes of a cluster.
  *
  * @param version of Cassandra, or of the Cassandra that the server presents itself as
+ * @param showsElementTimes true if {@code writetime} and {@code ttl} work on collections
  * @param nodes the number of nodes in each data centre; empty if it is not known
  */
 public record ClusterFacts(
-    Product product, String version, String partitioner, SortedMap<String, Integer> nodes) {
+    Product product,
+    String version,
+    String partitioner,
+    boolean showsElementTimes,
+    SortedMap<String, Integer> nodes) {
   static final String MURMUR3 = "Murmur3Partitioner";
 
   /** A target that does not run yet. */
   public static final ClusterFacts FUTURE_TARGET =
-      new ClusterFacts(Product.QUORATE, "5.0", MURMUR3, Collections.emptySortedMap());
+      new ClusterFacts(Product.QUORATE, "5.0", MURMUR3, true, Collections.emptySortedMap());
 
   /** The servers that a migration knows. */
   public enum Product {
@@ -47,7 +52,15 @@ public record ClusterFacts(
         product,
         local.text("release_version"),
         CqlWords.simpleName(local.text("partitioner")),
+        product != Product.SCYLLADB
+            && !local.text("release_version").matches("[34]\\..*")
+            && !isFirstRelease(catalog),
         countNodes(catalog));
+  }
+
+  /** The first release of Quorate presents itself as Cassandra 5, but has no system_views. */
+  private static boolean isFirstRelease(Catalog catalog) {
+    return catalog.table("system_virtual_schema.keyspaces").size() == 1;
   }
 
   private static SortedMap<String, Integer> countNodes(Catalog catalog) {
@@ -80,11 +93,6 @@ public record ClusterFacts(
 
   boolean isQuorate() {
     return product == Product.QUORATE;
-  }
-
-  /** Returns whether {@code writetime} and {@code ttl} work on collections. */
-  boolean showsElementTimes() {
-    return isQuorate() || (product == Product.CASSANDRA && !version.matches("[34]\\..*"));
   }
 
   /** Returns whether the server knows constraints, COMMENT ON and SECURITY LABEL. */

@@ -43,7 +43,8 @@ class CostlyViewsTest {
     return CostlyViews.remarks(
         ClusterSchema.read(SOURCE),
         view,
-        new ClusterFacts(target, "5.0", ClusterFacts.MURMUR3, new TreeMap<>(Map.of("dc", nodes))));
+        new ClusterFacts(
+            target, "5.0", ClusterFacts.MURMUR3, true, new TreeMap<>(Map.of("dc", nodes))));
   }
 
   @Test

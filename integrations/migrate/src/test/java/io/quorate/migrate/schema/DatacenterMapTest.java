@@ -21,7 +21,7 @@ class DatacenterMapTest {
 
   private static ClusterFacts cluster(Map<String, Integer> nodes) {
     return new ClusterFacts(
-        ClusterFacts.Product.CASSANDRA, "5.0", ClusterFacts.MURMUR3, new TreeMap<>(nodes));
+        ClusterFacts.Product.CASSANDRA, "5.0", ClusterFacts.MURMUR3, true, new TreeMap<>(nodes));
   }
 
   private Map<String, Object> moved(
