@@ -2,11 +2,12 @@ package io.quorate.coordinator.internode;
 
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.MapDifference;
 import io.quorate.metadata.schema.TableMetadata;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiPredicate;
 
 /**
  * The last epoch that has concerned the requests of each table. A replica with that epoch can serve
@@ -56,21 +57,24 @@ public final class TableEpochs {
 
   private void follow(ClusterMetadata next, KeyspaceMetadata keyspace) {
     KeyspaceMetadata before = known.keyspace(keyspace.name());
-    for (TableMetadata table : keyspace.tables().values()) {
-      if (before == null
-          || hasChanged(before.table(table.name()), table, next)
-          || hasChanged(before.replication(), keyspace.replication(), next)
-          || before.durableWrites() != keyspace.durableWrites()
-          || before.commitLogSync() != keyspace.commitLogSync()
-          || before.types() != keyspace.types()
-          || known.truncatedAt(table) != next.truncatedAt(table)) {
-        ofTables.put(table.id(), next.epoch());
-      }
+    Map<String, TableMetadata> concerned = keyspace.tables();
+    if (before != null
+        && !hasChanged(before.replication(), keyspace.replication(), next)
+        && before.durableWrites() == keyspace.durableWrites()
+        && before.commitLogSync() == keyspace.commitLogSync()
+        && before.types() == keyspace.types()) {
+      boolean isTruncated = before.truncations() != keyspace.truncations();
+      BiPredicate<TableMetadata, TableMetadata> isUnchanged =
+          (old, table) ->
+              !hasChanged(old, table, next)
+                  && !(isTruncated && known.truncatedAt(table) != next.truncatedAt(table));
+      concerned = MapDifference.of(before.tables(), keyspace.tables(), isUnchanged).after();
     }
+    concerned.values().forEach(table -> ofTables.put(table.id(), next.epoch()));
   }
 
   /** An ALTER may repeat the present values. To undo a change takes two epochs. */
-  private boolean hasChanged(@Nullable Object before, Object after, ClusterMetadata next) {
+  private boolean hasChanged(Object before, Object after, ClusterMetadata next) {
     return before != after && (next.epoch() != known.epoch() + 1 || !after.equals(before));
   }
 

@@ -2,6 +2,7 @@ package io.quorate.metadata.schema;
 
 import io.quorate.protocol.types.CqlType.UserType;
 import io.quorate.sstable.commitlog.SyncMode;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
@@ -77,10 +78,14 @@ public record KeyspaceMetadata(
 
   /** Returns the materialized views of all tables, sorted by name. */
   public List<TableMetadata> views() {
-    return tables.values().stream()
-        .flatMap(table -> table.views().stream())
-        .sorted(Comparator.comparing(TableMetadata::name))
-        .toList();
+    List<TableMetadata> views = new ArrayList<>();
+    for (TableMetadata table : tables.values()) {
+      if (!table.views().isEmpty()) { // each schema change asks, and most tables have none
+        views.addAll(table.views());
+      }
+    }
+    views.sort(Comparator.comparing(TableMetadata::name));
+    return views;
   }
 
   /** Returns the table that has a secondary index; null if there is no such index. */

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,12 @@ public record MapDifference<K, V>(SortedMap<K, V> before, SortedMap<K, V> after)
   /** Compares two maps that are sorted by their keys. One walk is faster than a lookup of each. */
   public static <K extends Comparable<K>, V> MapDifference<K, V> of(
       Map<K, V> before, Map<K, V> after) {
+    return of(before, after, Objects::equals);
+  }
+
+  /** As {@link #of(Map, Map)}, with another test for a value that has not changed. */
+  public static <K extends Comparable<K>, V> MapDifference<K, V> of(
+      Map<K, V> before, Map<K, V> after, BiPredicate<V, V> isUnchanged) {
     MapDifference<K, V> found = new MapDifference<>(new TreeMap<>(), new TreeMap<>());
     Iterator<Map.Entry<K, V>> earlier = before.entrySet().iterator();
     Iterator<Map.Entry<K, V>> later = after.entrySet().iterator();
@@ -24,7 +31,11 @@ public record MapDifference<K, V>(SortedMap<K, V> before, SortedMap<K, V> after)
     Map.Entry<K, V> now = next(later);
     while (old != null || now != null) {
       int order = old == null ? 1 : now == null ? -1 : compare(old.getKey(), now.getKey());
-      boolean isSame = old != null && now != null && order == 0 && hasSameValue(old, now);
+      boolean isSame =
+          old != null
+              && now != null
+              && order == 0
+              && isUnchanged.test(old.getValue(), now.getValue());
       if (old != null && order <= 0) {
         if (!isSame) {
           found.before.put(old.getKey(), old.getValue());
@@ -44,10 +55,6 @@ public record MapDifference<K, V>(SortedMap<K, V> before, SortedMap<K, V> after)
   /** Most keys are the same object, for which {@code equals} is much faster. */
   private static <K extends Comparable<K>> int compare(K one, K other) {
     return one.equals(other) ? 0 : one.compareTo(other);
-  }
-
-  private static boolean hasSameValue(Map.Entry<?, ?> one, Map.Entry<?, ?> other) {
-    return Objects.equals(one.getValue(), other.getValue());
   }
 
   private static <T> @Nullable T next(Iterator<T> entries) {
