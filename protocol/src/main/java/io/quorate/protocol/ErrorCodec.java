@@ -2,6 +2,7 @@ package io.quorate.protocol;
 
 import io.quorate.protocol.types.ByteSink;
 import java.net.InetAddress;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -66,6 +67,9 @@ final class ErrorCodec {
       MessageWriter.string(it.table(), out);
     } else if (details instanceof ErrorDetails.Unprepared it) {
       MessageWriter.md5(it.statementId(), out);
+    } else if (details instanceof ErrorDetails.ForeignId it) {
+      out.writeShort(it.hex().length() / 2);
+      out.write(HexFormat.of().parseHex(it.hex()));
     } else if (details instanceof ErrorDetails.Reason it) {
       MessageWriter.string(it.name(), out);
     }

@@ -94,4 +94,7 @@ public sealed interface ErrorDetails {
 
   /** The server does not know the prepared statement. It must be prepared again. */
   record Unprepared(Md5 statementId) implements ErrorDetails {}
+
+  /** As {@link Unprepared}, for an id that is no MD5 digest. */
+  record ForeignId(String hex) implements ErrorDetails {}
 }

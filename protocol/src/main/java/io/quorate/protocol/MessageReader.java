@@ -111,6 +111,23 @@ final class MessageReader {
     return Md5.read(bytes, skip(length));
   }
 
+  /** Reads the id by which a request names a prepared statement. */
+  Md5 statementId() {
+    int length = unsignedShort();
+    int start = skip(length);
+    if (length != Md5.LENGTH_BYTES) {
+      throw new ForeignIdException(Arrays.copyOfRange(bytes, start, start + length));
+    }
+    return Md5.read(bytes, start);
+  }
+
+  /** Reads the id of the columns that a client knows. One of another length matches no result. */
+  Md5 resultMetadataId() {
+    int length = unsignedShort();
+    int start = skip(length);
+    return length == Md5.LENGTH_BYTES ? Md5.read(bytes, start) : new Md5(0, 0);
+  }
+
   List<String> stringList() {
     int count = unsignedShort();
     List<String> strings = new ArrayList<>();

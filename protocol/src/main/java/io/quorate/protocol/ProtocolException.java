@@ -1,7 +1,7 @@
 package io.quorate.protocol;
 
 /** The peer has sent an invalid message. The answer is a protocol error. */
-public final class ProtocolException extends RuntimeException {
+public sealed class ProtocolException extends RuntimeException permits ForeignIdException {
   public ProtocolException(String message) {
     super(message);
   }

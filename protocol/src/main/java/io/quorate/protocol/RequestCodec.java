@@ -46,8 +46,8 @@ public final class RequestCodec {
       case PREPARE -> prepare(in, version);
       case EXECUTE ->
           new Request.Execute(
-              in.md5(),
-              version == ProtocolVersion.V5 ? in.md5() : null,
+              in.statementId(),
+              version == ProtocolVersion.V5 ? in.resultMetadataId() : null,
               QueryParameters.read(in, version, false, payload));
       case BATCH -> batch(in, version, payload);
       case ERROR, READY, AUTHENTICATE, SUPPORTED, RESULT, EVENT, AUTH_CHALLENGE, AUTH_SUCCESS ->
@@ -84,7 +84,8 @@ public final class RequestCodec {
       statements.add(
           switch (form) {
             case 0 -> new Request.Batch.Text(in.longString(), BoundValues.read(in, false, version));
-            case 1 -> new Request.Batch.Prepared(in.md5(), BoundValues.read(in, false, version));
+            case 1 ->
+                new Request.Batch.Prepared(in.statementId(), BoundValues.read(in, false, version));
             default ->
                 throw new ProtocolException(
                     "Invalid query kind in BATCH messages. Must be 0 or 1 but got " + form);

@@ -19,6 +19,7 @@ import io.quorate.protocol.CustomPayload;
 import io.quorate.protocol.Envelope;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.ForeignIdException;
 import io.quorate.protocol.FrameDecoder;
 import io.quorate.protocol.FrameEncoder;
 import io.quorate.protocol.FrameException;
@@ -377,6 +378,9 @@ final class CqlConnection implements Handler {
     Request request;
     try {
       request = RequestCodec.decode(envelope);
+    } catch (ForeignIdException e) {
+      respond(envelope, e.response());
+      return;
     } catch (ProtocolException e) {
       reject(envelope, String.valueOf(e.getMessage()));
       return;

@@ -62,6 +62,7 @@ public final class ErrorText {
           ErrorDetails.Reason _,
           ErrorDetails.FunctionFailure _,
           ErrorDetails.AlreadyExists _,
+          ErrorDetails.ForeignId _,
           ErrorDetails.Unprepared _ ->
           "";
     };

@@ -553,8 +553,8 @@ class BadInputTest {
           "");
       assertError(
           client.ask(RawClient.EXECUTE, RawClient.executeBody(new byte[3])),
-          RawClient.PROTOCOL_ERROR,
-          "Invalid length of an id: 3");
+          RawClient.UNPREPARED,
+          "an ID of 3 bytes");
     }
   }
 
