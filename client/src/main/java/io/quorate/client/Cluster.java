@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,6 +51,9 @@ final class Cluster {
 
   /** Null until the first node has told it. */
   private final AtomicReference<@Nullable String> name = new AtomicReference<>();
+
+  /** Null until a node has told it. */
+  private final AtomicReference<@Nullable String> id = new AtomicReference<>();
 
   /** Null until the nodes are known. Guarded by this. */
   private @Nullable String datacenter;
@@ -234,10 +236,11 @@ final class Cluster {
     }
 
     @Override
-    public @Nullable String refusal(
-        InetSocketAddress address, String cluster, @Nullable String hostId) {
-      String refusal = checkCluster(cluster);
-      return refusal != null || config.onlyContactPoints() ? refusal : checkNode(address, hostId);
+    public @Nullable String refusal(InetSocketAddress address, NodeIdentity told) {
+      String refusal = checkCluster(told);
+      return refusal != null || config.onlyContactPoints()
+          ? refusal
+          : checkNode(address, told.hostId());
     }
 
     /** If no contact point answers, the exception has the reasons. */
@@ -296,11 +299,18 @@ final class Cluster {
     }
   }
 
-  private @Nullable String checkCluster(String told) {
-    String expected = Objects.requireNonNullElse(name.compareAndExchange(null, told), told);
-    return told.equals(expected)
+  private @Nullable String checkCluster(NodeIdentity told) {
+    String knownName = name.compareAndExchange(null, told.clusterName());
+    if (knownName != null && !knownName.equals(told.clusterName())) {
+      return "belongs to the cluster '" + told.clusterName() + "', not to '" + knownName + "'";
+    }
+    String knownId =
+        told.clusterId() == null ? null : id.compareAndExchange(null, told.clusterId());
+    return knownId == null || knownId.equals(told.clusterId())
         ? null
-        : "belongs to the cluster '" + told + "', not to '" + expected + "'";
+        : "belongs to another cluster with the name '"
+            + told.clusterName()
+            + "'. If that one replaces the cluster of this session, create a new session";
   }
 
   private synchronized @Nullable String checkNode(
@@ -506,10 +516,9 @@ final class Cluster {
     }
 
     @Override
-    public @Nullable String refusal(
-        InetSocketAddress address, String cluster, @Nullable String told) {
-      hostId = told;
-      return checkCluster(cluster);
+    public @Nullable String refusal(InetSocketAddress address, NodeIdentity told) {
+      hostId = told.hostId();
+      return checkCluster(told);
     }
 
     @Override

@@ -148,12 +148,8 @@ final class Connection {
     /** Returns a host name that a certificate may have instead of the address of its node. */
     @Nullable String sharedName();
 
-    /**
-     * Returns why the node that has answered at an address must not be used, or null.
-     *
-     * @param hostId null for Cassandra
-     */
-    @Nullable String refusal(InetSocketAddress address, String cluster, @Nullable String hostId);
+    /** Returns why the node that has answered at an address must not be used, or null. */
+    @Nullable String refusal(InetSocketAddress address, NodeIdentity told);
   }
 
   /** Is told about events of the whole connection. Called on the event loop. */
@@ -551,12 +547,9 @@ final class Connection {
             shard = ServerShard.of(supported.options());
             knowsRequestIds = supported.options().containsKey(ConditionalMark.OPTION);
             hasClock = supported.options().containsKey(QueryParameters.CLOCK_OPTION);
-            List<String> names =
-                supported.options().getOrDefault(QueryParameters.CLUSTER_OPTION, List.of());
-            if (!names.isEmpty()) {
-              List<String> ids =
-                  supported.options().getOrDefault(QueryParameters.HOST_OPTION, List.of());
-              checkNode(names.get(0), ids.isEmpty() ? null : ids.get(0));
+            NodeIdentity told = NodeIdentity.of(supported.options());
+            if (told != null) {
+              checkNode(told);
               return;
             }
           }
@@ -569,7 +562,7 @@ final class Connection {
     TopologyReader.clusterName(this)
         .whenComplete((name, error) -> {
           if (error == null) {
-            checkNode(name, null);
+            checkNode(new NodeIdentity(name, null, null));
           } else {
             fail("did not report its cluster name: " + BlockingCall.unwrapped(error).getMessage());
           }
@@ -577,8 +570,8 @@ final class Connection {
   }
 
   /** The address of a node may have gone to another node, even of another cluster. */
-  private void checkNode(String cluster, @Nullable String hostId) {
-    String refusal = listener.trust().refusal(address, cluster, hostId);
+  private void checkNode(NodeIdentity told) {
+    String refusal = listener.trust().refusal(address, told);
     if (refusal == null) {
       keyspaces = version == ProtocolVersion.V4 ? new KeyspaceSwitch(this) : null;
       ready.accept(this);

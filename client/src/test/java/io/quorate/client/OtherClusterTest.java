@@ -38,7 +38,22 @@ class OtherClusterTest {
   }
 
   @Test
-  void aClusterThatWasCreatedAgainIsFoundAtTheContactPoint() throws Exception {
+  void anEmptyClusterOfTheSameNameGetsNoStatement() throws Exception {
+    try (ScriptedCluster cluster = new ScriptedCluster(1);
+        Session session = cluster.connect()) {
+      ScriptedCluster.Node node = cluster.node(0);
+      node.hostId = UUID.randomUUID();
+      node.clusterId = "second";
+      node.closeConnections();
+      while (!write(session).contains("another cluster with the name 'ours'")) {
+        assertThat(node.asked()).isZero();
+        Thread.sleep(10);
+      }
+    }
+  }
+
+  @Test
+  void aReplacedNodeIsFoundAtTheContactPoint() throws Exception {
     try (ScriptedCluster cluster = new ScriptedCluster(1);
         Session session = cluster.connect()) {
       cluster.node(0).hostId = UUID.randomUUID();

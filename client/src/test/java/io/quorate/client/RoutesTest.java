@@ -53,7 +53,7 @@ class RoutesTest {
     }
 
     @Override
-    public String refusal(InetSocketAddress address, String cluster, String hostId) {
+    public String refusal(InetSocketAddress address, NodeIdentity told) {
       return null;
     }
 

@@ -123,6 +123,7 @@ final class ScriptedCluster implements AutoCloseable {
     volatile String datacenter = "dc1";
 
     volatile String clusterName = "ours";
+    volatile String clusterId = "first";
 
     volatile UUID hostId = UUID.randomUUID();
 
@@ -309,6 +310,7 @@ final class ScriptedCluster implements AutoCloseable {
             new HashMap<>(shard == null ? Map.of() : shard.options());
         if (!ignoresRequestIds) {
           options.put(QueryParameters.CLUSTER_OPTION, List.of(clusterName));
+          options.put(QueryParameters.CLUSTER_ID_OPTION, List.of(clusterId));
           options.put(
               QueryParameters.HOST_OPTION,
               List.of(Objects.requireNonNullElse(stranger, hostId).toString()));

@@ -55,6 +55,9 @@ public record QueryParameters(
   /** The option of the SUPPORTED message that has the name of the cluster. */
   public static final String CLUSTER_OPTION = "QUORATE_CLUSTER";
 
+  /** The option of the SUPPORTED message that has the id of the cluster, which is unique. */
+  public static final String CLUSTER_ID_OPTION = "QUORATE_CLUSTER_ID";
+
   /** The option of the SUPPORTED message that has the host id of the node. */
   public static final String HOST_OPTION = "QUORATE_HOST_ID";
 

@@ -73,6 +73,7 @@ public final class Clients {
         new CqlServer(
             environment,
             config.clusterName(),
+            () -> node.metadata().clusterId(),
             node.hostId(),
             queries::newAdmission,
             timestamps,

@@ -38,6 +38,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,6 +66,7 @@ public final class CqlServer {
   private final Environment environment;
   private final Processor processor;
   private final String clusterName;
+  private final Supplier<@Nullable UUID> clusterId;
   private final String hostId;
   private final LongSupplier timestamps;
   private final BooleanSupplier isOnlyNode;
@@ -143,6 +145,7 @@ public final class CqlServer {
   CqlServer(
       Environment environment,
       String clusterName,
+      Supplier<@Nullable UUID> clusterId,
       UUID hostId,
       Processor processor,
       LongSupplier timestamps,
@@ -154,6 +157,7 @@ public final class CqlServer {
     this.environment = environment;
     this.processor = processor;
     this.clusterName = clusterName;
+    this.clusterId = clusterId;
     this.hostId = hostId.toString();
     this.timestamps = timestamps;
     this.isOnlyNode = isOnlyNode;
@@ -304,6 +308,10 @@ public final class CqlServer {
             .options());
     options.put(QueryParameters.CLOCK_OPTION, List.of(Long.toString(timestamps.getAsLong())));
     options.put(QueryParameters.CLUSTER_OPTION, List.of(clusterName));
+    UUID cluster = clusterId.get();
+    if (cluster != null) {
+      options.put(QueryParameters.CLUSTER_ID_OPTION, List.of(cluster.toString()));
+    }
     options.put(QueryParameters.HOST_OPTION, List.of(hostId));
     if (isOnlyNode.getAsBoolean()) {
       options.put(QueryParameters.ONLY_NODE_OPTION, List.of("true"));

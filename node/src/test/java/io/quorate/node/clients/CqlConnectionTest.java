@@ -339,6 +339,7 @@ class CqlConnectionTest {
         new CqlServer(
             world.addHost(ENDPOINT.host(), 1).boot(),
             "test",
+            () -> null,
             new UUID(0, 1),
             (connection, memory, addresses) ->
                 new Admission.Anonymous((request, answer) -> unanswered.add(answer)),
