@@ -94,7 +94,7 @@ final class Authorization {
         searched.add(select.nearest().column());
       }
       if (select.table().isView()) {
-        // The order of the rows and the paging state show the true key.
+        // The order of the rows, and the rows that are missing, would show the true values.
         TableMetadata view = select.table();
         view.columns().stream()
             .filter(each -> each.isPrimaryKey() && !searched.contains(each))

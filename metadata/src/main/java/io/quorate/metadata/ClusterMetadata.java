@@ -16,6 +16,7 @@ import io.quorate.metadata.ring.TokenRing;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.roles.Roles;
+import io.quorate.metadata.roles.Seal;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.settings.ClusterSettings;
@@ -58,6 +59,7 @@ public final class ClusterMetadata {
   private final ChangeFeeds feeds;
   private final @Nullable Restore restore;
   private final @Nullable UUID clusterId;
+  private final @Nullable Seal seal;
   private final SortedMap<UUID, Long> lifetimeLimits;
   private final UUID schemaVersion;
 
@@ -82,6 +84,7 @@ public final class ClusterMetadata {
     this.feeds = draft.feeds;
     this.restore = draft.restore;
     this.clusterId = draft.clusterId;
+    this.seal = draft.seal;
     this.lifetimeLimits = draft.lifetimeLimits;
     this.version = draft.version;
     this.schemaEpoch = draft.schemaEpoch;
@@ -111,6 +114,7 @@ public final class ClusterMetadata {
     public ChangeFeeds feeds = ChangeFeeds.NONE;
     public @Nullable Restore restore;
     public @Nullable UUID clusterId;
+    public @Nullable Seal seal;
     public SortedMap<UUID, Long> lifetimeLimits = Collections.emptySortedMap();
 
     public ClusterMetadata build(long epoch) {
@@ -138,6 +142,7 @@ public final class ClusterMetadata {
     draft.feeds = feeds;
     draft.restore = restore;
     draft.clusterId = clusterId;
+    draft.seal = seal;
     draft.lifetimeLimits = lifetimeLimits;
     change.accept(draft);
     return new ClusterMetadata(this, newEpoch, draft);
@@ -232,6 +237,11 @@ public final class ClusterMetadata {
   /** Returns the random ID of this cluster; null before its first node. */
   public @Nullable UUID clusterId() {
     return clusterId;
+  }
+
+  /** Returns the key for paging states and cursors; null until an upgrade is finalized. */
+  public @Nullable Seal seal() {
+    return seal;
   }
 
   /** Returns the address of a node for a message, or its host ID if it is no member. */

@@ -1,8 +1,8 @@
 package io.quorate.metadata;
 
-import io.quorate.metadata.schema.MapDifference;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.MapDifference;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.SchemaChange;
 import io.quorate.protocol.SchemaChange.Change;

@@ -153,7 +153,14 @@ final class FeedExecution {
                 : (int) Math.min(limit, ChangeRead.MAX_ROWS),
             context.nowSeconds(),
             cells.selection());
-    return new ChangeRead(plan.table(), tokens, cursor.copy(), query.cursor() != null, limits);
+    byte[] given = cursor.copy();
+    return new ChangeRead(
+        plan.table(),
+        tokens,
+        given == null ? null : SealedPositions.openCursor(given, plan.table(), context),
+        query.cursor() != null,
+        limits,
+        context.access().isSuperuser() ? null : context.access().name());
   }
 
   private Response write(ChangePage page) {
@@ -300,7 +307,7 @@ final class FeedExecution {
 
   private void addEnd(ChangePage page) {
     set(Added.CHANGE, END);
-    set(Added.CURSOR, page.cursor());
+    set(Added.CURSOR, SealedPositions.closeCursor(page.cursor(), context));
     set(Added.COMPLETE, new byte[] {(byte) (page.isComplete() ? 1 : 0)});
     List<byte @Nullable []> values = new ArrayList<>();
     for (ColumnValue column : plan.selection().columns()) {

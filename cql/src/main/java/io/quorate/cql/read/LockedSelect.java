@@ -152,7 +152,7 @@ public final class LockedSelect {
     RowSource source = new RowSource(plan.slots(), row);
     ReadLimits rows =
         new ReadLimits(slices, readsStatic, false, Integer.MAX_VALUE, context.nowSeconds());
-    PageTombstones tombstones = new PageTombstones(plan.table(), source, context);
+    PageTombstones tombstones = new PageTombstones(plan, source, context);
     long left = limit;
     for (int i = 0; i < keys.size() && left > 0; i++) {
       byte[] key = keys.get(i);

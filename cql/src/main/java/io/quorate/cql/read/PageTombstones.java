@@ -3,6 +3,9 @@ package io.quorate.cql.read;
 import io.quorate.cql.expression.RowSource;
 import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.TombstoneCount;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.schema.TableMetadata;
 
 /**
@@ -15,6 +18,9 @@ final class PageTombstones {
   private final RowSource source;
   private final ExecutionContext context;
 
+  /** The key of a deleted partition is shown to a client that has named it, and to operators. */
+  private final Access viewer;
+
   /** All tombstones of the page, also those that are older than the grace period. */
   private final TombstoneCount all = new TombstoneCount();
 
@@ -24,10 +30,13 @@ final class PageTombstones {
   /** The source's tombstones in grace that belong to earlier parts. */
   private int beforePart;
 
-  PageTombstones(TableMetadata table, RowSource source, ExecutionContext context) {
-    this.table = table;
+  PageTombstones(SelectPlan plan, RowSource source, ExecutionContext context) {
+    this.table = plan.table();
     this.source = source;
     this.context = context;
+    Access client = context.access();
+    this.viewer =
+        plan.isByKey() || client.has(Permission.SELECT, Resource.ALL_NODES) ? client : Access.NONE;
   }
 
   /** Counts what the source has skipped since the last call, and ends a part with too much. */
@@ -37,7 +46,7 @@ final class PageTombstones {
     if (part.total() > worstPart.total()) {
       worstPart = part;
     }
-    context.guardrails().limitTombstones(part, table, context);
+    context.guardrails().limitTombstones(part, table, viewer, context);
   }
 
   /** Lets further tombstones count from 0. */
@@ -50,7 +59,7 @@ final class PageTombstones {
 
   /** Warns the client of the part with most tombstones, if these are too many. */
   void warn() {
-    context.guardrails().reportTombstones(worstPart, table, context);
+    context.guardrails().reportTombstones(worstPart, table, viewer, context);
   }
 
   /** See {@link TombstoneCount#blame}. */

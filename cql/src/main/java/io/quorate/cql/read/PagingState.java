@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The position at which a page has ended. It contains everything that any node needs to return the
- * next page, also after a restart.
+ * next page, also after a restart. A role gets it through {@link SealedPositions}.
  *
  * <pre>
  * version u8 (=1) | flags u8 (1: has a row key, 2: a row was seen) | token i64 | remaining rows i64

@@ -222,7 +222,7 @@ abstract class SelectCursor {
   private void countTombstones() {
     if (source.tombstones() > 0) {
       if (tombstones == null) {
-        tombstones = new PageTombstones(plan.table(), source, context);
+        tombstones = new PageTombstones(plan, source, context);
       }
       tombstones.count(row.token, Objects.requireNonNull(partitionKey));
     }

@@ -118,7 +118,7 @@ final class SelectExecution {
     this.keyBytes = context.work().computedBytes();
     boolean isSorted = plan.orderedColumns() > 0 && keys.size() > 1;
     this.rows = new SelectedRows(plan, context, isSorted);
-    byte[] state = context.parameters().pagingState();
+    byte[] state = SealedPositions.openPagingState(plan.table(), context);
     PagingState last =
         state == null
             ? null

@@ -183,7 +183,9 @@ final class SelectedRows extends ResultRows {
         selection.metadata(),
         !skip || changed,
         changed,
-        nextPage == null ? null : nextPage.encode());
+        nextPage == null
+            ? null
+            : SealedPositions.closePagingState(nextPage.encode(), plan.table(), context));
   }
 
   private void addSorted() {

@@ -73,7 +73,7 @@ final class VirtualExecution {
 
     this.perPartition = plan.distinct() ? 1 : SelectPlan.limit(plan.perPartitionLimit(), context);
     this.positions = plan.columns().stream().mapToInt(plan.table().columns()::indexOf).toArray();
-    byte[] state = context.parameters().pagingState();
+    byte[] state = SealedPositions.openPagingState(plan.table(), context);
     this.previous = state == null ? null : PagingState.decode(state);
     this.limit = previous == null ? SelectPlan.limit(plan.limit(), context) : previous.remaining();
   }

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * Owned by one thread at a time. It may be passed to another shard that executes the statement.
  */
 public final class ExecutionContext implements ScalarFunction.Context {
+  /** A {@code now_in_seconds} that is at most this old means the present. */
+  private static final int CLIENT_LAG_SECONDS = 10;
+
   private final NodeServices node;
   private final @Nullable CausalSession session;
   private final ClientState client;
@@ -89,7 +92,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
     this.parameters = parameters;
     this.values = parameters.values();
     this.timestampMicros = QueryParameters.NO_TIMESTAMP;
-    this.nowSeconds = expirySeconds(parameters.nowSeconds(), node.clock().wallSeconds());
+    this.nowSeconds = expirySeconds(parameters.nowSeconds(), node.clock().wallSeconds(), access);
     this.elementIds = ElementIds.of(node.timeUuids());
     this.changeSize = new ChangeSize();
     this.work = new Work(node.clock(), client, receiver, node.computations());
@@ -97,18 +100,27 @@ public final class ExecutionContext implements ScalarFunction.Context {
   }
 
   /**
-   * Returns the time by which values expire.
+   * Returns the time by which values expire. An earlier time than the node's shows expired values,
+   * so only a superuser gets it.
    *
    * @param given the {@code now_in_seconds} of the request
    */
-  private static long expirySeconds(int given, long clockSeconds) {
+  private static long expirySeconds(int given, long clockSeconds, Access access) {
     if (given == QueryParameters.NO_NOW) {
       return clockSeconds;
     }
     if (given < 0) {
       throw RequestException.invalid("now_in_seconds is " + given + ", but cannot be negative");
     }
-    return given;
+    if (access.isSuperuser()) {
+      return given;
+    }
+    if (given < clockSeconds - CLIENT_LAG_SECONDS) {
+      throw RequestException.unauthorized(
+          "User %s is no superuser, cannot use a now_in_seconds that is %d s in the past. Leave it out"
+              .formatted(access.name(), clockSeconds - given));
+    }
+    return Math.max(given, clockSeconds);
   }
 
   private static @Nullable CausalSession session(

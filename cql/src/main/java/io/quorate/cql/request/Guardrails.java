@@ -223,12 +223,13 @@ public record Guardrails(
   }
 
   /** Ends a read that has passed too many tombstones. */
-  public void limitTombstones(TombstoneCount count, TableMetadata table, ExecutionContext context) {
+  public void limitTombstones(
+      TombstoneCount count, TableMetadata table, Access viewer, ExecutionContext context) {
     if (tombstones.reaction(count.total()) == Reaction.FAIL) {
       throw new RequestException(
           ErrorCode.READ_FAILURE,
           "Scanned over %d tombstones of %s; query aborted (see tombstone_failure_threshold)"
-              .formatted(tombstones.fail, count.place(table, context.access())),
+              .formatted(tombstones.fail, count.place(table, viewer)),
           new ErrorDetails.ReadFailure(
               context.parameters().consistency(), 0, 1, 1, Map.of(), false));
     }
@@ -236,11 +237,11 @@ public record Guardrails(
 
   /** Warns of the tombstones that a finished page has passed. */
   public void reportTombstones(
-      TombstoneCount count, TableMetadata table, ExecutionContext context) {
+      TombstoneCount count, TableMetadata table, Access viewer, ExecutionContext context) {
     if (tombstones.reaction(count.total()) == Reaction.WARN) {
       context.warn(
           "Read %d tombstones of %s (see tombstone_warn_threshold)"
-              .formatted(count.total(), count.place(table, context.access())));
+              .formatted(count.total(), count.place(table, viewer)));
     }
   }
 

@@ -93,8 +93,8 @@ public final class LargeData {
   public record Violation(
       TableMetadata table, Outlier outlier, Guardrail guardrail, long threshold) {
     /** Describes the violation without the present amount, so that the text does not change. */
-    public String problem() {
-      return OutlierText.subject(table, outlier.place(), Access.NONE)
+    public String problem(Access viewer) {
+      return OutlierText.subject(table, outlier.place(), viewer)
           + " has more than "
           + guardrail.format(threshold);
     }

@@ -13,7 +13,8 @@ import java.util.function.Function;
 
 /**
  * The table system.large_data: the {@link Outlier}s on this node. Keys are data of the application,
- * so a client sees only the outliers of the tables whose keys it may read.
+ * so a client sees only the outliers of the tables whose keys it may read. The files also have
+ * deleted and expired keys, so it must be allowed to look at the nodes, too.
  */
 final class LargeDataTable {
   private static final String COLUMNS =

@@ -3,6 +3,7 @@ package io.quorate.cql.system;
 import io.quorate.environment.Printable;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.ByteSink;
@@ -36,7 +37,7 @@ public final class OutlierText {
    * Returns the key as in a WHERE clause: {@code shop = 'lamps' AND day = 17}. Long values are cut.
    * Control characters are escaped, because the text is shown on terminals.
    *
-   * @param viewer sees the values of masked columns only with the permission {@code UNMASK}
+   * @param viewer needs {@code SELECT} to see any value, and {@code UNMASK} for a masked one
    */
   public static String key(TableMetadata table, Outlier.Place place, Access viewer) {
     List<String> relations = new ArrayList<>(List.of(partition(table, bytes(place.key()), viewer)));
@@ -61,8 +62,9 @@ public final class OutlierText {
   /** Returns whether a viewer gets {@link #MASKED} in place of the value of a column. */
   public static boolean isMasked(TableMetadata table, ColumnMetadata column, Access viewer) {
     TableMetadata stored = table.stored();
-    return (column.mask() != null || viewer == Access.OUTDATED)
-        && !viewer.hasOnTable(Permission.UNMASK, stored.id(), stored.keyspace(), stored.name());
+    Resource rows = Resource.table(stored.keyspace(), stored.name());
+    return !viewer.has(Permission.SELECT, rows)
+        || (column.mask() != null && !viewer.has(Permission.UNMASK, rows));
   }
 
   /** Returns the column of a collection; null for other outliers, and if it was dropped. */
@@ -96,7 +98,7 @@ public final class OutlierText {
     StoreKey.writePartition(key, 0, partitionKey, 0, partitionKey.length);
     key.put(rowKey);
     return subject(
-        table, Outlier.Place.of(Outlier.Kind.ROW, key.bytes(), key.length(), 0), Access.NONE);
+        table, Outlier.Place.of(Outlier.Kind.ROW, key.bytes(), key.length(), 0), Access.READER);
   }
 
   private static boolean isStatic(Outlier.Place place) {

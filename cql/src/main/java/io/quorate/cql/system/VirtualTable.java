@@ -5,6 +5,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.ColumnMetadata.Kind;
 import io.quorate.metadata.schema.TableMetadata;
@@ -73,7 +74,8 @@ public final class VirtualTable {
       if (keysOf != null) {
         boolean isMasked =
             keysOf.columns().stream().anyMatch(each -> each.isPrimaryKey() && each.mask() != null);
-        return has(access, Permission.SELECT, keysOf)
+        return access.has(Permission.SELECT, Resource.ALL_NODES)
+            && has(access, Permission.SELECT, keysOf)
             && (!isMasked || has(access, Permission.UNMASK, keysOf));
       }
       return owner == null || owner.test(access) || has(access, Permission.SELECT, table);

@@ -141,7 +141,7 @@ public final class SimulatedHost {
         newMessaging,
         new SimulatedNetwork(this, all),
         disk,
-        world.random());
+        world.randomOfHosts());
   }
 
   /** Causes a power loss now. The disk loses unsynced data. Does nothing when the host is down. */

@@ -32,6 +32,7 @@ public final class SimulatedWorld {
 
   private final long seed;
   private final SplittableRandom random;
+  private final Randomness secrets;
   private final EventQueue queue = new EventQueue();
   private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
   private final Map<Endpoint, SimulatedNetwork.Listening> listening = new LinkedHashMap<>();
@@ -51,6 +52,7 @@ public final class SimulatedWorld {
   public SimulatedWorld(long seed) {
     this.seed = seed;
     this.random = new SplittableRandom(seed);
+    this.secrets = stream(seed, "secrets");
     this.links = new SimulatedLinks(this);
   }
 
@@ -84,6 +86,21 @@ public final class SimulatedWorld {
   /** The random numbers of all hosts and links in this world. */
   public Randomness random() {
     return random::nextLong;
+  }
+
+  /** As {@link #random}. Keys have their own stream, so a new key does not change a seed's run. */
+  Randomness randomOfHosts() {
+    return new Randomness() {
+      @Override
+      public long nextLong() {
+        return random.nextLong();
+      }
+
+      @Override
+      public byte[] secretBytes(int count) {
+        return secrets.secretBytes(count);
+      }
+    };
   }
 
   /** Adds a machine. Its name is its address. */

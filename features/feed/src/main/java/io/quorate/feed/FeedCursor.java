@@ -114,6 +114,18 @@ record FeedCursor(
     return new FeedCursor(ofPart, epoch, covered, pace, positions, lost, rest);
   }
 
+  FeedCursor withScan(@Nullable RangePosition other) {
+    return new FeedCursor(origin, epoch, covered, pace, positions, lost, other);
+  }
+
+  /** Returns whether each node that an earlier cursor knows has moved on by some time. */
+  boolean isAheadOf(FeedCursor earlier, long nanos) {
+    return earlier.positions.entrySet().stream()
+        .allMatch(each ->
+            each.getValue().stamp == TailRequest.UNKNOWN
+                || position(each.getKey()).stamp - each.getValue().stamp >= nanos);
+  }
+
   byte[] encode() {
     ByteBuf out = Unpooled.buffer(128 + 48 * positions.size()).writeByte(VERSION);
     origin.write(out);
@@ -136,10 +148,7 @@ record FeedCursor(
     return ByteBufUtil.getBytes(out.writeInt(Crc32c.of(out.array(), 0, out.writerIndex())));
   }
 
-  /**
-   * Returns null if the bytes are no cursor. A client can forge one, which changes only its own
-   * pages and its lag.
-   */
+  /** Returns null if the bytes are no cursor. A superuser can forge one, as it needs no seal. */
   static @Nullable FeedCursor decode(byte[] bytes) {
     int end = bytes.length - Integer.BYTES;
     if (end < 1

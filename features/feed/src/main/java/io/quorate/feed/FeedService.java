@@ -30,8 +30,8 @@ import io.quorate.metadata.schema.Replication;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
-import io.quorate.protocol.Response;
 import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.TokenRange;
 import java.util.List;
 import java.util.Objects;
@@ -51,6 +51,7 @@ public final class FeedService implements FeedCoordinator {
   final Replicas replicas;
   final FeedLog log;
   final FeedConsumers consumers;
+  private final NewReaders newReaders = new NewReaders();
   private final Randomness random;
   private final LongSupplier marginNanos;
 
@@ -76,6 +77,7 @@ public final class FeedService implements FeedCoordinator {
     this.marginNanos = marginNanos;
     // Begun in advance, so that a first page does not wait for a disk that hangs later.
     replicas.ring().onMetadata(_ -> afterWritesWithoutEntries(() -> {}));
+    replicas.ring().onMetadata(this::followRoles);
     replicas
         .internode()
         .onRequest(
@@ -205,9 +207,7 @@ public final class FeedService implements FeedCoordinator {
     byte[] given = read.cursor();
     FeedCursor cursor = given == null ? null : FeedCursor.decode(given);
     if (given != null && cursor == null) {
-      answer.failed(
-          RequestFailure.invalid(
-              "This is not a cursor of a change feed. Use the column [cursor] of the last page"));
+      answer.failed(RequestFailure.invalid(ChangeRead.NO_CURSOR));
       return;
     }
     Runnable start =
@@ -253,7 +253,67 @@ public final class FeedService implements FeedCoordinator {
       return;
     }
     FeedCursor cursor = last == null ? emptyCursor(metadata, read) : last.narrowed(read.tokens());
-    new PageCoordination(this, metadata, read, cursor, context, answer).start();
+    long waitNanos = last == null ? waitOfNewReader(metadata, read) : 0;
+    Callback<ChangePage, RequestFailure> then =
+        waitNanos == 0
+            ? answer
+            : Callback.of(
+                first -> skipRecent(metadata, read, first, waitNanos, context, answer),
+                answer::failed);
+    new PageCoordination(this, metadata, read, cursor, context, then).start();
+  }
+
+  private void followRoles(ClusterMetadata metadata) {
+    newReaders.follow(metadata.roles(), replicas.nowNanos(), marginNanos());
+  }
+
+  private long waitOfNewReader(ClusterMetadata metadata, ChangeRead read) {
+    String reader = read.reader();
+    if (reader == null) {
+      return 0;
+    }
+    followRoles(metadata);
+    return newReaders.remainingNanos(reader, read.table(), replicas.nowNanos(), marginNanos());
+  }
+
+  /**
+   * Moves a first cursor past the entries that are older than it (F11). Their rows are read and
+   * dropped. That brings them to a quorum (F4), so the first scan will find them.
+   */
+  private void skipRecent(
+      ClusterMetadata metadata,
+      ChangeRead read,
+      ChangePage firstPage,
+      long waitNanos,
+      RequestContext context,
+      Callback<ChangePage, RequestFailure> answer) {
+    FeedCursor first = Objects.requireNonNull(FeedCursor.decode(firstPage.cursor()));
+    Consumer<ChangePage> skipped =
+        page -> {
+          FeedCursor next = Objects.requireNonNull(FeedCursor.decode(page.cursor()));
+          if (page.isComplete() && next.isAheadOf(first, read.withRows() ? marginNanos() : 0)) {
+            answer.succeeded(
+                new ChangePage(List.of(), next.withScan(first.scan()).encode(), false));
+          } else {
+            answer.failed(
+                RequestFailure.overloaded(
+                    ("User %s has just got its permission on %s, or this node has just started. The"
+                            + " feed still names rows that were deleted before. Retry in %d s")
+                        .formatted(
+                            read.reader(), read.table(), Math.ceilDiv(waitNanos, 1_000_000_000))));
+          }
+        };
+    ReadLimits all = read.limits().withLiveRows(ChangeRead.MAX_ROWS);
+    ChangeRead recent =
+        new ChangeRead(read.table(), read.tokens(), firstPage.cursor(), false, all, read.reader());
+    new PageCoordination(
+            this,
+            metadata,
+            recent,
+            first.withScan(null),
+            context,
+            Callback.of(skipped, answer::failed))
+        .start();
   }
 
   private @Nullable RequestFailure refusalOfFirst(ClusterMetadata metadata, ChangeRead read) {
@@ -297,10 +357,7 @@ public final class FeedService implements FeedCoordinator {
 
   /** Returns the error after which a consumer has to begin again (G4). */
   static RequestFailure invalidCursor(String why) {
-    return RequestFailure.invalid(
-            Response.Failure.INVALID_CURSOR
-                + why
-                + ". Begin again with an empty copy and a null cursor")
+    return RequestFailure.invalid(ChangeRead.invalidCursor(why))
         .because(ErrorDetails.Reason.INVALID_CURSOR);
   }
 

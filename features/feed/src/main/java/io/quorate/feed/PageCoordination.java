@@ -323,7 +323,12 @@ final class PageCoordination implements NamedRows.Listener {
     entries = new PageEntries(tails, maxNames());
     ChangeRead ofEntries =
         new ChangeRead(
-            read.table(), read.tokens(), null, false, read.limits().withLiveRows(rowsOfEntries()));
+            read.table(),
+            read.tokens(),
+            null,
+            false,
+            read.limits().withLiveRows(rowsOfEntries()),
+            read.reader());
     new NamedRows(feed, ofEntries, entries.partitions(), context, held, this).advance();
   }
 

@@ -1,6 +1,6 @@
 /**
  * The change feed. Each node notes the keys that it writes, and a consumer gets the present rows of
- * these keys. The rules F1 to F10 are in {@code docs/internals/change-feed.md}. {@link
+ * these keys. The rules F1 to F11 are in {@code docs/internals/change-feed.md}. {@link
  * io.quorate.feed.FeedFeature} connects it to the node.
  *
  * <p>On each node:
@@ -21,6 +21,7 @@
  *
  * <ul>
  *   <li>{@link io.quorate.feed.FeedService}: checks the {@code FeedCursor}, and starts the page.
+ *   <li>{@code NewReaders}: tells whether a first page may repeat the recent entries to a role.
  *   <li>{@code PageCoordination}: collects the tails, and computes the next cursor.
  *   <li>{@code PageEntries}: chooses the entries that fit into the page.
  *   <li>{@code NamedRows}: reads the rows that they name.

@@ -1,14 +1,12 @@
 package io.quorate.metadata.codec;
 
 import static java.util.function.Predicate.not;
+
 import io.quorate.metadata.schema.MapDifference;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;

@@ -12,6 +12,7 @@ import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.roles.Roles;
+import io.quorate.metadata.roles.Seal;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Persistent;
 import io.quorate.metadata.schema.TableMetadata;
@@ -47,7 +48,8 @@ record StoredMetadata(
     @Nullable Restore restore,
     Feeds feeds,
     PastRings rings,
-    @Nullable UUID clusterId) {
+    @Nullable UUID clusterId,
+    @Nullable Seal seal) {
 
   /** The {@link ChangeFeeds} without their rings. */
   record Feeds(
@@ -60,6 +62,7 @@ record StoredMetadata(
   static Codec<StoredMetadata> declare(Layouts all) {
     SortedMap<?, ?> none = Collections.emptySortedMap();
     all.bare(Feeds.class);
+    all.record(Seal.class).closed();
     all.add(
         MissedRanges.class,
         new ListCodec<>(all.of(MissedRanges.Missed.class))
@@ -84,6 +87,7 @@ record StoredMetadata(
         .section(16, "feeds", Feeds.of(ChangeFeeds.NONE))
         .section(17, "rings", PastRings.NONE)
         .section(18, "clusterId", null)
+        .section(19, "seal", null)
         .closed();
   }
 
@@ -122,7 +126,8 @@ record StoredMetadata(
         metadata.restore(),
         Feeds.of(metadata.feeds()),
         metadata.feeds().rings(),
-        metadata.clusterId());
+        metadata.clusterId(),
+        metadata.seal());
   }
 
   /**
@@ -150,6 +155,7 @@ record StoredMetadata(
           draft.feeds = allFeeds.equals(draft.feeds) ? draft.feeds : allFeeds;
           draft.restore = restore;
           draft.clusterId = clusterId;
+          draft.seal = seal;
           draft.lifetimeLimits = lifetimeLimits;
         });
   }

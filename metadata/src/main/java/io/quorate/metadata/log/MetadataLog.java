@@ -7,6 +7,7 @@ import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.old.OldCommands;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.rules.MetadataRules;
+import io.quorate.metadata.rules.SealRules;
 import io.quorate.metadata.settings.ClusterVersion;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -15,6 +16,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 
 /**
  * The entries of the metadata log. The leader runs the rules, and logs their result. The members
@@ -47,13 +49,18 @@ public final class MetadataLog {
    * Returns the entry for a change. Called by the leader.
    *
    * @param metadata the result of all earlier entries
+   * @param secrets returns a number of bytes that nobody can predict
    * @throws IllegalArgumentException if the bytes are no change
    */
-  public static byte[] decide(ClusterMetadata metadata, byte[] command) {
-    return decide(metadata, command, MetadataRules::apply);
+  public static byte[] decide(
+      ClusterMetadata metadata, byte[] command, IntFunction<byte[]> secrets) {
+    return decideBy(
+        metadata,
+        command,
+        (before, change) -> SealRules.follow(MetadataRules.apply(before, change), secrets));
   }
 
-  static byte[] decide(
+  static byte[] decideBy(
       ClusterMetadata metadata,
       byte[] command,
       BiFunction<ClusterMetadata, MetadataChange, ChangeOutcome> rules) {

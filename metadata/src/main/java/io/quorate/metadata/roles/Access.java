@@ -22,12 +22,8 @@ public final class Access {
   public static final Access NONE =
       new Access(Role.named(new UUID(0, 0), ""), new TreeMap<>(), () -> {});
 
-  /**
-   * The access of a viewer on a node with outdated metadata. It has no permission, and any column
-   * counts as masked for it, because the node may have missed the mask.
-   */
-  public static final Access OUTDATED =
-      new Access(Role.named(new UUID(0, 0), ""), new TreeMap<>(), () -> {});
+  /** The access of a viewer who may read all tables, with their masks. */
+  public static final Access READER = reader();
 
   private final Role role;
   private final SortedMap<String, Role> held;
@@ -43,6 +39,13 @@ public final class Access {
     this.role = role;
     this.held = held;
     this.isSuperuser = role.isSuperuser() || held.values().stream().anyMatch(Role::isSuperuser);
+  }
+
+  private static Access reader() {
+    Role role =
+        Role.named(new UUID(0, 0), "")
+            .withPermissionsOn(Resource.ALL_KEYSPACES, Set.of(Permission.SELECT));
+    return new Access(role, new TreeMap<>(Map.of("", role)), () -> {});
   }
 
   /** Returns the name of the role; empty for {@link #ANONYMOUS}. */

@@ -205,4 +205,9 @@ public final class Roles {
         ? this
         : with(role.withPermissionsOn(created, created.applicable()), newEpoch);
   }
+
+  /** Returns the access for a text that each viewer of the nodes gets, such as a problem. */
+  public Access ofAllViewers() {
+    return byName.isEmpty() ? Access.READER : Access.NONE;
+  }
 }

@@ -15,6 +15,7 @@
  *       of its client.
  *   <li>{@link io.quorate.metadata.roles.RoleUsage}: counts the connections, requests and scans of
  *       a role on this node.
+ *   <li>{@link io.quorate.metadata.roles.Seal}: hides and protects the positions that clients keep.
  *   <li>{@link io.quorate.metadata.roles.Cidr}: a network from which a role may connect.
  * </ul>
  *

@@ -25,7 +25,9 @@ public enum ClusterVersion {
   COMPACTION_RANGES(603),
 
   /** The metadata log has the results of changes. Until then, the rules of 0.5.0 hold. */
-  STORED_RESULTS(605);
+  STORED_RESULTS(605),
+  /** The metadata have a key, which encrypts and authenticates paging states and cursors. */
+  SEALED_CURSORS(606);
 
   /**
    * The number of the last release, 0.5.0. Its nodes can run beside those of this build. The stored

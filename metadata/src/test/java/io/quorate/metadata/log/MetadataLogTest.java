@@ -11,6 +11,7 @@ import io.quorate.metadata.repair.RepairRound;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.rules.MetadataRules;
+import io.quorate.metadata.rules.SealRules;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
@@ -38,7 +39,7 @@ class MetadataLogTest {
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
 
   private byte[] commit(MetadataChange change) {
-    byte[] entry = MetadataLog.decide(metadata, MetadataCodec.encode(change));
+    byte[] entry = MetadataLog.decide(metadata, MetadataCodec.encode(change), byte[]::new);
     metadata = MetadataLog.apply(metadata, entry).metadata();
     return entry;
   }
@@ -50,7 +51,7 @@ class MetadataLogTest {
     for (int i = 0; i < 1_500 * Integer.getInteger("seeds.factor", 1); i++) {
       MetadataChange change = changes.next(metadata, ClusterVersion.LATEST);
       assertThat(MetadataCodec.decodeChange(MetadataCodec.encode(change))).isEqualTo(change);
-      ChangeOutcome outcome = MetadataRules.apply(metadata, change);
+      ChangeOutcome outcome = SealRules.follow(MetadataRules.apply(metadata, change), byte[]::new);
       ClusterMetadata expected =
           outcome instanceof ChangeOutcome.Applied(ClusterMetadata next) ? next : metadata;
       ClusterMetadata before = metadata;
@@ -84,7 +85,7 @@ class MetadataLogTest {
     List<byte[]> log = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       commands.add(MetadataCodec.encode(changes.next(metadata, ClusterVersion.LATEST)));
-      log.add(MetadataLog.decide(metadata, commands.getLast(), earlierRules));
+      log.add(MetadataLog.decideBy(metadata, commands.getLast(), earlierRules));
       metadata = MetadataLog.apply(metadata, log.getLast()).metadata();
     }
 

@@ -1,10 +1,8 @@
 package io.quorate.node.clients;
 
-import io.quorate.cql.request.Permissions;
 import io.quorate.cql.system.OutlierText;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.roles.Access;
-import io.quorate.metadata.roles.Permission;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
@@ -42,10 +40,7 @@ public record RequestedPartition(UUID table, long token, String key) {
                 .flatMap(keyspace -> keyspace.views().stream())
                 .filter(view -> view.id().equals(table))
                 .findAny())
-        .map(found ->
-            Permissions.has(viewer, Permission.SELECT, found)
-                ? OutlierText.partition(found, keyBytes(), viewer)
-                : OutlierText.MASKED)
+        .map(found -> OutlierText.partition(found, keyBytes(), viewer))
         .orElse(null);
   }
 

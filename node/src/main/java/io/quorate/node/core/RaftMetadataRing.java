@@ -336,7 +336,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
 
       @Override
       public byte[] apply(byte[] command) {
-        byte[] entry = MetadataLog.decide(ahead, command);
+        byte[] entry = MetadataLog.decide(ahead, command, environment.random()::secretBytes);
         ahead = MetadataLog.apply(ahead, entry).metadata();
         return entry;
       }

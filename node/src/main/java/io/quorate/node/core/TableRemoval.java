@@ -1,6 +1,5 @@
 package io.quorate.node.core;
 
-import io.quorate.metadata.schema.MapDifference;
 import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
@@ -9,6 +8,7 @@ import io.quorate.metadata.restore.RestoredTable;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.MapDifference;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.snapshot.RemovedWrites;

@@ -210,7 +210,10 @@ final class PeerFuzzing {
     byte[] command = MetadataCodec.encode(new MetadataChange.ChangeSetting("a_setting", "1"));
     List<byte[]> seeds = new ArrayList<>();
     seeds.add(Inputs.of(0, MetadataCodec.encode(metadata)));
-    seeds.add(Inputs.of(1, MetadataLog.decide(new FuzzedNodes(NODES).first().metadata(), command)));
+    seeds.add(
+        Inputs.of(
+            1,
+            MetadataLog.decide(new FuzzedNodes(NODES).first().metadata(), command, byte[]::new)));
     seeds.add(Inputs.of(1, command));
     for (byte[] part : FileFuzzing.seeds(".*\\.changes")) {
       FileFuzzing.archivedLog(

@@ -177,12 +177,12 @@ public final class AdminServer {
       return Math.clamp(number(name, otherwise), 0, Integer.MAX_VALUE);
     }
 
-    /** Returns the permissions of the role, which decide whether it sees masked keys. */
+    /** Returns the permissions of the role, which decide whether it sees keys. */
     public Access viewer(NodeCore node) {
       if (role().isEmpty() && node.config().security().access().allowsAnonymous()) {
         return Access.ANONYMOUS;
       } else if (node.internode().isLeftBehind()) {
-        return Access.OUTDATED;
+        return Access.NONE; // it may have missed a REVOKE, or a mask
       }
       Roles roles = node.metadata().roles();
       Role known = roles.named(role());

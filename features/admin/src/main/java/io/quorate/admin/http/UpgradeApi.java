@@ -89,14 +89,22 @@ final class UpgradeApi {
                   + "): upgrade the others first, or remove those that are lost"));
       return NOTHING;
     }
-    MetadataChange raise = new MetadataChange.RaiseVersion(highestVersion(node.metadata()));
+    // The entry that ends the log of commands cannot have the results of any later step.
+    int highest = highestVersion(node.metadata());
+    int next =
+        node.metadata().has(ClusterVersion.STORED_RESULTS)
+            ? highest
+            : Math.min(highest, ClusterVersion.STORED_RESULTS.number());
     return node.propose(
-        MetadataChange.requested(request.requester(), raise),
+        MetadataChange.requested(request.requester(), new MetadataChange.RaiseVersion(next)),
         outcome -> {
-          reply.accept(
-              outcome instanceof ChangeOutcome.Invalid invalid
-                  ? Reply.error(409, invalid.message())
-                  : Reply.json(describe(node.metadata())));
+          if (outcome instanceof ChangeOutcome.Invalid invalid) {
+            reply.accept(Reply.error(409, invalid.message()));
+          } else if (next < highest && node.metadata().version() >= next) {
+            return enablePending(request, reply);
+          } else {
+            reply.accept(Reply.json(describe(node.metadata())));
+          }
           return NOTHING;
         });
   }

@@ -18,7 +18,7 @@ import java.util.List;
 /**
  * Partition keys as text, in the form that {@code nodetool getendpoints} takes: components
  * separated by colons. Long keys are cut. Control characters are escaped, because the text is shown
- * on terminals. A masked column is shown only to a viewer with {@code UNMASK}.
+ * on terminals. {@link OutlierText#isMasked} decides which columns a viewer sees.
  */
 public final class KeyText {
   private static final int MAX_LENGTH = 64;

@@ -2,7 +2,6 @@ package io.quorate.admin.monitor;
 
 import io.quorate.cql.system.OutlierText;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.clients.RequestedPartition;
 import io.quorate.node.state.Alert;
@@ -84,7 +83,7 @@ record LoadProblems(
         problems.add(
             Alert.HOT_PARTITION.because(
                 "partition "
-                    + KeyText.of(table, partition.key(), Access.NONE)
+                    + KeyText.of(table, partition.key(), metadata.roles().ofAllViewers())
                     + " of "
                     + table
                     + " gets more than a quarter of the reads and writes on this node"));
@@ -101,7 +100,8 @@ record LoadProblems(
                 .filter(each -> each.table().equals(table.id()))
                 .map(each ->
                     ", for example in partition "
-                        + OutlierText.partition(known, each.keyBytes(), Access.NONE))
+                        + OutlierText.partition(
+                            known, each.keyBytes(), metadata.roles().ofAllViewers()))
                 .findFirst()
                 .orElse("");
         problems.add(

@@ -8,7 +8,6 @@ import io.quorate.hintedhandoff.HintStats.Target;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.NodeInfo;
-import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.NodeParts;
@@ -243,7 +242,8 @@ public final class ProblemWatch {
     Set<UUID> tables = new HashSet<>();
     for (Violation each : parts.clients().largeData().update(node.metadata(), now)) {
       if (tables.size() < MAX_OF_A_KIND && tables.add(each.table().id())) {
-        problems.add(Alert.LARGE_DATA.because(each.problem()));
+        problems.add(
+            Alert.LARGE_DATA.because(each.problem(node.metadata().roles().ofAllViewers())));
       }
     }
   }
@@ -274,7 +274,11 @@ public final class ProblemWatch {
       return id == null ? "" : "table " + id + ": ";
     }
     byte[] key = work.partitionKey();
-    return table + (key == null ? "" : ", partition " + KeyText.of(table, key, Access.NONE)) + ": ";
+    return table
+        + (key == null
+            ? ""
+            : ", partition " + KeyText.of(table, key, node.metadata().roles().ofAllViewers()))
+        + ": ";
   }
 
   /** Reports an error of the disk for an hour, because such errors may be rare. */

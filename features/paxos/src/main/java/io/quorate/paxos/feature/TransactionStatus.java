@@ -153,7 +153,8 @@ public record TransactionStatus(
                         intent.isCommitted()
                             ? "has kept its commit record in"
                             : "has blocked rows of",
-                        KeyText.of(table, intent.partition().key(), Access.NONE),
+                        KeyText.of(
+                            table, intent.partition().key(), metadata.roles().ofAllViewers()),
                         table,
                         BLOCKED_SECONDS,
                         down.isEmpty()

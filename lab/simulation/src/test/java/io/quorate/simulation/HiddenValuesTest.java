@@ -1,0 +1,305 @@
+package io.quorate.simulation;
+
+import static io.quorate.metadata.settings.ClusterVersion.LAST_RELEASE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.coordinator.internode.Verb;
+import io.quorate.cql.read.PagingState;
+import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.roles.Seal;
+import io.quorate.metadata.settings.ClusterVersion;
+import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.CustomPayload;
+import io.quorate.protocol.QueryParameters;
+import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.model.History;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** If this breaks, a role learns a masked, expired, deleted or forbidden value. */
+class HiddenValuesTest {
+  private static final String HIDDEN = "hidden";
+  private static final QueryParameters PLAIN = QueryParameters.of(ConsistencyLevel.QUORUM);
+
+  private FeedCluster nodes = new FeedCluster();
+
+  /** A new part of a request or of a result needs a case in this class. */
+  @Test
+  void eachPartOfARequestIsKnown() {
+    assertThat(parts(QueryParameters.class, CustomPayload.class))
+        .containsExactlyInAnyOrder(
+            // These are varied below.
+            "consistency",
+            "values",
+            "pageSize",
+            "pagingState",
+            "nowSeconds",
+            "timestampMicros",
+            // These choose a table, a form or replicas, and no rows.
+            "skipMetadata",
+            "serialConsistency",
+            "keyspace",
+            "payload",
+            "requestId",
+            "applied",
+            "causalContext");
+  }
+
+  private static Stream<String> parts(Class<?>... records) {
+    return Stream.of(records)
+        .flatMap(each -> Stream.of(each.getRecordComponents()))
+        .map(RecordComponent::getName);
+  }
+
+  @Test
+  void noAnswerHasAHiddenValue() {
+    createHiddenValues();
+    List<String> answers = new ArrayList<>();
+    List<String> ofSuperuser = new ArrayList<>();
+    for (String statement :
+        List.of(
+            "SELECT * FROM ks.masked",
+            "SELECT JSON * FROM ks.masked",
+            "SELECT DISTINCT k, token(k) FROM ks.masked",
+            "SELECT k, count(*), max(v) FROM ks.masked GROUP BY k",
+            "SELECT blobAsInt(textAsBlob(v)) FROM ks.masked",
+            "SELECT * FROM ks.masked WHERE v > 'h' ALLOW FILTERING",
+            "SELECT * FROM ks.masked CHANGES AFTER null",
+            "SELECT * FROM ks.expired",
+            "SELECT * FROM ks.expired WHERE k = 'kept'",
+            "UPDATE ks.expired SET v = 'x' WHERE k = 'kept' AND c = 'kept' IF v = 'guess'",
+            "BEGIN TRANSACTION SELECT * FROM ks.expired WHERE k = 'kept'; COMMIT TRANSACTION",
+            "SELECT * FROM ks.forbidden",
+            "SELECT * FROM system.large_data")) {
+      for (QueryParameters parameters : variants()) {
+        answers.addAll(pages("anna", statement, parameters));
+        ofSuperuser.addAll(pages(null, statement, parameters));
+      }
+    }
+    assertThat(answers)
+        .anyMatch(each -> each.contains("****"))
+        .noneMatch(it -> it.contains(HIDDEN));
+    for (String kind : List.of("-key", "-value", "-expired", "-forbidden")) {
+      assertThat(ofSuperuser).as("the control").anyMatch(each -> each.contains(HIDDEN + kind));
+    }
+  }
+
+  private void createHiddenValues() {
+    String columns = " (k text%s, c text%1$s, v text%1$s, PRIMARY KEY (k, c))";
+    execute(
+        "CREATE TABLE ks.masked" + columns.formatted(" MASKED WITH DEFAULT") + " WITH cdc = true");
+    execute("CREATE TABLE ks.expired" + columns.formatted(""));
+    execute("CREATE TABLE ks.forbidden" + columns.formatted(""));
+    String insert = "INSERT INTO ks.%s (k, c, v) VALUES ('%s', '%s', '%s')";
+    for (int i = 0; i < 4; i++) {
+      execute(insert.formatted("masked", "hidden-key" + i / 2, "hidden-key" + i, "hidden-value"));
+      execute(insert.formatted("expired", "hidden-expired", i, "") + " USING TTL 1");
+    }
+    execute(insert.formatted("expired", "kept", "kept", ""));
+    execute(
+        "UPDATE ks.expired USING TTL 1 SET v = 'hidden-expired' WHERE k = 'kept' AND c = 'kept'");
+    execute(insert.formatted("forbidden", "hidden-forbidden", "", ""));
+    nodes.run(3_000);
+    execute("CREATE ROLE anna WITH LOGIN = true");
+    execute("GRANT SELECT ON ks.masked TO anna");
+    execute("GRANT SELECT ON ks.expired TO anna");
+    execute("GRANT MODIFY ON ks.expired TO anna");
+  }
+
+  private List<QueryParameters> variants() {
+    int now = (int) nodes.cluster.node(nodes.a).core().clock().wallSeconds();
+    List<QueryParameters> all = new ArrayList<>(List.of(PLAIN.withPage(1, null)));
+    all.add(PLAIN.withTimestamp((now - 60) * 1_000_000L));
+    for (ConsistencyLevel level : List.of(ConsistencyLevel.ONE, ConsistencyLevel.SERIAL)) {
+      for (int seconds : List.of(0, now - 60, now - 8, now + 5)) {
+        all.add(QueryParameters.of(level, ConsistencyLevel.SERIAL, seconds, null));
+      }
+    }
+    return all;
+  }
+
+  /** Returns all bytes of each answer, as text. */
+  private List<String> pages(@Nullable String role, String statement, QueryParameters first) {
+    List<String> texts = new ArrayList<>();
+    QueryParameters parameters = first;
+    while (true) {
+      Response response = send(role, nodes.a, statement, parameters);
+      if (!(response instanceof Response.Rows rows)) {
+        texts.add(response.toString().replace(HexFormat.of().formatHex(bytes(HIDDEN)), HIDDEN));
+        return texts;
+      }
+      texts.add(new String(rows.rows(), 0, rows.rowsLength(), ISO_8859_1));
+      if (rows.pagingState() == null) {
+        return texts;
+      }
+      texts.add(new String(rows.pagingState(), ISO_8859_1));
+      parameters = first.withPage(first.pageSize(), rows.pagingState());
+    }
+  }
+
+  @Test
+  void aRoleCannotSearchForAMaskedKeyWithAPagingState() {
+    createHiddenValues();
+    String select = "SELECT * FROM ks.masked";
+    byte[] guess = new PagingState(0, bytes("guess"), null, true, 9, 9).encode();
+    assertThat(send("anna", nodes.a, select, PLAIN.withPage(1, guess)).toString())
+        .contains("no UNMASK", "Begin with the first page");
+    assertThat(send("anna", nodes.a, "SELECT * FROM ks.expired", PLAIN.withPage(1, guess)))
+        .as("a state that an earlier release has given")
+        .isInstanceOf(Response.Rows.class);
+
+    byte[] own =
+        ((Response.Rows) send("anna", nodes.a, select, PLAIN.withPage(1, null))).pagingState();
+    assertThat(send("anna", nodes.b, select, PLAIN.withPage(9, own)))
+        .isInstanceOfSatisfying(Response.Rows.class, it -> assertThat(it.rowCount()).isEqualTo(3));
+    assertThat(send("anna", nodes.a, "SELECT * FROM ks.expired", PLAIN.withPage(1, own)).toString())
+        .contains("Invalid value for the paging state");
+    for (int at : List.of(0, 1, 5, 100, own.length - 1)) {
+      byte[] changed = own.clone();
+      changed[at] ^= 3;
+      for (byte[] state :
+          List.of(changed, Arrays.copyOf(own, at + 1 == own.length ? at : at + 1))) {
+        assertThat(send("anna", nodes.a, select, PLAIN.withPage(1, state)))
+            .isInstanceOf(Response.Failure.class);
+      }
+    }
+  }
+
+  // ---- the change feed ----
+
+  private void deleteAndGrant() {
+    execute("INSERT INTO ks.t (k, v) VALUES (1, 1)");
+    execute("INSERT INTO ks.t (k, v) VALUES (2, 2)");
+    execute("DELETE FROM ks.t WHERE k = 2");
+    grant("anna");
+  }
+
+  private void grant(String role) {
+    execute("CREATE ROLE " + role + " WITH LOGIN = true");
+    execute("GRANT SELECT ON ks.t TO " + role);
+    nodes.role = role;
+  }
+
+  @Test
+  void aFeedNamesNoRowThatWasDeletedBeforeTheGrant() {
+    deleteAndGrant();
+    nodes.catchUp(nodes.a);
+    assertThat(nodes.changes).containsExactly("[row, 1, 1]");
+    execute("DELETE FROM ks.t WHERE k = 1");
+    nodes.catchUp(nodes.b);
+    assertThat(nodes.changes).containsExactly("[row, 1, 1]", "[delete, 1, null]");
+  }
+
+  /** C tells its first position, but not the entries after it. */
+  @Test
+  void aNewReaderWaitsIfItCannotSkipTheRecentEntries() {
+    deleteAndGrant();
+    AtomicInteger asked = new AtomicInteger();
+    nodes.hold((from, to, message) ->
+        to.equals(nodes.c.name())
+            && LostMessages.asks(message, Verb.READ_FEED)
+            && asked.incrementAndGet() == 2);
+    assertThat(nodes.page(nodes.a)).contains("has just got its permission", "Retry in 120 s");
+    nodes.run(120_000);
+    nodes.catchUp(nodes.a);
+    assertThat(nodes.changes).containsExactly("[row, 1, 1]");
+  }
+
+  @Test
+  void aNewReaderNeedsOnlyAQuorum() {
+    deleteAndGrant();
+    nodes.c.kill();
+    nodes.run(20_000);
+    nodes.catchUp(nodes.a);
+    assertThat(nodes.changes).containsExactly("[row, 1, 1]");
+  }
+
+  /** Only A has the deletion when the first page skips its entry, and the scan does not ask A. */
+  @Test
+  void aSkippedEntryIsNotLost() {
+    grant("anna");
+    for (SimulatedHost missing : List.of(nodes.b, nodes.c)) {
+      FeedCluster.Gate gate = nodes.hold(missing, Verb.MUTATION);
+      nodes.world.after(100_000_000, gate::lose);
+    }
+    nodes.beginWrite(nodes.a, 7, 7, ConsistencyLevel.ONE).get();
+    nodes.run(200);
+    assertThat(nodes.page(nodes.b)).isEqualTo(FeedCluster.INCOMPLETE);
+    nodes.a.kill();
+    nodes.run(20_000);
+    nodes.catchUp(nodes.b);
+    assertThat(nodes.copy).containsEntry(7, 7);
+  }
+
+  @Test
+  void aRoleCannotMakeACursor() {
+    nodes.catchUp(nodes.a);
+    byte[] sealed = Objects.requireNonNull(nodes.cursor);
+    Seal seal = Objects.requireNonNull(nodes.cluster.metadata().seal());
+    deleteAndGrant();
+    nodes.cursor = seal.open(new UUID(0, 0), sealed);
+    assertThat(nodes.page(nodes.a)).contains("not a cursor that the cluster has sealed");
+    nodes.cursor = sealed.clone();
+    nodes.cursor[50] ^= 1;
+    assertThat(nodes.page(nodes.a)).contains("not a cursor of a change feed");
+    nodes.cursor[1] ^= 1;
+    assertThat(nodes.page(nodes.a)).contains("belongs to another cluster", "Begin again");
+    assertThat(nodes.changes).isEmpty();
+  }
+
+  @Test
+  void aCursorFromBeforeTheUpgradeServesOnlyTheReadersOfThatTime() {
+    nodes =
+        new FeedCluster(
+            true, all -> all.hosts().forEach(it -> all.setClusterVersion(it, LAST_RELEASE)));
+    grant("anna");
+    nodes.catchUp(nodes.a);
+    byte[] stored = Objects.requireNonNull(nodes.cursor);
+    assertThat(Seal.isSealed(stored)).isFalse();
+    for (SimulatedHost host : nodes.cluster.hosts()) {
+      host.kill();
+      nodes.cluster.setClusterVersion(host, ClusterVersion.LATEST);
+      nodes.start(host);
+    }
+    for (int version : List.of(ClusterVersion.STORED_RESULTS.number(), ClusterVersion.LATEST)) {
+      new Registers(nodes.cluster, new History()).change(new MetadataChange.RaiseVersion(version));
+    }
+    execute("INSERT INTO ks.t (k, v) VALUES (1, 1)");
+    grant("bert");
+    assertThat(nodes.page(nodes.a)).contains("not a cursor that the cluster has sealed");
+    nodes.role = "anna";
+    nodes.catchUp(nodes.a);
+    assertThat(nodes.copy).containsEntry(1, 1);
+    assertThat(Seal.isSealed(nodes.cursor)).isTrue();
+  }
+
+  private void execute(String statement) {
+    nodes.execute(nodes.a, statement);
+    nodes.run(100);
+  }
+
+  private Response send(
+      @Nullable String role, SimulatedHost via, String statement, QueryParameters parameters) {
+    List<Response> answers = new ArrayList<>();
+    new CqlClient(nodes.cluster).send(via, role, statement, parameters, answers::add);
+    nodes.await(() -> !answers.isEmpty());
+    return answers.getFirst();
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(ISO_8859_1);
+  }
+}

@@ -1,0 +1,49 @@
+package io.quorate.metadata.rules;
+
+import io.quorate.metadata.ChangeOutcome;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
+import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.roles.Seal;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.settings.ClusterVersion;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.IntFunction;
+
+/** Gives a cluster its {@link Seal}, with the first change at which its version allows one. */
+public final class SealRules {
+  private SealRules() {}
+
+  /**
+   * @param secrets returns a number of bytes that nobody can predict
+   */
+  public static ChangeOutcome follow(ChangeOutcome outcome, IntFunction<byte[]> secrets) {
+    if (outcome instanceof ChangeOutcome.Applied(ClusterMetadata next)
+        && next.seal() == null
+        && next.has(ClusterVersion.SEALED_CURSORS)) {
+      Seal seal = Seal.of(secrets.apply(Seal.SECRET_BYTES), readersOfFeeds(next));
+      return new ChangeOutcome.Applied(next.at(next.epoch(), draft -> draft.seal = seal));
+    }
+    return outcome;
+  }
+
+  private static SortedMap<UUID, SortedSet<UUID>> readersOfFeeds(ClusterMetadata metadata) {
+    SortedMap<UUID, SortedSet<UUID>> readers = new TreeMap<>();
+    for (UUID id : metadata.feeds().byTable().keySet()) {
+      TableMetadata table = Objects.requireNonNull(metadata.table(id));
+      Resource rows = Resource.table(table.keyspace(), table.name());
+      for (Role role : metadata.roles().all()) {
+        if (role.canLogin() && metadata.roles().access(role).has(Permission.SELECT, rows)) {
+          readers.computeIfAbsent(id, _ -> new TreeSet<>()).add(role.id());
+        }
+      }
+    }
+    return readers;
+  }
+}
