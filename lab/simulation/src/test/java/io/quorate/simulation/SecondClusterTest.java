@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import io.quorate.node.config.NodeConfig;
 import static io.quorate.protocol.ConsistencyLevel.ALL;
 import static io.quorate.protocol.ConsistencyLevel.LOCAL_QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -265,6 +266,28 @@ class SecondClusterTest {
     nodes.start(nodes.first);
 
     assertThat(nodes.values()).isEqualTo(3);
+  }
+
+  @Test
+  void aClusterOfTheDefaultNameDoesNotStopASingleNodeWithTables() {
+    StoryCluster nodes =
+        new StoryCluster(
+            1,
+            cluster -> {
+              cluster.useVotersAsSeeds();
+              cluster.setClusterName(NodeConfig.DEFAULT_CLUSTER_NAME);
+            });
+    nodes.start(nodes.cluster.addHost());
+    nodes.cluster.hosts().forEach(SimulatedHost::kill);
+    wipe(nodes, 1);
+    nodes.start(nodes.first);
+    nodes.withTable(1, "").insert(nodes.first, ALL, 0, 3);
+
+    nodes.start(nodes.cluster.hosts().getLast());
+    nodes.runFor(10);
+
+    assertThat(nodes.cluster.serves(nodes.first)).isTrue();
+    assertThat(nodes.problems(nodes.first)).anyMatch(it -> it.contains("another cluster"));
   }
 
   @Test

@@ -45,6 +45,8 @@ public record NodeConfig(
     Monitoring monitoring,
     Diagnostics diagnostics,
     ConfigSource source) {
+  public static final String DEFAULT_CLUSTER_NAME = "quorate";
+
 
   /**
    * The addresses at which this node listens, and those under which others reach it.

@@ -1,5 +1,6 @@
 package io.quorate.node.identity;
 
+import io.quorate.node.config.NodeConfig;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Hello;
 import io.quorate.metadata.ClusterMetadata;
@@ -79,13 +80,17 @@ public final class OtherClusters {
    * the peer asks for a member here. A peer whose members have moved finds this node only as its
    * seed. That may be a wrong seed, so it counts only against a cluster that this start has formed,
    * and not if the peer is alone itself.
+   *
+   * <p>Containers reuse addresses, and unrelated clusters share the default name. With that name, a
+   * hello is too little reason to stop a cluster that has tables.
    */
   void claimedBy(Endpoint peer, Hello hello) {
     ClusterMetadata own = node.ring().ordered();
     boolean isGuess =
         own.members().stream().map(each -> each.hostId()).toList().equals(List.of(node.hostId()))
             && own.removed().isEmpty()
-            && node.config().metadataRing().permitFile() == null;
+            && node.config().metadataRing().permitFile() == null
+            && !(own.hasTables() && node.config().clusterName().equals(NodeConfig.DEFAULT_CLUSTER_NAME));
     if (isGuess && (hello.addressee() != null || (isFirstStart && hello.nodes() > 1))) {
       refusal.refuse(
           "this node has formed a cluster of its own, but "

@@ -93,6 +93,7 @@ public final class SimulatedCluster {
   private int metadataSnapshotEntries = 10_000;
   private int tokens = 8;
   private @Nullable Path permitFile;
+  private String clusterName = "simulated";
   private int timeFactor = 1;
   private boolean areVotersTheSeeds;
   private final Map<String, List<Endpoint>> givenVoters = new TreeMap<>();
@@ -290,6 +291,11 @@ public final class SimulatedCluster {
   /** Gives a node its seeds, by name or address, from its next start on. */
   public void setSeeds(SimulatedHost host, String... seeds) {
     givenSeeds.put(host.name(), Stream.of(seeds).map(seed -> new Endpoint(seed, 7000)).toList());
+  }
+
+  /** Call this before a node starts. */
+  public void setClusterName(String name) {
+    clusterName = name;
   }
 
   /** Lets the nodes that start from now on form a cluster only with a permit. */
@@ -617,7 +623,7 @@ public final class SimulatedCluster {
     String address = host.name();
     int shards = host.shardCount();
     return new NodeConfig(
-        "simulated",
+        clusterName,
         Path.of("/data"),
         datacenters.getOrDefault(address, "datacenter1"),
         racks.getOrDefault(address, "rack1"),
