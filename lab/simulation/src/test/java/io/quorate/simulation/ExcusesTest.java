@@ -151,7 +151,7 @@ class ExcusesTest {
     return List.of(
         mistake(
             "A_TIMEOUT_CLAIMS_NO_EFFECT",
-            138,
+            208,
             "wrong answer",
             new Edit(
                 "paxos.transaction.TransactionCoordination",
@@ -210,7 +210,7 @@ class ExcusesTest {
 
   private static PlantedMistake mistake(
       String name, long firstSeed, String symptom, Edit edit, Ingredient... ingredients) {
-    Trial trial = Trial.of(firstSeed, 1, 60, seed -> recipe(seed, 20, ingredients), symptom);
+    Trial trial = Trial.of(firstSeed, 1, 200, seed -> recipe(seed, 20, ingredients), symptom);
     return new PlantedMistake("excuses." + name, trial, edit);
   }
 
