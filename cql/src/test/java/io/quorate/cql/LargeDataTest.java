@@ -134,6 +134,8 @@ class LargeDataTest {
     assertThat(rowsOfAnna()).isEmpty();
 
     cql.run("GRANT SELECT ON t TO anna");
+    assertThat(rowsOfAnna()).as("the files may have deleted keys").isEmpty();
+    cql.run("GRANT SELECT ON ALL NODES TO anna");
     assertThat(rowsOfAnna()).containsExactly("'k = ''secret'''");
 
     cql.run("ALTER TABLE t ALTER k MASKED WITH DEFAULT");

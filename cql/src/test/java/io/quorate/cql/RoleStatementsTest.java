@@ -131,6 +131,20 @@ class RoleStatementsTest {
     assertThat(cql.warnings.getLast()).contains("900 of them in partition k = ****");
   }
 
+  @Test
+  void aTombstoneWarningNamesADeletedPartitionOnlyToAClientThatKnowsIt() {
+    cql.run("CREATE TABLE m (k text, c int, PRIMARY KEY (k, c))");
+    for (int c = 0; c < 1_010; c++) {
+      cql.run("DELETE FROM m WHERE k = 'gone' AND c = " + c);
+    }
+    cql.run("GRANT SELECT ON m TO anna");
+    cql.logIn("anna");
+    cql.run("SELECT * FROM m");
+    assertThat(cql.warnings.getLast()).contains("all in partition k = ****");
+    cql.run("SELECT * FROM m WHERE k = 'gone'");
+    assertThat(cql.warnings.getLast()).contains("all in partition k = 'gone'");
+  }
+
   /** A role could remove a guess, and then learn from an index whether the list is shorter. */
   @Test
   void aMaskedListIsNotSearchedByAWrite() {

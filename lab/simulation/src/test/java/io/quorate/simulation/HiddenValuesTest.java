@@ -1,5 +1,14 @@
 package io.quorate.simulation;
 
+import io.quorate.cql.system.OutlierText;
+import io.quorate.admin.monitor.KeyText;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.roles.Roles;
+import io.quorate.metadata.roles.Access;
+import io.quorate.simulation.PlantedMistake.Trial;
+import io.quorate.simulation.Mutant.Edit;
+import java.util.function.Function;
+import java.util.function.Consumer;
 import static io.quorate.metadata.settings.ClusterVersion.LAST_RELEASE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,6 +44,41 @@ class HiddenValuesTest {
   private static final QueryParameters PLAIN = QueryParameters.of(ConsistencyLevel.QUORUM);
 
   private FeedCluster nodes = new FeedCluster();
+
+  /** Each of these was a fault of version 0.5.0. */
+  static List<PlantedMistake> mistakes() {
+    String positions = "cql.read.SealedPositions";
+    return List.of(
+        mistake(
+            "A_ROLE_SETS_THE_TIME_BACK",
+            HiddenValuesTest::noAnswerHasAHiddenValue,
+            new Edit("cql.request.ExecutionContext", "access.isSuperuser()", "true")),
+        mistake(
+            "A_PAGING_STATE_IS_PLAIN",
+            HiddenValuesTest::noAnswerHasAHiddenValue,
+            new Edit(positions, "context.access().isSuperuser()", "true")),
+        mistake(
+            "A_ROLE_MAKES_A_PAGING_STATE",
+            HiddenValuesTest::aRoleCannotSearchForAMaskedKeyWithAPagingState,
+            new Edit(positions, "hasMaskedKey(table, context.access())", "false")),
+        mistake(
+            "A_ROLE_MAKES_A_CURSOR",
+            HiddenValuesTest::aRoleCannotMakeACursor,
+            new Edit(positions, "reader.isSuperuser()", "true")),
+        mistake(
+            "A_FIRST_PAGE_REPEATS_OLD_DELETIONS",
+            HiddenValuesTest::aFeedNamesNoRowThatWasDeletedBeforeTheGrant,
+            new Edit("feed.FeedService", "waitNanos == 0", "true")),
+        mistake(
+            "A_REPORT_SHOWS_ANY_KEY",
+            HiddenValuesTest::aReportShowsAKeyOnlyToAReaderOfItsTable,
+            new Edit("cql.system.OutlierText", "!viewer.has(Permission.SELECT, rows)", "false")));
+  }
+
+  private static PlantedMistake mistake(String name, Consumer<HiddenValuesTest> test, Edit edit) {
+    return new PlantedMistake(
+        "hidden." + name, Trial.ofTest(() -> test.accept(new HiddenValuesTest())), edit);
+  }
 
   /** A new part of a request or of a result needs a case in this class. */
   @Test
@@ -176,6 +220,29 @@ class HiddenValuesTest {
             .isInstanceOf(Response.Failure.class);
       }
     }
+  }
+
+  /** All reports of the admin port, and all problems, show keys through these two classes. */
+  @Test
+  void aReportShowsAKeyOnlyToAReaderOfItsTable() {
+    execute("CREATE TABLE ks.u (k text PRIMARY KEY)");
+    TableMetadata table = Objects.requireNonNull(nodes.cluster.metadata().table("ks", "u"));
+    Function<Access, String> shown =
+        viewer ->
+            KeyText.of(table, bytes("key"), viewer)
+                + ", "
+                + OutlierText.partition(table, bytes("key"), viewer);
+    assertThat(shown.apply(nodes.cluster.metadata().roles().ofAllViewers()))
+        .isEqualTo("key, k = 'key'");
+
+    execute("CREATE ROLE watcher");
+    execute("CREATE ROLE reader");
+    execute("GRANT SELECT ON ALL NODES TO watcher");
+    execute("GRANT SELECT ON ks.u TO reader");
+    Roles roles = nodes.cluster.metadata().roles();
+    assertThat(shown.apply(roles.access(roles.named("reader")))).isEqualTo("key, k = 'key'");
+    assertThat(shown.apply(roles.access(roles.named("watcher")))).isEqualTo("****, k = ****");
+    assertThat(shown.apply(roles.ofAllViewers())).isEqualTo("****, k = ****");
   }
 
   // ---- the change feed ----

@@ -97,6 +97,7 @@ record PlantedMistake(String name, Trial trial, List<Edit> edits) {
             OldProposalsTest.mistakes(),
             OnlyCopiesTest.mistakes(),
             OutdatedRightsTest.mistakes(),
+            HiddenValuesTest.mistakes(),
             AgeOfCopiesTest.mistakes(),
             StagedMergeTest.mistakes(),
             AbsentNodesTest.mistakes(),

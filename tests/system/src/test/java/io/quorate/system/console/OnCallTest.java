@@ -273,6 +273,8 @@ class OnCallTest {
   @Test
   void aKeyIsShownOnlyToRolesThatMayReadIt() {
     awaitMasked("statements");
+    nodetool("flush");
+    awaitMasked("largest");
     admin.execute("GRANT SELECT ON shop.jobs TO monitoring");
     admin.execute("ALTER TABLE shop.jobs ALTER queue MASKED WITH DEFAULT");
     reports.isStopped = true;
