@@ -27,7 +27,6 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Requester;
-import io.quorate.metadata.rules.MetadataRules;
 import io.quorate.metadata.rules.SealRules;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
@@ -623,7 +622,7 @@ final class FakeCoordinator implements Coordinator, Traces {
   @Override
   public void change(
       MetadataChange change, long deadlineNanos, Callback<ChangeOutcome, RequestFailure> answer) {
-    ChangeOutcome outcome = SealRules.follow(MetadataRules.apply(metadata, change), byte[]::new);
+    ChangeOutcome outcome = SealRules.apply(metadata, change, byte[]::new);
     if (outcome instanceof ChangeOutcome.Applied applied) {
       metadata = applied.metadata();
     }

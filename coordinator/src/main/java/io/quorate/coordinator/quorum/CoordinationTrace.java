@@ -69,33 +69,38 @@ public final class CoordinationTrace implements ReadObserver {
 
   public void asks(NodeInfo replica, ReplicaRequest<?> request) {
     if (trace != null) {
-      trace.add("asking " + replica.internode() + " " + purpose(request));
+      trace.add("asking " + replica.internode() + " " + purpose(request, trace.showsAmounts()));
     }
   }
 
-  private static String purpose(ReplicaRequest<?> request) {
+  private static String purpose(ReplicaRequest<?> request, boolean showsAmounts) {
     return switch (request) {
-      case WriteRequest it -> "to store " + it.mutation().sizeBytes() + " bytes";
-      case GuardedWrite it -> purpose(it.request());
+      case WriteRequest it ->
+          "to store " + (showsAmounts ? it.mutation().sizeBytes() + " bytes" : "a change");
+      case GuardedWrite it -> purpose(it.request(), showsAmounts);
       case RowsRequest _ -> "for its rows";
-      case ScanRequest it when it.reduction() != null -> purpose(it.range());
+      case ScanRequest it when it.reduction() != null -> purpose(it.range(), showsAmounts);
       case DigestRequest _, ScanRequest _ -> "for a digest of its rows";
-      case RangeRequest it -> "for the rows with " + tokens(it.targets());
-      case IndexRequest it -> "to search its index for " + tokens(it.targets());
+      case RangeRequest it -> "for the rows in " + tokens(it.targets());
+      case IndexRequest it -> "to search its index in " + tokens(it.targets());
       case VectorRequest it -> "for its " + count(it.command().count(), "nearest row");
       case ViewRequest it ->
           "for its rows of the view in " + count(it.owned().size(), "token range");
     };
   }
 
+  /** The first token of a later page is that of a row, whose key may be masked. */
   private static String tokens(List<ReplicaService.Target> ranges) {
-    return "tokens from " + ranges.getFirst().first() + " to " + ranges.getLast().last();
+    return count(ranges.size(), "token range");
   }
 
   /** Adds the answer to a {@link ReplicaRequest} that reads. */
   public void answered(NodeInfo replica, Object answer) {
     if (trace != null) {
-      trace.add(replica.internode() + " " + summary(answer));
+      trace.add(
+          replica.internode()
+              + " "
+              + (trace.showsAmounts() ? summary(answer) : "has sent its answer"));
     }
   }
 
@@ -118,20 +123,21 @@ public final class CoordinationTrace implements ReadObserver {
 
   public void readsDisputed(int rows) {
     if (trace != null) {
-      trace.add("the replicas differ: reading " + count(rows, "row") + " from the table");
+      String amount = trace.showsAmounts() ? count(rows, "row") : "rows";
+      trace.add("the replicas differ: reading " + amount + " from the table");
     }
   }
 
   public void repairs(NodeInfo replica, byte[] missing) {
     if (trace != null) {
-      trace.add(
-          "read repair: sending " + replica.internode() + " " + missing.length + " missing bytes");
+      String amount = trace.showsAmounts() ? Integer.toString(missing.length) : "its";
+      trace.add("read repair: sending " + replica.internode() + " " + amount + " missing bytes");
     }
   }
 
   @Override
   public void read(int sstables, int deletedRows) {
-    if (trace != null) {
+    if (trace != null && trace.showsAmounts()) {
       trace.add(
           "this node searched "
               + count(sstables, "SSTable")

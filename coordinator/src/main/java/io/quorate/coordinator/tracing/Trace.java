@@ -41,6 +41,7 @@ public final class Trace {
   private int bytes = OVERHEAD_BYTES;
   private int limitBytes = MAX_BYTES;
   private boolean isCut;
+  private boolean showsAmounts = true;
 
   /**
    * @param isRequested whether the client has asked for this trace
@@ -71,6 +72,18 @@ public final class Trace {
   /** Returns whether the client has asked for this trace, so that its response has the id. */
   public boolean isRequested() {
     return isRequested;
+  }
+
+  /**
+   * Leaves the amounts of stored data out of the events. With the numbers of tombstones or of bytes
+   * in a slice, a client could search for a deleted key.
+   */
+  public synchronized void hideAmounts() {
+    showsAmounts = false;
+  }
+
+  public synchronized boolean showsAmounts() {
+    return showsAmounts;
   }
 
   /** Sets a parameter of the request, such as its consistency level. */

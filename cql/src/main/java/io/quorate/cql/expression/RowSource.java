@@ -194,23 +194,25 @@ public final class RowSource {
    */
   public void requireDecided(byte[] rowKey) {
     if (Arrays.equals(undecidedRow, rowKey)) {
-      throw undecided(slots.table(), partitionKey, rowKey);
+      throw undecided(slots.table());
     }
   }
 
   /** Refuses a statement if it is unknown whether one of the rows that it has passed exists. */
   public void requireDecided() {
     if (undecidedRow != null) {
-      throw undecided(slots.table(), partitionKey, undecidedRow);
+      throw undecided(slots.table());
     }
   }
 
-  /** Returns the error for a large row of which one read cannot tell whether it exists. */
-  public static RequestException undecided(
-      TableMetadata table, byte[] partitionKey, byte[] rowKey) {
+  /**
+   * Returns the error for a large row of which one read cannot tell whether it exists. It may be
+   * deleted, so its key is left out.
+   */
+  public static RequestException undecided(TableMetadata table) {
     return RequestException.invalid(
-        "It is unknown whether "
-            + OutlierText.row(table, partitionKey, rowKey)
+        "It is unknown whether a row of "
+            + table
             + " exists: it begins with too many deleted values. Use a condition on a column or an"
             + " element, or read it at QUORUM");
   }

@@ -76,7 +76,7 @@ final class LargeRows {
       byte[] row =
           RowCompletion.undecidedRow(table, fragment, lastRow, context.nowSeconds(), !isSerial());
       if (row != null && isSerial()) {
-        throw RowSource.undecided(table, partitions.get(current).key(), row);
+        throw RowSource.undecided(table);
       }
       if (row != null) {
         lastRow = row;

@@ -10,6 +10,9 @@ import io.quorate.metadata.roles.Seal;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
+import io.quorate.protocol.types.ByteSink;
+import io.quorate.sstable.row.TokenRange;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +31,19 @@ final class SealedPositions {
 
   private SealedPositions() {}
 
-  static byte[] closePagingState(byte[] state, TableMetadata table, ExecutionContext context) {
+  /**
+   * @param keys the partitions that the statement names
+   */
+  static byte @Nullable [] closePagingState(
+      @Nullable PagingState state,
+      SelectPlan plan,
+      List<PartitionKey> keys,
+      ExecutionContext context) {
+    if (state == null) {
+      return null;
+    }
     Seal seal = context.access().isSuperuser() ? null : sealOf(context);
-    return seal == null ? state : seal.close(table.id(), state);
+    return seal == null ? state.encode() : seal.close(subject(plan, keys, context), state.encode());
   }
 
   /**
@@ -38,20 +51,24 @@ final class SealedPositions {
    *
    * @throws RequestException if the client may not use it
    */
-  static byte @Nullable [] openPagingState(TableMetadata table, ExecutionContext context) {
+  static byte @Nullable [] openPagingState(
+      SelectPlan plan, List<PartitionKey> keys, ExecutionContext context) {
     byte[] given = context.parameters().pagingState();
     if (given == null) {
       return null;
     }
     Seal seal = sealOf(context);
     if (Seal.isSealed(given)) {
-      byte[] state = open(seal, table.id(), given, context);
+      byte[] state = open(seal, subject(plan, keys, context), given, context);
       if (state == null) {
         throw PagingState.invalid();
       }
       return state;
     }
-    if (seal != null && hasMaskedKey(table, context.access())) {
+    TableMetadata table = plan.table();
+    if (seal != null
+        && table.hasMaskedKey()
+        && !Permissions.has(context.access(), Permission.UNMASK, table)) {
       throw RequestException.unauthorized(
           ("User %s has no UNMASK permission on table %s, cannot use a paging state of a superuser"
                   + " or of an earlier version. Begin with the first page")
@@ -60,10 +77,20 @@ final class SealedPositions {
     return given;
   }
 
-  private static boolean hasMaskedKey(TableMetadata table, Access access) {
-    return table.hasMasks()
-        && !Permissions.has(access, Permission.UNMASK, table)
-        && table.columns().stream().anyMatch(each -> each.isPrimaryKey() && each.mask() != null);
+  /**
+   * Ties a state to the keys or tokens of its statement. In another statement, the error for a
+   * position outside of them would answer a guess at its key.
+   */
+  private static UUID subject(SelectPlan plan, List<PartitionKey> keys, ExecutionContext context) {
+    ByteSink named = new ByteSink();
+    named.writeLong(plan.table().id().getMostSignificantBits());
+    named.writeLong(plan.table().id().getLeastSignificantBits());
+    keys.forEach(key -> named.writeLong(key.token()));
+    TokenRange tokens = plan.isByKey() ? null : RangeCursor.tokens(plan, context);
+    if (tokens != null) {
+      named.writeLong(tokens.last());
+    }
+    return UUID.nameUUIDFromBytes(named.toByteArray());
   }
 
   /** Also the cursor of a superuser is sealed, so that another role can take its consumer over. */

@@ -118,7 +118,7 @@ final class SelectExecution {
     this.keyBytes = context.work().computedBytes();
     boolean isSorted = plan.orderedColumns() > 0 && keys.size() > 1;
     this.rows = new SelectedRows(plan, context, isSorted);
-    byte[] state = SealedPositions.openPagingState(plan.table(), context);
+    byte[] state = SealedPositions.openPagingState(plan, keys, context);
     PagingState last =
         state == null
             ? null
@@ -283,7 +283,8 @@ final class SelectExecution {
       return;
     }
     PagingState next = nearest == null ? nextPage : nearest.fillPage();
-    answer(rows.response(knownMetadata, next));
+    answer(
+        rows.response(knownMetadata, SealedPositions.closePagingState(next, plan, keys, context)));
   }
 
   boolean isDone() {

@@ -166,7 +166,7 @@ final class SelectedRows extends ResultRows {
    *
    * @param knownMetadata the metadata id that the client knows, or null if it needs the metadata
    */
-  Response.Rows response(@Nullable Md5 knownMetadata, @Nullable PagingState nextPage) {
+  Response.Rows response(@Nullable Md5 knownMetadata, byte @Nullable [] pagingState) {
     Selection selection = plan.selection();
     if (plan.aggregatesAll()) {
       add(selection.columns(), Aggregate.results(aggregates, context));
@@ -179,13 +179,7 @@ final class SelectedRows extends ResultRows {
     // client could otherwise decode rows with outdated columns after a schema change.
     boolean skip = context.parameters().skipMetadata() && knownMetadata != null;
     boolean changed = skip && !id.equals(knownMetadata);
-    return toResponse(
-        selection.metadata(),
-        !skip || changed,
-        changed,
-        nextPage == null
-            ? null
-            : SealedPositions.closePagingState(nextPage.encode(), plan.table(), context));
+    return toResponse(selection.metadata(), !skip || changed, changed, pagingState);
   }
 
   private void addSorted() {

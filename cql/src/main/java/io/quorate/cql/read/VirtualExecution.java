@@ -73,7 +73,7 @@ final class VirtualExecution {
 
     this.perPartition = plan.distinct() ? 1 : SelectPlan.limit(plan.perPartitionLimit(), context);
     this.positions = plan.columns().stream().mapToInt(plan.table().columns()::indexOf).toArray();
-    byte[] state = SealedPositions.openPagingState(plan.table(), context);
+    byte[] state = SealedPositions.openPagingState(plan, List.of(), context);
     this.previous = state == null ? null : PagingState.decode(state);
     this.limit = previous == null ? SelectPlan.limit(plan.limit(), context) : previous.remaining();
   }
@@ -167,7 +167,9 @@ final class VirtualExecution {
     VirtualExecution execution = new VirtualExecution(plan, context);
     try {
       execution.partitions(virtualRows).forEach(execution::addPartition);
-      return execution.rows.response(null, execution.hasMore ? execution.end : null);
+      PagingState next = execution.hasMore ? execution.end : null;
+      return execution.rows.response(
+          null, SealedPositions.closePagingState(next, plan, List.of(), context));
     } finally {
       execution.rows.release();
     }

@@ -90,8 +90,7 @@ public final class OutlierText {
 
   /** Returns the subject for a row. A key with a masked column is left out. */
   public static String row(TableMetadata table, byte[] partitionKey, byte[] rowKey) {
-    if (table.columns().stream()
-        .anyMatch(column -> column.isPrimaryKey() && column.mask() != null)) {
+    if (table.hasMaskedKey()) {
       return "a row of " + table;
     }
     ByteWriter key = new ByteWriter(64);

@@ -72,11 +72,9 @@ public final class VirtualTable {
     /** Returns whether a client may read this row. */
     public boolean isOpenTo(Access access) {
       if (keysOf != null) {
-        boolean isMasked =
-            keysOf.columns().stream().anyMatch(each -> each.isPrimaryKey() && each.mask() != null);
         return access.has(Permission.SELECT, Resource.ALL_NODES)
             && has(access, Permission.SELECT, keysOf)
-            && (!isMasked || has(access, Permission.UNMASK, keysOf));
+            && (!keysOf.hasMaskedKey() || has(access, Permission.UNMASK, keysOf));
       }
       return owner == null || owner.test(access) || has(access, Permission.SELECT, table);
     }

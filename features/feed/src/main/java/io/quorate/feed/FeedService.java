@@ -269,7 +269,7 @@ public final class FeedService implements FeedCoordinator {
 
   private long waitOfNewReader(ClusterMetadata metadata, ChangeRead read) {
     String reader = read.reader();
-    if (reader == null) {
+    if (reader == null || !read.withRows()) {
       return 0;
     }
     followRoles(metadata);
@@ -291,7 +291,7 @@ public final class FeedService implements FeedCoordinator {
     Consumer<ChangePage> skipped =
         page -> {
           FeedCursor next = Objects.requireNonNull(FeedCursor.decode(page.cursor()));
-          if (page.isComplete() && next.isAheadOf(first, read.withRows() ? marginNanos() : 0)) {
+          if (page.isComplete() && next.isAheadOf(first, marginNanos())) {
             answer.succeeded(
                 new ChangePage(List.of(), next.withScan(first.scan()).encode(), false));
           } else {

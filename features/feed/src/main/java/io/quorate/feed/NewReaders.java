@@ -1,5 +1,6 @@
 package io.quorate.feed;
 
+import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
@@ -9,8 +10,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Tells which roles have got their permission to read a table only lately. The entries before a
- * first page name rows that were deleted before that, which such a role must not learn (F11).
+ * Tells which roles have got their permission to read the keys of a table only lately. The entries
+ * before a first page name rows that were deleted before that, which such a role must not learn
+ * (F11).
  *
  * <p>A node does not know the time of a grant from before its start, so it counts from its start.
  * Safe for concurrent use.
@@ -40,7 +42,9 @@ final class NewReaders {
     Resource rows = Resource.table(table.keyspace(), table.name());
     for (Past each : past) {
       Role role = each.roles.named(reader);
-      if (role == null || !each.roles.access(role).has(Permission.SELECT, rows)) {
+      Access access = role == null ? Access.NONE : each.roles.access(role);
+      if (!access.has(Permission.SELECT, rows)
+          || (table.hasMaskedKey() && !access.has(Permission.UNMASK, rows))) {
         return Math.max(0, marginNanos - (nowNanos - each.replacedNanos));
       }
     }

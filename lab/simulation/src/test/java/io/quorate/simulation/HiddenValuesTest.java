@@ -1,28 +1,26 @@
 package io.quorate.simulation;
 
-import io.quorate.cql.system.OutlierText;
-import io.quorate.admin.monitor.KeyText;
-import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.metadata.roles.Roles;
-import io.quorate.metadata.roles.Access;
-import io.quorate.simulation.PlantedMistake.Trial;
-import io.quorate.simulation.Mutant.Edit;
-import java.util.function.Function;
-import java.util.function.Consumer;
 import static io.quorate.metadata.settings.ClusterVersion.LAST_RELEASE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.monitor.KeyText;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.cql.read.PagingState;
+import io.quorate.cql.system.OutlierText;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.roles.Access;
+import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.roles.Seal;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.CustomPayload;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.Mutant.Edit;
+import io.quorate.simulation.PlantedMistake.Trial;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.model.History;
@@ -34,6 +32,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -60,7 +60,7 @@ class HiddenValuesTest {
         mistake(
             "A_ROLE_MAKES_A_PAGING_STATE",
             HiddenValuesTest::aRoleCannotSearchForAMaskedKeyWithAPagingState,
-            new Edit(positions, "hasMaskedKey(table, context.access())", "false")),
+            new Edit(positions, "table.hasMaskedKey()", "false")),
         mistake(
             "A_ROLE_MAKES_A_CURSOR",
             HiddenValuesTest::aRoleCannotMakeACursor,
@@ -222,6 +222,25 @@ class HiddenValuesTest {
     }
   }
 
+  /** An error would tell whether the position, which may be a deleted key, is beyond the bound. */
+  @Test
+  void aPagingStateServesNoStatementWithOtherTokens() {
+    execute("INSERT INTO ks.t (k, v) VALUES (1, 1)");
+    execute("INSERT INTO ks.t (k, v) VALUES (2, 2)");
+    grant("anna");
+    Response first = send("anna", nodes.a, "SELECT * FROM ks.t", PLAIN.withPage(1, null));
+    QueryParameters next = PLAIN.withPage(1, ((Response.Rows) first).pagingState());
+    for (String where :
+        List.of(
+            "token(k) <= " + (Long.MAX_VALUE - 1),
+            "token(k) <= -9223372036854775000",
+            "k = 1",
+            "k = 3")) {
+      assertThat(send("anna", nodes.a, "SELECT * FROM ks.t WHERE " + where, next).toString())
+          .contains("Invalid value for the paging state");
+    }
+  }
+
   /** All reports of the admin port, and all problems, show keys through these two classes. */
   @Test
   void aReportShowsAKeyOnlyToAReaderOfItsTable() {
@@ -268,6 +287,17 @@ class HiddenValuesTest {
     execute("DELETE FROM ks.t WHERE k = 1");
     nodes.catchUp(nodes.b);
     assertThat(nodes.changes).containsExactly("[row, 1, 1]", "[delete, 1, null]");
+  }
+
+  @Test
+  void aFeedNamesNoMaskedKeyThatWasDeletedBeforeTheUnmask() {
+    execute("ALTER TABLE ks.t ALTER k MASKED WITH DEFAULT");
+    grant("anna");
+    nodes.run(121_000);
+    execute("DELETE FROM ks.t WHERE k = 2");
+    execute("GRANT UNMASK ON ks.t TO anna");
+    nodes.catchUp(nodes.a);
+    assertThat(nodes.changes).isEmpty();
   }
 
   /** C tells its first position, but not the entries after it. */

@@ -1,11 +1,11 @@
 package io.quorate.simulation;
 
-import io.quorate.node.config.NodeConfig;
 import static io.quorate.protocol.ConsistencyLevel.ALL;
 import static io.quorate.protocol.ConsistencyLevel.LOCAL_QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.node.config.NodeConfig;
 import io.quorate.node.identity.StoredRefusal;
 import io.quorate.node.metadata.MetadataRecovery;
 import io.quorate.node.state.NodeState;

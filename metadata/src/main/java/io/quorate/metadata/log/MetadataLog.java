@@ -55,9 +55,7 @@ public final class MetadataLog {
   public static byte[] decide(
       ClusterMetadata metadata, byte[] command, IntFunction<byte[]> secrets) {
     return decideBy(
-        metadata,
-        command,
-        (before, change) -> SealRules.follow(MetadataRules.apply(before, change), secrets));
+        metadata, command, (before, change) -> SealRules.apply(before, change, secrets));
   }
 
   static byte[] decideBy(

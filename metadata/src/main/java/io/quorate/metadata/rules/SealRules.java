@@ -2,6 +2,7 @@ package io.quorate.metadata.rules;
 
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
@@ -21,16 +22,28 @@ public final class SealRules {
   private SealRules() {}
 
   /**
+   * Applies the {@link MetadataRules}, and adds a seal that is missing.
+   *
    * @param secrets returns a number of bytes that nobody can predict
    */
-  public static ChangeOutcome follow(ChangeOutcome outcome, IntFunction<byte[]> secrets) {
-    if (outcome instanceof ChangeOutcome.Applied(ClusterMetadata next)
-        && next.seal() == null
-        && next.has(ClusterVersion.SEALED_CURSORS)) {
+  public static ChangeOutcome apply(
+      ClusterMetadata before, MetadataChange change, IntFunction<byte[]> secrets) {
+    ChangeOutcome outcome = MetadataRules.apply(before, change);
+    // A command of the old kind may have raised the version, and has no room for a seal.
+    if (outcome instanceof ChangeOutcome.Unchanged
+        && change instanceof MetadataChange.RaiseVersion
+        && lacksSeal(before)) {
+      outcome = new ChangeOutcome.Applied(before.next(_ -> {}));
+    }
+    if (outcome instanceof ChangeOutcome.Applied(ClusterMetadata next) && lacksSeal(next)) {
       Seal seal = Seal.of(secrets.apply(Seal.SECRET_BYTES), readersOfFeeds(next));
       return new ChangeOutcome.Applied(next.at(next.epoch(), draft -> draft.seal = seal));
     }
     return outcome;
+  }
+
+  public static boolean lacksSeal(ClusterMetadata metadata) {
+    return metadata.seal() == null && metadata.has(ClusterVersion.SEALED_CURSORS);
   }
 
   private static SortedMap<UUID, SortedSet<UUID>> readersOfFeeds(ClusterMetadata metadata) {

@@ -279,6 +279,11 @@ public final class TableMetadata {
     return hasMasks;
   }
 
+  public boolean hasMaskedKey() {
+    return hasMasks()
+        && columns.stream().anyMatch(each -> each.isPrimaryKey() && each.mask() != null);
+  }
+
   public boolean hasConstraints() {
     return columns.stream().anyMatch(column -> !column.constraints().isEmpty());
   }

@@ -51,7 +51,7 @@ class MetadataLogTest {
     for (int i = 0; i < 1_500 * Integer.getInteger("seeds.factor", 1); i++) {
       MetadataChange change = changes.next(metadata, ClusterVersion.LATEST);
       assertThat(MetadataCodec.decodeChange(MetadataCodec.encode(change))).isEqualTo(change);
-      ChangeOutcome outcome = SealRules.follow(MetadataRules.apply(metadata, change), byte[]::new);
+      ChangeOutcome outcome = SealRules.apply(metadata, change, byte[]::new);
       ClusterMetadata expected =
           outcome instanceof ChangeOutcome.Applied(ClusterMetadata next) ? next : metadata;
       ClusterMetadata before = metadata;

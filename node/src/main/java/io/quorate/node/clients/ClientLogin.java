@@ -7,6 +7,8 @@ import io.quorate.environment.Network.Connection;
 import io.quorate.environment.Timer;
 import io.quorate.environment.TlsSession;
 import io.quorate.metadata.roles.Login;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.RoleLimits;
 import io.quorate.node.access.AuditEvent;
 import io.quorate.node.access.AuditLog;
@@ -157,6 +159,9 @@ final class ClientLogin implements Admission {
     if (login != null) {
       trace.parameter(TraceRecord.ROLE, login.role().name());
       trace.parameter(TraceRecord.ROLE_ID, login.role().id().toString());
+      if (authenticator.roles().lack(role(), Permission.SELECT, Resource.ALL_NODES) != null) {
+        trace.hideAmounts();
+      }
     }
   }
 

@@ -101,7 +101,9 @@ final class RequestTracer {
           case Response.Rows rows ->
               "the response has "
                   + count(rows.rowCount(), "row")
-                  + (tombstones == 0 ? "" : ", after " + count(tombstones, "tombstone"));
+                  + (tombstones == 0 || !trace.showsAmounts()
+                      ? ""
+                      : ", after " + count(tombstones, "tombstone"));
           case Response other -> "the request is complete";
         });
   }

@@ -47,7 +47,6 @@ public record NodeConfig(
     ConfigSource source) {
   public static final String DEFAULT_CLUSTER_NAME = "quorate";
 
-
   /**
    * The addresses at which this node listens, and those under which others reach it.
    *

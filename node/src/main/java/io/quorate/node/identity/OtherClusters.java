@@ -1,9 +1,9 @@
 package io.quorate.node.identity;
 
-import io.quorate.node.config.NodeConfig;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Hello;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.node.config.NodeConfig;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.Alert;
 import io.quorate.node.state.Problem;
@@ -90,7 +90,8 @@ public final class OtherClusters {
         own.members().stream().map(each -> each.hostId()).toList().equals(List.of(node.hostId()))
             && own.removed().isEmpty()
             && node.config().metadataRing().permitFile() == null
-            && !(own.hasTables() && node.config().clusterName().equals(NodeConfig.DEFAULT_CLUSTER_NAME));
+            && !(own.hasTables()
+                && node.config().clusterName().equals(NodeConfig.DEFAULT_CLUSTER_NAME));
     if (isGuess && (hello.addressee() != null || (isFirstStart && hello.nodes() > 1))) {
       refusal.refuse(
           "this node has formed a cluster of its own, but "

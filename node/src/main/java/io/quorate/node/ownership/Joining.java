@@ -16,6 +16,7 @@ import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.TokenAllocation;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.rules.MetadataRules;
+import io.quorate.metadata.rules.SealRules;
 import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RaftMetadataRing;
@@ -139,6 +140,9 @@ public final class Joining {
       return;
     } else if (isOutdated(metadata)) {
       raiseVersion(metadata, registered);
+      return;
+    } else if (SealRules.lacksSeal(metadata)) {
+      change(new MetadataChange.RaiseVersion(metadata.version()));
       return;
     }
 

@@ -12,11 +12,13 @@ import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
 import io.quorate.cql.schema.BriefDescription;
 import io.quorate.cql.schema.Descriptions;
+import io.quorate.cql.system.OutlierText;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Countdown;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
@@ -164,6 +166,15 @@ final class TablesApi {
 
   private void sstables(Request request, Consumer<Reply> reply) {
     TableMetadata table = table(node.metadata(), request);
+    Access viewer = request.viewer(node);
+    if (table.partitionKey().stream().anyMatch(each -> OutlierText.isMasked(table, each, viewer))) {
+      reply.accept(
+          Reply.error(
+              403,
+              "the files would show whether a key exists: you need SELECT on %s, and UNMASK if its key is masked"
+                  .formatted(table)));
+      return;
+    }
     String hex = request.parameter("hex_key");
     long token =
         Murmur3.token(

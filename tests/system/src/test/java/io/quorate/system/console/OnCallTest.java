@@ -275,6 +275,7 @@ class OnCallTest {
     awaitMasked("statements");
     nodetool("flush");
     awaitMasked("largest");
+    assertThat(nodetool("monitoring", 1, "getsstables shop jobs outbox")).contains("need SELECT");
     admin.execute("GRANT SELECT ON shop.jobs TO monitoring");
     admin.execute("ALTER TABLE shop.jobs ALTER queue MASKED WITH DEFAULT");
     reports.isStopped = true;

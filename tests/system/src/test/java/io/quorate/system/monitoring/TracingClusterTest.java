@@ -145,7 +145,7 @@ class TracingClusterTest {
     session.execute("CREATE TABLE app.counts (k int PRIMARY KEY, n counter)");
     assertThat(activities(traced(1, "SELECT * FROM app.t").getQueryTrace()))
         .contains("planned: scanning the whole table app.t")
-        .anyMatch(activity -> activity.contains("for the rows with tokens from "));
+        .anyMatch(activity -> activity.matches(".* for the rows in \\d+ token ranges?"));
     assertThat(activities(traced(1, "UPDATE app.counts SET n = n + 1 WHERE k = 1").getQueryTrace()))
         .anyMatch(activity -> activity.endsWith(" to add to the counters"));
     assertThat(

@@ -315,6 +315,27 @@ class AttackTest {
     }
   }
 
+  /** With the tombstones of a slice, a role could search for a deleted key. */
+  @Test
+  void theTraceOfAReaderHasNoAmountsOfStoredData() throws IOException {
+    create("curious");
+    administer(
+        "GRANT SELECT ON shop.orders TO curious", "DELETE FROM shop.orders WHERE id = 14142");
+    cluster.node(1).running().parts().clients().tracing().setProbability(1);
+    try (RawClient curious = as("curious", FIRST)) {
+      for (RawClient client : List.of(curious, admin)) {
+        client.ask(query("SELECT * FROM shop.orders WHERE id = 14142"));
+        client.ask(query("SELECT * FROM shop.orders"));
+      }
+      cluster.node(1).running().parts().clients().tracing().setProbability(0);
+
+      assertThat(traces(admin)).contains(" bytes");
+      assertThat(traces(curious))
+          .contains("has sent its answer")
+          .doesNotContain(" bytes", "tombstone", "deleted", "tokens from");
+    }
+  }
+
   @Test
   void aNewRoleDoesNotSeeTheTracesOfItsDroppedNamesake() throws IOException {
     create("namesake");
