@@ -48,6 +48,7 @@ public final class Session implements AutoCloseable {
   private final SessionConfig config;
   private final Cluster cluster;
   private final WriteOrder writeOrder;
+  private final PendingCalls pending = new PendingCalls(Runtime.getRuntime().maxMemory() / 16);
   private final DriverLog log = new DriverLog();
   private final StatementCache statements = new StatementCache(this::prepareText);
 
@@ -117,9 +118,21 @@ public final class Session implements AutoCloseable {
   /**
    * Like {@link #execute(Statement)}, without waiting. Of two unconditional writes to the same
    * value, that of the later call wins, even if the earlier one has not ended.
+   *
+   * <p>While 8,192 statements have no answer, or their values fill a sixteenth of the heap, the
+   * call waits for room, up to its time limit. On a thread of Netty it fails instead, and only for
+   * lack of memory.
    */
   public CompletableFuture<ResultPage> executeAsync(Statement statement) {
-    return observe(statement, false);
+    long valueBytes = statement.valueBytes();
+    try {
+      pending.begin(valueBytes, TimeUnit.NANOSECONDS.convert(timeout(statement)));
+    } catch (ConnectionException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    CompletableFuture<ResultPage> result = observe(statement, false);
+    result.whenComplete((page, error) -> pending.end(valueBytes));
+    return result;
   }
 
   @SuppressWarnings("UndefinedEquals") // futures are equal only if they are the same

@@ -57,6 +57,7 @@ public final class Statement {
   private byte @Nullable [] pagingState;
   private int pageSize;
   private boolean isIdempotent;
+  private long argumentBytes;
   private boolean traced;
   private boolean isLocal;
   private RareOptions rare = RareOptions.NONE;
@@ -95,6 +96,7 @@ public final class Statement {
       BoundValues values,
       @Nullable Object arguments) {
     this(options.text, prepared, values, arguments);
+    this.argumentBytes = arguments == null ? 0 : options.argumentBytes;
     this.batch = options.batch;
     this.consistency = options.consistency;
     this.pagingState = options.pagingState;
@@ -119,17 +121,20 @@ public final class Statement {
    * @param values their Java types are those of {@link Row}
    */
   public static Statement of(String text, @Nullable Object... values) {
-    return new Statement(
-        text,
-        null,
-        BoundValues.NONE,
-        values.length == 0 ? null : new ValueCopier(Codecs.BUILT_IN).copyAll(values));
+    ValueCopier copier = new ValueCopier(Codecs.BUILT_IN);
+    return ofCopies(text, values.length == 0 ? null : copier.copyAll(values), copier);
   }
 
   /** Creates a statement from its CQL text, with a value for each {@code :name} in the text. */
   public static Statement of(String text, NamedValues values) {
-    return new Statement(
-        text, null, BoundValues.NONE, values.copy(new ValueCopier(Codecs.BUILT_IN)));
+    ValueCopier copier = new ValueCopier(Codecs.BUILT_IN);
+    return ofCopies(text, values.copy(copier), copier);
+  }
+
+  private static Statement ofCopies(String text, @Nullable Object arguments, ValueCopier copier) {
+    Statement statement = new Statement(text, null, BoundValues.NONE, arguments);
+    statement.argumentBytes = copier.sizeBytes();
+    return statement;
   }
 
   /**
@@ -232,6 +237,14 @@ public final class Statement {
 
   @Nullable PreparedStatement prepared() {
     return prepared;
+  }
+
+  /** Estimates the memory of the text and the values. */
+  long valueBytes() {
+    return (prepared == null ? text.length() : 0)
+        + values.bytes().length
+        + argumentBytes
+        + (batch == null ? 0 : batch.statements().stream().mapToLong(Statement::valueBytes).sum());
   }
 
   BoundValues values() {

@@ -29,6 +29,8 @@ final class ValueCopier {
   /** No CQL type is nested so deeply, but an unused component of a record may be. */
   private static final int MAX_DEPTH = 200;
 
+  private static final int OBJECT_BYTES = 32;
+
   private static final Set<Class<?>> IMMUTABLE =
       Set.of(
           String.class,
@@ -52,6 +54,7 @@ final class ValueCopier {
   private @Nullable IdentityHashMap<Object, Object> copies;
 
   private int depth;
+  private long sizeBytes;
 
   /**
    * The state of an object, with and without its codec. The type of the marker decides between the
@@ -84,7 +87,24 @@ final class ValueCopier {
     return all;
   }
 
+  /** Estimates the memory of the values so far. */
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  private static long sizeOf(@Nullable Object value) {
+    if (value instanceof String text) {
+      return text.length();
+    } else if (value instanceof ByteBuffer buffer) {
+      return buffer.remaining();
+    } else if (value != null && value.getClass().isArray()) {
+      return (long) Array.getLength(value) * (value instanceof byte[] ? 1 : Long.BYTES);
+    }
+    return 0;
+  }
+
   @Nullable Object copy(@Nullable Object value) {
+    sizeBytes += OBJECT_BYTES + sizeOf(value);
     if (value == null
         || IMMUTABLE.contains(value.getClass())
         || Statement.UNSET.equals(value)
