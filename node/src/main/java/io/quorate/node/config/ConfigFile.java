@@ -22,8 +22,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
@@ -40,6 +38,18 @@ public final class ConfigFile {
 
   /** The keys of earlier releases that a file may still have. They have no effect. */
   static final Set<String> REMOVED_KEYS = Set.of("founding_permit_file");
+
+  /** An empty value of these keys would silently give a default that is hard to change later. */
+  private static final Set<String> LASTING_KEYS =
+      Set.of(
+          "cluster_name",
+          "datacenter",
+          "rack",
+          "role",
+          "seeds",
+          "data_directory",
+          "backup_directory",
+          "backup_s3_url");
 
   /** Takes the place of the file name in the messages about a change at run time. */
   private static final String INVALID = "invalid setting";
@@ -95,9 +105,7 @@ public final class ConfigFile {
   private static Map<String, Object> load(String source, String yaml) {
     Object root;
     try {
-      root =
-          new Load(LoadSettings.builder().setAllowDuplicateKeys(false).setLabel(source).build())
-              .loadFromString(yaml);
+      root = YamlText.load(yaml);
     } catch (YamlEngineException e) {
       throw new ConfigException(source + ": not YAML: " + describe(e));
     }
@@ -117,7 +125,7 @@ public final class ConfigFile {
       }
       if (value != null) {
         values.put(name, value);
-      } else if (SecurityConfig.KEYS.contains(name)) {
+      } else if (SecurityConfig.KEYS.contains(name) || LASTING_KEYS.contains(name)) {
         throw new ConfigException(source + ": " + name + " has no value: set one, or remove it");
       }
     });
@@ -181,7 +189,7 @@ public final class ConfigFile {
     }
     Path data = values.path("data_directory", "data");
     return new NodeConfig(
-        values.name("cluster_name", "quorate"),
+        values.name("cluster_name", NodeConfig.DEFAULT_CLUSTER_NAME),
         data,
         values.name("datacenter", "datacenter1"),
         values.name("rack", "rack1"),

@@ -85,11 +85,20 @@ final class ConfigValues {
   /** Returns a path; null if the key is missing or has the value {@code none}. */
   @Nullable Path path(String key) {
     String path = text(key, "none");
-    return path.equals("none") ? null : directory.resolve(path);
+    return path.equals("none") ? null : resolve(key, path);
   }
 
   Path path(String key, String otherwise) {
-    return directory.resolve(text(key, otherwise));
+    return resolve(key, text(key, otherwise));
+  }
+
+  private Path resolve(String key, String path) {
+    if (path.startsWith("~") || path.startsWith("$")) {
+      throw error(
+          "%s begins with %s, which only a shell replaces: write the full path, or ./%s for a folder of that name"
+              .formatted(key, path.charAt(0), path));
+    }
+    return directory.resolve(path);
   }
 
   /** Returns the names in a list, or in a text with commas. */

@@ -230,7 +230,7 @@ class ConfigFileTest {
             ConfigSource.NONE);
     assertThatValues(parse("")).isEqualTo(expected);
     assertThatValues(parse("# nothing but a comment\n")).isEqualTo(expected);
-    assertThatValues(parse("rack:\n")).as("a key without a value").isEqualTo(expected);
+    assertThatValues(parse("shards:\n")).as("a key without a value").isEqualTo(expected);
   }
 
   /** A file is stored data too. The list has the keys of the releases 0.1.0 to 0.5.0. */
@@ -563,5 +563,26 @@ class ConfigFileTest {
 
   private static void assertRefused(String yaml, String message) {
     assertThatThrownBy(() -> parse(yaml)).isInstanceOf(ConfigException.class).hasMessage(message);
+  }
+
+  @Test
+  void aValueThatItsAuthorCannotHaveMeantIsRefused() {
+    Map.of(
+            "cluster_name:",
+            "cluster_name has no value",
+            "datacenter: # fill in",
+            "datacenter has no value",
+            "data_directory: ~/rows",
+            "data_directory begins with ~",
+            "backup_directory: $HOME/backups",
+            "backup_directory begins with $",
+            "seeds: " + "[".repeat(50_000),
+            "nested too deeply at line 1")
+        .forEach((yaml, message) ->
+            assertThatThrownBy(() ->
+                    ConfigFile.parse(
+                        "test", yaml, Path.of("/"), new Machine(1L << 30, 4L << 30, 2)))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(message));
   }
 }

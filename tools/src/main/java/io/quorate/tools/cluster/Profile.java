@@ -1,6 +1,7 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.environment.FileFailure;
+import io.quorate.node.config.YamlText;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,8 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
@@ -74,7 +73,7 @@ record Profile(
     try {
       root =
           Files.isRegularFile(file) && Files.size(file) <= MAX_BYTES
-              ? new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file))
+              ? YamlText.load(Files.readString(file))
               : null;
     } catch (YamlEngineException e) {
       throw new CommandFailed(expected, e);
