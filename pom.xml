@@ -72,6 +72,7 @@
     <zstd.version>1.6.0-3</zstd.version>
     <jctools.version>4.0.7</jctools.version>
     <micrometer.version>1.18.1</micrometer.version>
+    <fastexcel.version>0.20.2</fastexcel.version>
     <picocli.version>4.7.7</picocli.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
     <jline.version>4.7.1</jline.version>
@@ -199,6 +200,7 @@
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>${codemirror.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
+      <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel</artifactId><version>${fastexcel.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>org.antlr</groupId><artifactId>antlr4-runtime</artifactId><version>${antlr.version}</version></dependency>

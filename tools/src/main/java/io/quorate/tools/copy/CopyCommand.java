@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,16 @@ public record CopyCommand(
   record WholeTable(TableName name) implements Source {}
 
   record Selected(String query) implements Source {}
+
+  private static final List<CopyOption> OF_CSV =
+      List.of(
+          CopyOption.DELIMITER,
+          CopyOption.QUOTE,
+          CopyOption.ESCAPE,
+          CopyOption.NULL,
+          CopyOption.BOOLSTYLE,
+          CopyOption.DECIMALSEP,
+          CopyOption.THOUSANDSSEP);
 
   private static final String STRING = "'[^']*+(?:''[^']*+)*+'";
   private static final Pattern COMMAND =
@@ -125,6 +136,7 @@ public record CopyCommand(
       throw new CommandFailed(
           "a query takes no BEGINTOKEN or ENDTOKEN: write WHERE token(...) > n");
     }
+    checkKind();
     CsvFormat csv = csv();
     if (!isImport && csv.dialect().isOfCqlsh()) {
       throw new CommandFailed("this FORMAT is only for imports: cqlsh reads the default format");
@@ -149,6 +161,21 @@ public record CopyCommand(
     String decimal = option(CopyOption.DECIMALSEP);
     if (decimal.isEmpty() || decimal.equals(option(CopyOption.THOUSANDSSEP))) {
       throw new CommandFailed("DECIMALSEP must be a character, and differ from THOUSANDSSEP");
+    }
+  }
+
+  private void checkKind() {
+    FileFormat format = format();
+    if (format.kind() == FileFormat.Kind.SPREADSHEET && isImport) {
+      throw new CommandFailed("COPY reads no .xlsx: save the sheet as CSV in UTF-8");
+    }
+    if (file == null && (format.isCompressed() || format.kind() == FileFormat.Kind.SPREADSHEET)) {
+      throw new CommandFailed("this FORMAT is no text: name a file");
+    }
+    for (CopyOption option : OF_CSV) {
+      if (has(option) && format.kind() != FileFormat.Kind.CSV) {
+        throw new CommandFailed(option + " is only for CSV: remove it, or name the FORMAT of CSV");
+      }
     }
   }
 
@@ -198,12 +225,34 @@ public record CopyCommand(
   }
 
   boolean hasHeader() {
-    return Boolean.parseBoolean(option(CopyOption.HEADER));
+    return has(CopyOption.HEADER)
+        ? Boolean.parseBoolean(option(CopyOption.HEADER))
+        : format().kind() == FileFormat.Kind.SPREADSHEET;
+  }
+
+  boolean has(CopyOption option) {
+    return options.containsKey(option);
+  }
+
+  List<String> skippedColumns() {
+    return names(option(CopyOption.SKIPCOLS));
+  }
+
+  FileFormat format() {
+    return FileFormat.of(has(CopyOption.FORMAT) ? formatName() : null, file);
+  }
+
+  private String formatName() {
+    return option(CopyOption.FORMAT).toLowerCase(Locale.ROOT);
   }
 
   CsvFormat csv() {
+    String name = formatName().replace(FileFormat.GZIP, "");
     Dialect dialect =
-        Dialect.valueOf(option(CopyOption.FORMAT).toUpperCase(Locale.ROOT).replace('-', '_'));
+        Stream.of(Dialect.values())
+            .filter(it -> it.text().equals(name))
+            .findAny()
+            .orElse(Dialect.ESCAPED);
     boolean isText = dialect == Dialect.TEXT;
     return new CsvFormat(
             dialect,
@@ -216,9 +265,9 @@ public record CopyCommand(
         .as(dialect);
   }
 
-  /** Returns whether an import has to find out the dialect of its file. */
-  boolean guessesFormat() {
-    return !options.containsKey(CopyOption.FORMAT) && csv().escape() != csv().quote();
+  /** Returns whether the command says what a backslash means. */
+  boolean namesDialect() {
+    return has(CopyOption.FORMAT) || has(CopyOption.ESCAPE);
   }
 
   public Charset charset() {
@@ -231,7 +280,7 @@ public record CopyCommand(
       }
     }
     throw new CommandFailed(
-        "there is no ENCODING '" + name + "'; examples are 'utf8' and 'latin1'");
+        "there is no ENCODING '" + name + "'; examples are 'utf8' and 'cp1252'");
   }
 
   /** Returns this command for one of its files. */

@@ -1,29 +1,27 @@
 package io.quorate.tools.copy;
 
 import io.quorate.client.Session;
+import io.quorate.environment.FileFailure;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
-import io.quorate.tools.cli.ResultPrinter;
 import io.quorate.tools.cli.Screen;
-import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.SequenceInputStream;
+import java.io.Reader;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,16 +31,18 @@ import org.jspecify.annotations.Nullable;
  * can continue with the number of these rows as {@code SKIPROWS}.
  */
 public final class CopyFrom {
-  /** The beginning of a pipe from which its format is guessed. */
-  private static final int SAMPLE_BYTES = 1 << 20;
+  private static final int GZIP_BUFFER_BYTES = 1 << 16;
 
   private final CopyCommand command;
   private final Session session;
   private final @Nullable ConsistencyLevel consistency;
   private final CopyProgress progress;
 
-  /** True if the format was guessed from a part of the rows that has no backslash. */
-  private boolean isFormatUnproven;
+  /** Tells a header in a file whose command does not say whether it has one. */
+  private Predicate<CsvRecord> isHeader = _ -> false;
+
+  /** The reason why the rest of the file was not read; null if there is none. */
+  private @Nullable String doubt;
 
   public CopyFrom(
       CopyCommand command, Session session, @Nullable ConsistencyLevel consistency, Screen screen) {
@@ -56,50 +56,61 @@ public final class CopyFrom {
   public void run() {
     String file = Objects.requireNonNull(command.file());
     // Not with Files: that would close the file as soon as this thread is interrupted.
-    try (InputStream in = new FileInputStream(file)) {
-      if (Files.isRegularFile(Path.of(file))) {
-        run(
-            in,
-            command.charset(),
-            format(() -> new FileInputStream(file), true, command.charset()));
-      } else {
-        run(in, command.charset());
-      }
+    try (InputStream stored = new FileInputStream(file);
+        InputStream in =
+            command.format().isCompressed()
+                ? new GZIPInputStream(stored, GZIP_BUFFER_BYTES)
+                : stored) {
+      copy(TextInput.decode(in, command.charset()), command.charset());
+    } catch (ZipException | EOFException e) {
+      throw new CommandFailed(
+          file + " is damaged, cut off, or not in gzip: " + FileFailure.describe(e), e);
     } catch (IOException e) {
       throw new CommandFailed("cannot read " + e.getMessage(), e);
     }
   }
 
-  /** Imports rows that can be read only once. */
-  public void run(InputStream in, Charset charset) {
+  /**
+   * Imports the rows of the standard input, or of a script.
+   *
+   * @param charset that of the file for refused rows
+   */
+  public void run(Reader in, Charset charset) {
     try {
-      byte[] sample = in.readNBytes(command.guessesFormat() ? SAMPLE_BYTES : 0);
-      CsvFormat format =
-          format(() -> new ByteArrayInputStream(sample), sample.length < SAMPLE_BYTES, charset);
-      run(new SequenceInputStream(new ByteArrayInputStream(sample), in), charset, format);
+      copy(in, charset);
     } catch (IOException e) {
       throw new CommandFailed("cannot read " + e.getMessage(), e);
     }
   }
 
-  private CsvFormat format(FormatGuess.Sample sample, boolean isWhole, Charset charset)
-      throws IOException {
-    if (!command.guessesFormat()) {
-      return command.csv();
+  private void copy(Reader characters, Charset charset) throws IOException {
+    List<CopyColumn> all = CopyColumn.of(command.table(), session);
+    List<String> skipped = command.skippedColumns();
+    TextInput text = new TextInput(characters, charset);
+    if (command.format().kind() == FileFormat.Kind.JSON_LINES) {
+      Stream<String> wanted =
+          command.columns().isEmpty()
+              ? all.stream().map(CopyColumn::name)
+              : command.columns().stream();
+      List<CopyColumn> columns =
+          CopyColumn.choose(
+              all, Stream.concat(wanted, skipped.stream()).distinct().toList(), skipped);
+      copy(new JsonLinesReader(text, columns), columns, charset, "");
+      return;
     }
-    FormatGuess guess = FormatGuess.of(sample, isWhole, charset, command.csv());
-    if (!guess.note().isEmpty()) {
-      progress.note(guess.note());
+    CsvReader in = new CsvReader(text, command.csv(), command.namesDialect());
+    CsvHeader header = new CsvHeader(command, all, progress::note);
+    if (command.hasHeader()) {
+      CsvHeader.Found found = header.read(in);
+      copy(in, found.columns(), charset, found.text());
+    } else {
+      isHeader = command.has(CopyOption.HEADER) ? isHeader : header::isHeader;
+      copy(in, CopyColumn.choose(all, command.columns(), skipped), charset, "");
     }
-    isFormatUnproven = !guess.hasEscapes();
-    return guess.format();
   }
 
-  private void run(InputStream bytes, Charset charset, CsvFormat format) throws IOException {
-    List<CopyColumn> all = CopyColumn.of(command.table(), session);
-    CsvReader in = new CsvReader(bytes, charset, format, !command.guessesFormat());
-    CsvRecord header = command.hasHeader() ? in.read() : null;
-    List<CopyColumn> columns = columns(all, header);
+  private void copy(RecordReader in, List<CopyColumn> columns, Charset charset, String header)
+      throws IOException {
     String file = errorFile();
     RefusedRows refused = refusedRows(file, charset, header, "");
     RefusedRows unknown =
@@ -114,20 +125,17 @@ public final class CopyFrom {
   }
 
   /** Returns the next row; null after the last one. */
-  private @Nullable CsvRecord next(CsvReader in) throws IOException {
+  private @Nullable CsvRecord next(RecordReader in) throws IOException {
     CsvRecord row = in.read();
     if (row == null
         || (command.file() == null && row.text().strip().equals(CsvReader.END_OF_ROWS))) {
       return null;
     }
-    if (isFormatUnproven && row.text().contains("\\\\")) {
-      progress.note(FormatGuess.note(CsvFormat.Dialect.ESCAPED));
-    }
     return row;
   }
 
   /** Returns the number of rows that were read, including those that were skipped. */
-  private long copy(CsvReader in, RowImporter writer) throws IOException {
+  private long copy(RecordReader in, RowImporter writer) throws IOException {
     long skipped = command.number(CopyOption.SKIPROWS);
     long maxRows = command.number(CopyOption.MAXROWS);
     long last = maxRows < 0 ? Long.MAX_VALUE : skipped + maxRows;
@@ -136,6 +144,10 @@ public final class CopyFrom {
     try {
       CsvRecord row = next(in);
       while (row != null && number < last && !writer.isStopped()) {
+        doubt = number < skipped ? null : doubt(row, number);
+        if (doubt != null) {
+          break;
+        }
         number++;
         if (number > skipped) {
           keepRate(number - skipped, beginNanos);
@@ -148,6 +160,12 @@ public final class CopyFrom {
       writer.awaitAnswers();
       progress.end(writer.written(), "written to " + command.table());
     }
+  }
+
+  private @Nullable String doubt(CsvRecord row, long rowsBefore) {
+    return row.doubt() == null && rowsBefore == 0 && isHeader.test(row)
+        ? "the first row has the names of the columns: add HEADER = true, or HEADER = false to import it"
+        : row.doubt();
   }
 
   /** Waits until the rate of the user allows the next row. Ends early when Ctrl-C is pressed. */
@@ -163,47 +181,6 @@ public final class CopyFrom {
     }
   }
 
-  /** Returns the columns of the file: those of the command, or else of the header, or else all. */
-  private List<CopyColumn> columns(List<CopyColumn> all, @Nullable CsvRecord header) {
-    List<String> skipped = CopyCommand.names(command.option(CopyOption.SKIPCOLS));
-    if (header == null || !command.columns().isEmpty()) {
-      return CopyColumn.choose(all, command.columns(), skipped);
-    }
-    Set<String> known = new HashSet<>(skipped);
-    all.forEach(column -> known.add(column.name()));
-    List<String> names = new ArrayList<>();
-    for (String label : header.values()) {
-      String name = Objects.requireNonNullElse(label, command.csv().nullText());
-      names.add(known.contains(name) ? name : name.strip().toLowerCase(Locale.ROOT));
-    }
-    if (known.containsAll(names)) {
-      return CopyColumn.choose(all, names, skipped);
-    }
-    if (header.problem() != null && header.text().indexOf('\0') >= 0) {
-      throw new CommandFailed("the file seems to be in UTF-16: name the ENCODING, 'utf-16'");
-    }
-    // As in cqlsh, the header has labels. They must not contradict the order of the table.
-    String unknown =
-        ResultPrinter.excerpt(
-            names.stream().filter(name -> !known.contains(name)).findFirst().orElseThrow());
-    if (names.size() != all.size()
-        || IntStream.range(0, all.size())
-            .anyMatch(
-                i -> known.contains(names.get(i)) && !names.get(i).equals(all.get(i).name()))) {
-      throw new CommandFailed(
-          "the table has no column "
-              + unknown
-              + ", which the header names: list the columns, COPY table (a, b) FROM");
-    }
-    progress.note(
-        "the table has no column "
-            + unknown
-            + ", so the header is skipped, and the columns are "
-            + ResultPrinter.excerpt(
-                all.stream().map(CopyColumn::cql).collect(Collectors.joining(", "))));
-    return CopyColumn.choose(all, List.of(), skipped);
-  }
-
   private String errorFile() {
     String file = command.option(CopyOption.ERRFILE);
     return file.isEmpty()
@@ -211,8 +188,8 @@ public final class CopyFrom {
         : file;
   }
 
-  private RefusedRows refusedRows(
-      String name, Charset charset, @Nullable CsvRecord header, String reason) throws IOException {
+  private RefusedRows refusedRows(String name, Charset charset, String header, String reason)
+      throws IOException {
     Path file = Path.of(name);
     if (command.file() != null
         && Files.exists(file)
@@ -220,8 +197,7 @@ public final class CopyFrom {
       throw new CommandFailed("refused rows would replace the imported file: change ERRFILE");
     }
     boolean isContinued = command.number(CopyOption.SKIPROWS) > 0;
-    return new RefusedRows(
-        file, charset, header == null ? "" : header.text(), isContinued, reason, progress);
+    return new RefusedRows(file, charset, header, isContinued, reason, progress);
   }
 
   /** Returns a sentence about the rows that were not written, or an empty text. */
@@ -234,6 +210,12 @@ public final class CopyFrom {
   }
 
   private void report(long rows, boolean isStopped, String missing) {
+    if (doubt != null && !isStopped) {
+      throw new CommandFailed(
+          doubt
+              + (rows == 0 ? "" : ". Then add SKIPROWS = " + rows + ", for the rows before it")
+              + (missing.isEmpty() ? "" : "; " + missing));
+    }
     if (isStopped) {
       long done = rows - command.number(CopyOption.SKIPROWS);
       long maxRows = command.number(CopyOption.MAXROWS);

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 public enum CopyOption {
   /** The first line has the names of the columns. */
   HEADER(Kind.FLAG, "false"),
-  /** The {@link CsvFormat.Dialect}. By default an import finds it out. */
+  /** The {@link CsvFormat.Dialect}, or another {@link FileFormat}. */
   FORMAT(Kind.DIALECT, "escaped"),
   ENCODING(Kind.TEXT, "UTF-8"),
   DELIMITER(Kind.CHARACTER, ","),
@@ -71,7 +71,7 @@ public enum CopyOption {
     FLAG("true|false"),
     CHARACTER("(?s).|\\\\t"),
     NUMBER("-1|\\d{1,18}"),
-    DIALECT("escaped|csv|text|cqlsh|cqlsh-old"),
+    DIALECT("(escaped|csv|text|cqlsh|cqlsh-old|jsonl)(\\.gz)?|xlsx"),
     PAIR("\\s*([^,]*[^,\\s])\\s*,(?!\\s*\\1\\s*$)\\s*[^,]*[^,\\s]\\s*"),
     SEPARATOR("[^\\p{Alnum}+-]?"),
     TOKEN("(-?\\d{1,19})?"),

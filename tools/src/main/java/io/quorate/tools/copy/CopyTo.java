@@ -14,20 +14,20 @@ import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.Screen;
 import io.quorate.tools.cli.TableName;
+import java.io.BufferedOutputStream;
 import java.io.BufferedWriter;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CharsetEncoder;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -38,6 +38,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,13 +49,14 @@ import org.jspecify.annotations.Nullable;
  * file is always complete, and an older one stays if the command fails.
  */
 public final class CopyTo {
+  private static final int BUFFER_BYTES = 1 << 16;
+
   private final CopyCommand command;
   private final Session session;
 
   private final Screen screen;
   private final CopyProgress progress;
 
-  private final CsvFormat csv;
   private final CsvValues texts;
 
   private final @Nullable ConsistencyLevel consistency;
@@ -77,7 +79,6 @@ public final class CopyTo {
     this.session = session;
     this.screen = screen;
     this.progress = new CopyProgress(screen);
-    this.csv = command.csv();
     this.texts = new CsvValues(command, progress::note);
     this.consistency = consistency;
     String select =
@@ -132,7 +133,7 @@ public final class CopyTo {
     nextPage = request(query);
     try {
       if (file == null) {
-        copy(screen.out(), Long.MAX_VALUE);
+        copy(ofText(screen.out()), Long.MAX_VALUE);
         if (screen.out().checkError()) {
           throw new CommandFailed("cannot write all rows: the disk may be full");
         }
@@ -165,16 +166,23 @@ public final class CopyTo {
     boolean isDirect =
         Files.exists(target) && !Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS);
     Path part = isDirect ? target : Path.of(target + ".part");
-    CharsetEncoder encoder = command.charset().newEncoder();
     try {
       // Not with Files: that would close the file as soon as this thread is interrupted.
-      try (Writer out =
-          new BufferedWriter(
-              new OutputStreamWriter(new FileOutputStream(part.toFile()), encoder))) {
+      try (OutputStream stored = new FileOutputStream(part.toFile());
+          OutputStream out =
+              command.format().isCompressed()
+                  ? new GZIPOutputStream(stored, BUFFER_BYTES)
+                  : new BufferedOutputStream(stored, BUFFER_BYTES)) {
         if (!isDirect) {
           keepPermissions(target, part);
         }
-        copy(out, maxRows);
+        copy(
+            command.format().kind() == FileFormat.Kind.SPREADSHEET
+                ? new SheetWriter(out, texts)
+                : ofText(
+                    new BufferedWriter(
+                        new OutputStreamWriter(out, command.charset().newEncoder()))),
+            maxRows);
       }
       if (!isDirect) {
         Files.move(part, target, StandardCopyOption.REPLACE_EXISTING);
@@ -198,19 +206,21 @@ public final class CopyTo {
     }
   }
 
-  private void copy(Writer out, long maxRows) throws IOException {
+  private RecordWriter ofText(Writer out) throws IOException {
+    return command.format().kind() == FileFormat.Kind.JSON_LINES
+        ? new JsonLinesWriter(out, texts)
+        : new CsvWriter(out, command, texts, progress::note);
+  }
+
+  private void copy(RecordWriter out, long maxRows) throws IOException {
     if (command.hasHeader()) {
       hasRow(); // the first page names the columns
-      out.write(csv.line(columns.stream().map(ColumnSpec::name).toList()) + "\n");
+      out.header(columns.stream().map(ColumnSpec::name).toList());
     }
     for (long count = 0; count < maxRows && hasRow(); count++, rows++) {
-      Row row = page.next();
-      List<@Nullable String> values = new ArrayList<>();
-      for (int column = 0; column < row.columns().size(); column++) {
-        values.add(texts.format(row.columns().get(column).type(), row.bytes(column)));
-      }
-      out.write(csv.line(values) + "\n");
+      out.row(page.next());
     }
+    out.finish();
   }
 
   /** Waits for the next page if necessary, and requests the one after it. */

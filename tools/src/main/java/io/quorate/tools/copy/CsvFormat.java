@@ -56,6 +56,10 @@ public record CsvFormat(Dialect dialect, char delimiter, char quote, char escape
     return new CsvFormat(other, delimiter, quote, other == Dialect.CSV ? quote : escape, nullText);
   }
 
+  CsvFormat with(char otherDelimiter) {
+    return new CsvFormat(dialect, otherDelimiter, quote, escape, nullText);
+  }
+
   /** Returns a line of a file, without its end. The dialects of cqlsh are only read. */
   public String line(List<? extends @Nullable String> values) {
     StringBuilder line = new StringBuilder();
@@ -81,7 +85,7 @@ public record CsvFormat(Dialect dialect, char delimiter, char quote, char escape
       if (control >= 0) {
         line.append('\\').append("nrt".charAt(control));
       } else if (i == 0
-          && (c == CsvReader.BYTE_ORDER_MARK || value.equals(nullText))
+          && (c == TextInput.BYTE_ORDER_MARK || value.equals(nullText))
           && c != '\\') {
         line.append(c < 128 ? String.format("\\x%02x", (int) c) : "\\" + c);
       } else {
@@ -91,11 +95,11 @@ public record CsvFormat(Dialect dialect, char delimiter, char quote, char escape
   }
 
   /**
-   * @param isAlone whether it is the only value of its row. An empty one would be a blank line
+   * @param isAlone whether it is the only value of its row. A blank one would be a blank line
    */
   private void appendQuoted(String value, boolean isAlone, StringBuilder line) {
     if (!value.equals(nullText)
-        && !(value.isEmpty() && isAlone)
+        && !(value.isBlank() && isAlone)
         && !value.equals(CsvReader.END_OF_ROWS)
         && value.chars().noneMatch(this::isSpecial)) {
       line.append(value);
@@ -116,8 +120,9 @@ public record CsvFormat(Dialect dialect, char delimiter, char quote, char escape
     return c == delimiter
         || c == quote
         || c == escape
+        || c == '\t'
         || c == '\n'
         || c == '\r'
-        || c == CsvReader.BYTE_ORDER_MARK;
+        || c == TextInput.BYTE_ORDER_MARK;
   }
 }

@@ -1,35 +1,32 @@
 package io.quorate.tools.copy;
 
-import io.quorate.protocol.FrameDecoder;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.copy.CsvFormat.Dialect;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.Reader;
-import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the rows of a file. A quoted value can contain line breaks, and quotes that are escaped or
- * doubled. Blank lines are skipped. A row that is not valid in the format is returned with its
- * problem. Used by one thread.
+ * doubled. Empty rows are skipped. A row that is not valid in the format is returned with its
+ * problem. If the command names no dialect, a row that dialects read differently has a doubt. Used
+ * by one thread.
  */
-public final class CsvReader implements AutoCloseable {
+public final class CsvReader implements RecordReader {
   /** The line after the last row of the standard input. */
   public static final String END_OF_ROWS = "\\.";
 
-  static final char BYTE_ORDER_MARK = '\uFEFF';
+  /** Far more than a table has columns. Each value takes much more memory than its delimiter. */
+  private static final int MAX_VALUES = 1 << 17;
 
-  /** The longest value that {@code COPY TO} writes: a blob that fills a frame, as {@code 0x…}. */
-  private static final int LONGEST_BLOB = 2 + 2 * FrameDecoder.DEFAULT_MAX_BODY_BYTES;
-
-  /** A longer row is a sign that a closing quote is missing. It must not fill the memory. */
-  private static final long MAX_ROW_LENGTH =
-      Math.min(2L * LONGEST_BLOB, Runtime.getRuntime().maxMemory() / 16);
+  private static final String NAME_FORMAT =
+      "name the FORMAT: 'csv' for spreadsheets and pandas, 'escaped' for COPY TO, 'text' for"
+          + " PostgreSQL's dumps, or 'cqlsh'";
 
   /** The escapes of PostgreSQL's text format. Those of cqlsh are a part of them. */
   private static final Pattern ESCAPE =
@@ -37,74 +34,78 @@ public final class CsvReader implements AutoCloseable {
 
   private static final Pattern CQLSH_ESCAPE = Pattern.compile("\\\\(?:[\\\\nrt]|x\\p{XDigit}{2})");
 
-  private final Reader in;
-  private final Charset charset;
-  private final CsvFormat format;
+  private final TextInput in;
+  private final boolean isNamed;
   private final boolean isLenient;
-  private final char[] buffer = new char[1 << 16];
-  private int position;
-  private int limit;
-  private long line = 1;
-  private boolean hasBegun;
+  private CsvFormat format;
+
+  /** True once a backslash has escaped a quote in a place where RFC 4180 allows no quote. */
+  private boolean escapesQuotes;
 
   // The row that is being read.
-  private final StringBuilder text = new StringBuilder();
   private long firstLine;
   private @Nullable String problem;
-  private boolean isTypical;
+  private @Nullable String doubt;
 
   /**
-   * @param isFormatNamed whether the user has chosen the dialect. Those of cqlsh then take each row
-   *     that cqlsh takes. Otherwise an odd row is more likely a sign of another dialect
+   * @param isNamed whether the user has chosen the dialect. Those of cqlsh then take each row that
+   *     cqlsh takes
    */
-  CsvReader(InputStream in, Charset charset, CsvFormat format, boolean isFormatNamed) {
-    this.isLenient = isFormatNamed && format.dialect().isOfCqlsh();
-    this.in = new LosslessReader(in, charset);
-    this.charset = charset;
+  CsvReader(TextInput in, CsvFormat format, boolean isNamed) {
+    this.in = in;
     this.format = format;
+    this.isNamed = isNamed;
+    this.isLenient = isNamed && format.dialect().isOfCqlsh();
   }
 
-  /**
-   * Returns the next row, or null at the end of the file.
-   *
-   * @throws CommandFailed if the row has no end
-   */
-  @Nullable CsvRecord read() throws IOException {
-    if (!hasBegun && peek() == BYTE_ORDER_MARK) {
-      next();
-    }
-    hasBegun = true;
+  CsvFormat format() {
+    return format;
+  }
+
+  void use(char delimiter) {
+    format = format.with(delimiter);
+  }
+
+  /** Returns the line in which the last row has begun. */
+  long firstLine() {
+    return firstLine;
+  }
+
+  @Override
+  public @Nullable CsvRecord read() throws IOException {
     // Without quotes, a blank line is an empty text.
-    while (format.dialect() != Dialect.TEXT && (peek() == '\n' || peek() == '\r')) {
-      next();
+    boolean hasQuotes = format.dialect() != Dialect.TEXT;
+    while (in.beginRow(hasQuotes)) {
+      CsvRecord row = readRow();
+      boolean isEmpty =
+          row.values().stream().allMatch(Objects::isNull)
+              || (row.values().size() == 1 && row.text().isBlank());
+      if (!isEmpty || !hasQuotes) {
+        return row;
+      }
     }
-    if (peek() < 0) {
-      return null;
-    }
-    text.setLength(0);
-    firstLine = line;
+    return null;
+  }
+
+  private CsvRecord readRow() throws IOException {
+    firstLine = in.line();
     problem = null;
-    isTypical = true;
+    doubt = null;
     List<@Nullable String> values = new ArrayList<>();
     int end;
     do {
+      if (values.size() == MAX_VALUES) {
+        throw new CommandFailed(
+            "line " + firstLine + " has far more values than a table has columns");
+      }
       end = format.dialect() == Dialect.TEXT ? readText(values) : readValue(values);
     } while (end == format.delimiter());
-    if (end == '\r' && peek() == '\n') {
-      next();
+    if (end == '\r' && in.peek() == '\n') {
+      in.next();
     }
-    String whole = text.toString();
-    int invalid = LosslessReader.indexOfInvalid(whole);
-    if (invalid >= 0) {
-      problem =
-          "line %d has the byte 0x%02x, which is not valid in %s: name the ENCODING, such as 'latin1'"
-              .formatted(
-                  firstLine + whole.chars().limit(invalid).filter(c -> c == '\n').count(),
-                  whole.charAt(invalid) & 0xFF,
-                  charset);
-    }
-    isTypical &= end != '\n' || !format.dialect().isOfCqlsh(); // cqlsh ends a row with CR LF
-    return new CsvRecord(values, whole, firstLine, problem, isTypical);
+    String text = in.row().toString();
+    String encoding = in.wrongEncoding(text);
+    return new CsvRecord(values, Set.of(), text, problem, encoding == null ? doubt : encoding);
   }
 
   private boolean isEnd(int c) {
@@ -114,37 +115,45 @@ public final class CsvReader implements AutoCloseable {
   /** Reads a value of a dialect with quotes. Returns the character that ends it. */
   private int readValue(List<@Nullable String> values) throws IOException {
     StringBuilder value = new StringBuilder();
-    long valueLine = line;
-    int begin = text.length();
+    long valueLine = in.line();
+    int begin = in.row().length();
     String earlierProblem = problem;
-    boolean wasTypical = isTypical;
-    boolean wasQuoted = peek() == format.quote();
-    boolean isQuoted = wasQuoted && next() >= 0;
+    String earlierDoubt = doubt;
+    boolean wasQuoted = in.peek() == format.quote();
+    boolean isQuoted = wasQuoted && in.next() >= 0;
     int c;
-    for (c = next(); isQuoted || !isEnd(c); c = next()) {
+    for (c = in.next(); isQuoted || !isEnd(c); c = in.next()) {
       if (c < 0) {
         throw new CommandFailed(
-            "the value that begins on line " + valueLine + " has no closing quote");
+            doubt != null
+                ? doubt
+                : "the value that begins on line " + valueLine + " has no closing quote");
       }
       if (wasQuoted && !isQuoted) {
         notValid("text follows a closing quote");
       }
-      if (c == format.quote() && isQuoted && peek() == c && (!isLenient || format.escape() == c)) {
-        isTypical &= format.escape() == c;
-        value.append((char) next());
+      if (c == format.quote()
+          && isQuoted
+          && in.peek() == c
+          && (!isLenient || format.escape() == c)) {
+        value.append((char) in.next());
       } else if (c == format.quote() && isQuoted) {
         isQuoted = false;
       } else if (c == format.escape() && c != format.quote()) {
         readEscape(value, isQuoted);
       } else {
-        isTypical &= c != format.quote();
+        if (c == '\0') {
+          doubt("a zero byte", "name the ENCODING, such as 'utf-16le', or " + NAME_FORMAT);
+        } else if (c == '\t' && !isQuoted) {
+          doubt("a tab", "set DELIMITER = '\\t', or " + NAME_FORMAT);
+        }
         value.append((char) c);
       }
     }
     if (!format.dialect().isOfCqlsh() && isNullText(begin, c)) {
       // It is written without escapes, also if it has a backslash.
       problem = earlierProblem;
-      isTypical = wasTypical;
+      doubt = earlierDoubt;
       values.add(null);
       return c;
     }
@@ -163,26 +172,32 @@ public final class CsvReader implements AutoCloseable {
    * @param end the character after it
    */
   private boolean isNullText(int begin, int end) {
-    int length = text.length() - begin - (end < 0 ? 0 : 1);
+    int length = in.row().length() - begin - (end < 0 ? 0 : 1);
     return length == format.nullText().length()
-        && text.substring(begin, begin + length).equals(format.nullText());
+        && in.row().subSequence(begin, begin + length).toString().equals(format.nullText());
   }
 
   /** Reads the character after an escape. */
   private void readEscape(StringBuilder value, boolean isQuoted) throws IOException {
     boolean escapesAny = isLenient && (!isQuoted || format.dialect() == Dialect.CQLSH);
-    if (peek() == format.quote() || (escapesAny && peek() >= 0 && peek() != format.escape())) {
-      value.append((char) next());
+    boolean isBeforeQuote = in.peek() == format.quote();
+    if (isBeforeQuote || (escapesAny && in.peek() >= 0 && in.peek() != format.escape())) {
+      value.append((char) in.next());
+      escapesQuotes |=
+          isQuoted && isBeforeQuote && !isEnd(in.peek()) && in.peek() != format.quote();
+      if (!escapesQuotes) {
+        doubt("a backslash", NAME_FORMAT);
+      }
       return;
     }
-    isTypical &= isQuoted || format.dialect() == Dialect.CQLSH;
+    doubt("a backslash", NAME_FORMAT);
     value.append(format.escape());
     if (format.dialect() == Dialect.CQLSH_OLD) {
-      if (peek() == format.escape()) {
-        value.append((char) next());
+      if (in.peek() == format.escape()) {
+        value.append((char) in.next());
       }
-    } else if (peek() == format.escape()) {
-      next();
+    } else if (in.peek() == format.escape()) {
+      in.next();
     } else {
       notValid(format.escape() + " escapes nothing");
     }
@@ -190,14 +205,14 @@ public final class CsvReader implements AutoCloseable {
 
   /** Reads a value of PostgreSQL's text format. Returns the character that ends it. */
   private int readText(List<@Nullable String> values) throws IOException {
-    int begin = text.length();
+    int begin = in.row().length();
     int c;
-    for (c = next(); !isEnd(c); c = next()) {
+    for (c = in.next(); !isEnd(c); c = in.next()) {
       if (c == '\\') {
-        next();
+        in.next();
       }
     }
-    String read = text.substring(begin, text.length() - (c < 0 ? 0 : 1));
+    String read = in.row().subSequence(begin, in.row().length() - (c < 0 ? 0 : 1)).toString();
     values.add(read.equals(format.nullText()) ? null : unescaped(read));
     return c;
   }
@@ -233,38 +248,13 @@ public final class CsvReader implements AutoCloseable {
     if (problem == null && !isLenient) {
       problem =
           "%s in line %d: correct it, or name another FORMAT than '%s'"
-              .formatted(what, line, format.dialect().text());
+              .formatted(what, in.line(), format.dialect().text());
     }
   }
 
-  private int next() throws IOException {
-    int c = peek();
-    if (c < 0) {
-      return c;
+  private void doubt(String what, String remedy) {
+    if (doubt == null && !isNamed) {
+      doubt = "line " + in.line() + " has " + what + ": " + remedy;
     }
-    position++;
-    line += c == '\n' ? 1 : 0;
-    text.append((char) c);
-    if (text.length() > MAX_ROW_LENGTH) {
-      throw new CommandFailed(
-          "the row that begins on line "
-              + firstLine
-              + " is too long: a closing quote may be missing, or Java needs more memory"
-              + " (QUORATE_JAVA_OPTS=-Xmx8g)");
-    }
-    return c;
-  }
-
-  private int peek() throws IOException {
-    if (position >= limit && limit >= 0) {
-      limit = in.read(buffer);
-      position = 0;
-    }
-    return limit < 0 ? -1 : buffer[position];
-  }
-
-  @Override
-  public void close() throws IOException {
-    in.close();
   }
 }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.TemporalAccessor;
@@ -38,7 +39,7 @@ final class CsvScalars {
   /** The text of a value without bytes, which most types allow beside null. */
   private static final String NO_BYTES = "0x";
 
-  /** The years between these times have four digits. Others are not read back from their text. */
+  /** The years between these times have four digits. CQL reads no others from their text. */
   private static final Instant FIRST_TIME = Instant.parse("0000-01-01T00:00:00Z");
 
   private static final Instant LAST_TIME = Instant.parse("9999-12-31T23:59:59.999Z");
@@ -48,7 +49,17 @@ final class CsvScalars {
 
   private static final Pattern INTEGER = Pattern.compile("-?\\d{1,18}");
   private static final Pattern FLOATING =
-      Pattern.compile("(?i)[+-]?(?:(\\d+\\.?\\d*|\\.\\d+)(?:e[+-]?\\d+)?|nan|infinity)");
+      Pattern.compile("(?i)[+-]?(?:(\\d+\\.?\\d*|\\.\\d+)(?:e[+-]?\\d+)?|nan|inf|infinity)");
+
+  /** An integer as pandas writes it in a column with gaps. Three zeros may be a thousand. */
+  private static final Pattern WHOLE = Pattern.compile("([+-]?\\d{1,15})\\.00?");
+
+  private static final Pattern LONG_YEAR = Pattern.compile("[+-]\\d{4,9}-.*Z");
+
+  /** These numbers are seconds, days, microseconds or nanoseconds rather than milliseconds. */
+  private static final Pattern OTHER_UNIT =
+      Pattern.compile("-?(?!0$)\\d{1,10}(\\.\\d+)?|[1-3]\\d{15}|[1-3]\\d{18}");
+
   private static final Pattern DAY = Pattern.compile("(\\d{1,4})-(\\d\\d?)-(\\d\\d?)(?!\\d)");
   private static final Pattern ZONE_NAME = Pattern.compile(" (?!UTC|GMT)([A-Z]{3,5})$");
   private static final DateTimeFormatter ZONE = DateTimeFormatter.ofPattern("z", Locale.US);
@@ -60,6 +71,8 @@ final class CsvScalars {
       Pattern.compile(
           "(?:([+-]?\\d{1,9}) years? ?)?(?:([+-]?\\d{1,9}) mons? ?)?(?:([+-]?\\d{1,9}) days? ?)?"
               + "(?:([+-]?)(\\d{1,9}):(\\d\\d):(\\d\\d(?:\\.\\d{1,9})?))?");
+
+  private static final String NAME_TIME_FORMAT = "set DATETIMEFORMAT, such as '%m/%d/%Y'";
 
   private final @Nullable TimeFormat timeFormat;
   private final List<String> booleans;
@@ -88,7 +101,7 @@ final class CsvScalars {
     return switch (value) {
       case Boolean isTrue -> booleans.get(isTrue ? 0 : 1);
       case Instant time when time.isBefore(FIRST_TIME) || time.isAfter(LAST_TIME) ->
-          String.valueOf(time.toEpochMilli());
+          time.toString();
       case Instant time when timeFormat != null -> format(time, timeFormat);
       case InetAddress address when address.getAddress().length < bytes.length -> "::ffff:" + text;
       case Number _ -> withSeparators(text);
@@ -124,9 +137,8 @@ final class CsvScalars {
     }
     return switch (type) {
       case ASCII, TEXT, TIME, TIMEUUID, UUID -> Literals.parse(type, text);
-      case BIGINT, COUNTER, DECIMAL, INT, SMALLINT, TINYINT, VARINT ->
-          Literals.parse(type, withoutSeparators(text));
-      case DOUBLE, FLOAT -> floating(type, withoutSeparators(text));
+      case BIGINT, COUNTER, DECIMAL, DOUBLE, FLOAT, INT, SMALLINT, TINYINT, VARINT ->
+          number(type, text);
       case BLOB -> Literals.parse(type, text.startsWith("\\x") ? "0" + text.substring(1) : text);
       case BOOLEAN -> Literals.parse(type, bool(text));
       case DATE -> date(text);
@@ -134,6 +146,24 @@ final class CsvScalars {
       case INET -> inet(text);
       case TIMESTAMP -> timestamp(text);
     };
+  }
+
+  private byte[] number(Scalar type, String text) {
+    String plain = withoutSeparators(text);
+    try {
+      if (type == Scalar.DOUBLE || type == Scalar.FLOAT) {
+        return floating(type, plain);
+      }
+      Matcher whole =
+          type == Scalar.DECIMAL || plain.indexOf('.') < 0 ? null : WHOLE.matcher(plain);
+      return Literals.parse(type, whole != null && whole.matches() ? whole.group(1) : plain);
+    } catch (InvalidValueException e) {
+      throw plain.matches(".*\\d[,' \\h]\\d.*") ? advising("set DECIMALSEP or THOUSANDSSEP", e) : e;
+    }
+  }
+
+  private static InvalidValueException advising(String advice, InvalidValueException failure) {
+    return new InvalidValueException(failure.getMessage() + "; " + advice, failure);
   }
 
   private String withoutSeparators(String number) {
@@ -153,7 +183,10 @@ final class CsvScalars {
     if (!number.matches()) { // Java also reads 1d and 0x1p3
       throw new InvalidValueException("Unable to make " + type + " from '" + text + "'");
     }
-    byte[] bytes = Literals.parse(type, text);
+    boolean isShortInfinity = text.regionMatches(true, text.length() - 3, "inf", 0, 3);
+    byte[] bytes =
+        Literals.parse(
+            type, isShortInfinity ? (text.startsWith("-") ? "-" : "") + "Infinity" : text);
     double value = ((Number) Objects.requireNonNull(JavaValues.decode(type, bytes))).doubleValue();
     String digits = number.group(1);
     if (digits != null && (Double.isInfinite(value) || (value == 0 && !digits.matches("[0.]+")))) {
@@ -174,9 +207,17 @@ final class CsvScalars {
   }
 
   /** cqlsh writes a date outside the years 1 to 9999 as its number of days since 1970. */
-  private static byte[] date(String text) {
+  private byte[] date(String text) {
+    Instant time = timeFormat == null ? null : timeFormat.parse(text);
+    if (time != null && time.equals(time.truncatedTo(ChronoUnit.DAYS))) {
+      return JavaValues.encode(Scalar.DATE, LocalDate.ofInstant(time, ZoneOffset.UTC));
+    }
     if (!INTEGER.matcher(text).matches()) {
-      return Literals.parse(Scalar.DATE, text);
+      try {
+        return Literals.parse(Scalar.DATE, text);
+      } catch (InvalidValueException e) {
+        throw advising(NAME_TIME_FORMAT, e);
+      }
     }
     long days = Long.parseLong(text);
     int year = days == (int) days ? LocalDate.ofEpochDay(days).getYear() : 1970;
@@ -216,6 +257,20 @@ final class CsvScalars {
   }
 
   private static byte[] timestampOfCql(String text) {
+    if (OTHER_UNIT.matcher(text).matches()) {
+      throw new InvalidValueException(
+          "the unit of "
+              + text
+              + " is not known: set DATETIMEFORMAT = '%s' for Unix seconds, or write a time such as 2026-12-01 10:00");
+    }
+    if (LONG_YEAR.matcher(text).matches()) {
+      try {
+        return JavaValues.encode(
+            Scalar.TIMESTAMP, Instant.ofEpochMilli(Instant.parse(text).toEpochMilli()));
+      } catch (DateTimeException | ArithmeticException e) {
+        throw new InvalidValueException("there is no timestamp " + text, e);
+      }
+    }
     Matcher day = DAY.matcher(text);
     if (day.lookingAt()) {
       if (day.group(1).length() <= 2) { // it may be a day, or a year without its century
@@ -227,7 +282,11 @@ final class CsvScalars {
         throw new InvalidValueException("there is no day " + day.group(), e);
       }
     }
-    return Literals.parse(Scalar.TIMESTAMP, text);
+    try {
+      return Literals.parse(Scalar.TIMESTAMP, text);
+    } catch (InvalidValueException e) {
+      throw advising(NAME_TIME_FORMAT, e);
+    }
   }
 
   private static int number(Matcher matcher, int group) {

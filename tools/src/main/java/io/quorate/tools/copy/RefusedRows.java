@@ -81,7 +81,7 @@ final class RefusedRows implements AutoCloseable {
   /** Writes a row with the bytes that it had in the imported file. */
   private void write(String text, PrintStream to) {
     boolean hasEnd = text.endsWith("\n") || text.endsWith("\r");
-    to.writeBytes(LosslessReader.bytes(hasEnd ? text : text + "\n", charset));
+    to.writeBytes((hasEnd ? text : text + "\n").getBytes(charset));
   }
 
   private PrintStream open() {

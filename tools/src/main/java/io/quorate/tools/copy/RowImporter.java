@@ -173,7 +173,7 @@ final class RowImporter {
     List<byte @Nullable []> values;
     try {
       target = target(row);
-      values = target == null ? List.of() : parse(row.values(), target);
+      values = target == null ? List.of() : parse(row, target);
       if (staticCounters != null) {
         staticCounters.write(row.values());
       }
@@ -213,7 +213,14 @@ final class RowImporter {
     }
     List<@Nullable String> row = record.values();
     if (row.size() != columns.size()) {
-      throw new InvalidValueException(row.size() + " values for " + columns.size() + " columns");
+      throw new InvalidValueException(
+          row.size()
+              + " values for "
+              + columns.size()
+              + " columns"
+              + (record.text().contains(";") && !command.has(CopyOption.DELIMITER)
+                  ? ": if semicolons separate them, set DELIMITER = ';'"
+                  : ""));
     }
     if (hasValue(row, Kind.CLUSTERING)
         || hasValue(row, Kind.REGULAR)
@@ -232,15 +239,21 @@ final class RowImporter {
         .anyMatch(position -> columns.get(position).kind() == kind && row.get(position) != null);
   }
 
-  private List<byte @Nullable []> parse(List<@Nullable String> row, Target target) {
+  private List<byte @Nullable []> parse(CsvRecord row, Target target) {
     List<byte @Nullable []> values = new ArrayList<>();
     for (int position : target.positions()) {
       ColumnSpec marker = target.statement().markers().get(values.size());
       try {
-        byte @Nullable [] value = texts.parse(marker.type(), row.get(position));
+        byte @Nullable [] value = texts.parse(marker.type(), row.values().get(position));
         CopyColumn column = columns.get(position);
+        if (value == null && column.isKey()) {
+          throw new InvalidValueException("a column of the primary key needs a value");
+        }
         boolean staysUnset =
-            value == null && (column.isCounter() || withConstraints.contains(column.name()));
+            value == null
+                && (column.isCounter()
+                    || withConstraints.contains(column.name())
+                    || row.absent().contains(position));
         values.add(staysUnset ? BoundValues.UNSET_VALUE : value);
       } catch (InvalidValueException e) {
         throw new InvalidValueException(marker.name() + ": " + e.getMessage(), e);

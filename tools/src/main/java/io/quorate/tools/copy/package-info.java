@@ -1,5 +1,5 @@
 /**
- * The shell's {@code COPY}: moves rows between a table and a CSV file.
+ * The shell's {@code COPY}: moves rows between a table and a file.
  *
  * <ul>
  *   <li>{@link io.quorate.tools.copy.CopyCommand}: a parsed {@code COPY}, with its {@code
@@ -10,9 +10,11 @@
  *   <li>{@code RowImporter} keeps many rows in flight. {@code ImportTimestamps} orders them, {@code
  *       StaticCounters} adds each static counter once, and {@code RefusedRows} collects the rows
  *       that were not written.
- *   <li>{@code CsvReader} reads each {@code CsvRecord} of a file, in the {@code CsvFormat} that the
- *       command names or that {@code FormatGuess} finds. {@code LosslessReader} keeps bytes that
- *       are not valid text.
+ *   <li>{@code FileFormat} chooses a {@code RecordReader}, which gives each {@code CsvRecord} of a
+ *       {@code TextInput}: {@code CsvReader} for a {@code CsvFormat}, or {@code JsonLinesReader}.
+ *       {@code CsvHeader} and {@code ColumnNames} find the columns.
+ *   <li>It also chooses a {@code RecordWriter}: {@code CsvWriter}, {@code JsonLinesWriter} or
+ *       {@code SheetWriter}.
  *   <li>{@code CsvValues} converts values, with {@code CsvScalars}, {@code CollectionParser} and
  *       {@code TimeFormat}.
  * </ul>

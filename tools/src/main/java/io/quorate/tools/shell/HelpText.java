@@ -25,7 +25,7 @@ final class HelpText {
         TRACING ON|OFF          trace each statement
         SOURCE 'file'           run a script
         CAPTURE 'file'|OFF      append results to a file
-        COPY ... TO|FROM ...;   export or import CSV
+        COPY ... TO|FROM ...;   export or import a file
         SHOW VERSION|HOST       show the versions, or the connected node
         SHOW REPLICAS token     show the nodes that store a token
         SHOW SESSION id         show a trace
@@ -293,9 +293,10 @@ final class HelpText {
         COPY table [(column, ...)] TO|FROM 'file' [WITH option = value AND ...]
         COPY (SELECT ...) TO 'file' [WITH option = value AND ...]
         HEADER = true         the first line names the columns
-        FORMAT                'escaped' (default), 'csv' (spreadsheets), 'text'
-                              (PostgreSQL), 'cqlsh' and 'cqlsh-old' (its exports)
-        ENCODING              'utf8' (default), 'latin1', ...
+        FORMAT                'escaped' (default), 'csv' (Excel, pandas), 'text'
+                              (PostgreSQL), 'cqlsh', 'cqlsh-old', 'jsonl', 'xlsx'.
+                              A name with .jsonl, .xlsx or .gz needs no FORMAT
+        ENCODING              'utf8' (default), 'cp1252' (Excel on Windows), ...
         DELIMITER, QUOTE, ESCAPE, NULL    the format; ',' '"' '\\' '' by default
         DATETIMEFORMAT, BOOLSTYLE, DECIMALSEP, THOUSANDSSEP    as in cqlsh
         BEGINTOKEN, ENDTOKEN  the token range to export

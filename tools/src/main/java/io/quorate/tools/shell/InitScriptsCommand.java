@@ -19,7 +19,6 @@ import io.quorate.tools.cluster.CredentialOptions;
 import io.quorate.tools.cluster.InstalledNode;
 import io.quorate.tools.cluster.ProfileOption;
 import io.quorate.tools.cluster.ScriptFiles;
-import io.quorate.tools.copy.LosslessReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -152,7 +151,7 @@ public final class InitScriptsCommand implements Callable<Integer> {
   /** Fails if a line, counted from 1, is beyond the end of a script. */
   private static void requireLine(Path file, int line) {
     try (InputStream in = Files.newInputStream(file)) {
-      if (line > Math.max(1, LosslessReader.readScript(in).lines().count())) {
+      if (line > Math.max(1, Script.of(in, file.toString()).survey().lines())) {
         throw new CommandFailed(file + " has no line " + line);
       }
     } catch (IOException e) {

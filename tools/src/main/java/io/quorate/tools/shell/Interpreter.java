@@ -24,13 +24,17 @@ import io.quorate.tools.copy.CopyFrom;
 import io.quorate.tools.copy.CopyProgress;
 import io.quorate.tools.copy.CopyTo;
 import io.quorate.tools.copy.CsvReader;
-import io.quorate.tools.copy.LosslessReader;
-import java.io.ByteArrayInputStream;
+import io.quorate.tools.copy.TextInput;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.io.Reader;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -54,9 +58,6 @@ final class Interpreter implements AutoCloseable {
   /** The arguments of LOGIN: a name and perhaps a password, each with or without quotes. */
   private static final Pattern LOGIN =
       Pattern.compile("('[^']+'|\"[^\"]+\"|[^\\s'\"]+)(?:\\s+('.*'|\\S+))?", Pattern.DOTALL);
-
-  private static final Pattern END_OF_ROWS =
-      Pattern.compile("(?m)^" + Pattern.quote(CsvReader.END_OF_ROWS) + "$");
 
   /** The commands on which the later statements of a script depend. */
   private static final Set<String> SESSION_COMMANDS =
@@ -174,13 +175,17 @@ final class Interpreter implements AutoCloseable {
 
   /** Runs all statements of a file. Errors name the file and the line. */
   void runFile(String file) {
-    String text;
     try (InputStream in = new FileInputStream(file)) {
-      text = read(in, file);
+      int lastEndOfRows = Integer.MAX_VALUE; // a pipe can be read only once
+      if (Files.isRegularFile(Path.of(file))) {
+        try (InputStream first = new FileInputStream(file)) {
+          lastEndOfRows = Script.of(first, file).survey().lastEndOfRows();
+        }
+      }
+      run(Script.of(in, file), lastEndOfRows, file);
     } catch (IOException e) {
       throw new CommandFailed("cannot read " + file, e);
     }
-    runText(text, file);
   }
 
   /** Runs a file from a line on. Of the earlier lines, it repeats only the session's settings. */
@@ -199,66 +204,59 @@ final class Interpreter implements AutoCloseable {
   void runInput() {
     isInputFree = false;
     try {
-      runAll(read(System.in, "standard input"));
+      run(Script.of(System.in, "standard input"), Integer.MAX_VALUE, null);
     } catch (IOException e) {
       throw new CommandFailed("cannot read standard input", e);
     }
   }
 
-  private static String read(InputStream in, String name) throws IOException {
-    String text = LosslessReader.readScript(in);
-    int invalid = LosslessReader.indexOfInvalid(text);
-    if (invalid >= 0) {
-      throw new CommandFailed(
-          "%s, line %d: the text is not encoded in UTF-8; save it in that encoding"
-              .formatted(name, 1 + newlines(text.substring(0, invalid))));
-    }
-    return text;
-  }
-
   /** Runs all statements of a text. The semicolon of the last one is optional. */
   void runAll(String text) {
-    runText(text, null);
+    try {
+      Script.Survey whole = new Script(new StringReader(text), "the input").survey();
+      run(new Script(new StringReader(text), "the input"), whole.lastEndOfRows(), null);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
-  private void runText(String text, @Nullable String file) {
-    int line = 1;
-    for (int begin = 0; begin < text.length() && !ended; ) {
-      int end = StatementSplitter.end(text, begin);
-      String statement = text.substring(begin, end < 0 ? text.length() : end);
-      int next = Math.min(text.length(), begin + statement.length() + 1);
-      String plain = StatementSplitter.withoutComments(statement).strip();
-      String rows = null;
-      if (CopyCommand.readsInput(plain)) {
-        // As in cqlsh, the rows can follow in the next lines.
-        int first = text.indexOf('\n', next) + 1;
-        Matcher last = END_OF_ROWS.matcher(text);
-        boolean hasEnd = first > 0 && last.find(first);
-        if (hasEnd || (first > 0 && !isInputFree && rowPrompt == null)) {
-          rows = text.substring(first, hasEnd ? last.start() : text.length());
-          next = hasEnd ? last.end() : text.length();
-        }
+  /**
+   * @param lastEndOfRows see {@link Script.Survey}
+   */
+  private void run(Script script, int lastEndOfRows, @Nullable String file) throws IOException {
+    for (Script.Part part; !ended && (part = script.next()) != null; ) {
+      String plain = StatementSplitter.withoutComments(part.text()).strip();
+      // As in cqlsh, the rows can follow in the next lines.
+      boolean hasRows =
+          CopyCommand.readsInput(plain)
+              && (lastEndOfRows > script.line() || (!isInputFree && rowPrompt == null))
+              && script.skipLine();
+      try (Reader rows = hasRows ? script.rows() : null) {
+        run(part, plain, rows, file);
       }
-      int firstLine = line + newlines(statement) - newlines(statement.stripLeading());
-      int wordLine = line + newlines(statement.substring(0, StatementSplitter.start(statement)));
-      if (sourceDepth == 0) {
-        isBeforeFromLine = line + newlines(statement) < fromLine;
-        scriptLine = Math.max(fromLine, wordLine);
+    }
+  }
+
+  private void run(Script.Part part, String plain, @Nullable Reader rows, @Nullable String file) {
+    String statement = part.text();
+    int lastLine = part.line() + Script.lineEnds(statement);
+    int wordLine =
+        part.line() + Script.lineEnds(statement.substring(0, StatementSplitter.start(statement)));
+    if (sourceDepth == 0) {
+      isBeforeFromLine = lastLine < fromLine;
+      scriptLine = Math.max(fromLine, wordLine);
+    }
+    try {
+      if (!part.isComplete() && StatementSplitter.hasOpenComment(statement)) {
+        throw new CommandFailed("a comment has no end: close it with */");
+      } else if (isBeforeFromLine
+          ? SESSION_COMMANDS.contains(StatementSplitter.firstWord(plain))
+          : !plain.isEmpty()) {
+        run(statement.strip(), lastLine - Script.lineEnds(statement.stripLeading()), rows);
       }
-      try {
-        if (end < 0 && StatementSplitter.hasOpenComment(statement)) {
-          throw new CommandFailed("a comment has no end: close it with */");
-        } else if (isBeforeFromLine
-            ? SESSION_COMMANDS.contains(StatementSplitter.firstWord(plain))
-            : !plain.isEmpty()) {
-          run(statement.strip(), firstLine, rows);
-        }
-      } catch (RuntimeException e) {
-        RuntimeException failure = withSimilarName(e, plain);
-        throw file == null ? failure : located(failure, file, wordLine);
-      }
-      line += newlines(text.substring(begin, next));
-      begin = next;
+    } catch (RuntimeException e) {
+      RuntimeException failure = withSimilarName(e, plain);
+      throw file == null ? failure : located(failure, file, wordLine);
     }
   }
 
@@ -281,10 +279,6 @@ final class Interpreter implements AutoCloseable {
     }
   }
 
-  private static int newlines(String text) {
-    return (int) text.chars().filter(character -> character == '\n').count();
-  }
-
   private static RuntimeException located(RuntimeException failure, String file, int line) {
     return failure instanceof SyntaxFailure
         ? new SyntaxFailure(file + ": " + failure.getMessage(), failure)
@@ -297,7 +291,7 @@ final class Interpreter implements AutoCloseable {
    * @param line the number of its first line in the text of the user
    * @param rows the lines after {@code COPY FROM STDIN}; null if there are none
    */
-  private void run(String statement, int line, @Nullable String rows) {
+  private void run(String statement, int line, @Nullable Reader rows) {
     String typed = StatementSplitter.withoutComments(statement).strip();
     String plain = Translation.of(typed);
     String[] words = plain.split("\\s+|(?<=^(?i:COPY))(?=\\()");
@@ -474,16 +468,16 @@ final class Interpreter implements AutoCloseable {
     refreshSchema();
   }
 
-  private void copy(String plain, @Nullable String following) {
+  private void copy(String plain, @Nullable Reader following) {
     CopyCommand command = CopyCommand.parse(plain, keyspace);
     if (!command.withoutEffect().isEmpty()) {
       new CopyProgress(screen)
           .note("without effect here: " + String.join(", ", command.withoutEffect()));
     }
     String file = command.file();
-    String rows =
+    Reader rows =
         command.isImport() && file == null && following == null && !isInputFree
-            ? typedRows()
+            ? new StringReader(typedRows())
             : following;
     Session usual = session.connected();
     try (Session batch = batchSession()) {
@@ -505,15 +499,15 @@ final class Interpreter implements AutoCloseable {
     }
   }
 
-  private void copy(CopyCommand command, @Nullable String rows, Session used) {
+  private void copy(CopyCommand command, @Nullable Reader rows, Session used) {
     String file = command.file();
     if (!command.isImport()) {
       new CopyTo(command, used, settings.consistency(), screen).run();
     } else if (rows != null) {
-      InputStream in = new ByteArrayInputStream(rows.getBytes(StandardCharsets.UTF_8));
-      copyFrom(command, used).run(in, StandardCharsets.UTF_8);
+      copyFrom(command, used).run(rows, StandardCharsets.UTF_8);
     } else if (file == null) {
-      copyFrom(command, used).run(System.in, command.charset());
+      copyFrom(command, used)
+          .run(TextInput.decode(System.in, command.charset()), command.charset());
     } else {
       FileName.expand(file).forEach(one -> copyFrom(command.withFile(one), used).run());
     }

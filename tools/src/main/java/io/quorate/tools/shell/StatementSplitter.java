@@ -87,10 +87,10 @@ public final class StatementSplitter {
     String first = "";
     for (int at = begin, next; at < text.length(); at = next) {
       char c = text.charAt(at);
-      if (c == ';' || c == '\n') {
+      if (c == ';' || c == '\n' || c == '\r') {
         first = first.isEmpty() ? firstWord(plain.toString()) : first;
         plain.setLength(first.isEmpty() ? 0 : plain.length());
-        if (c == '\n' ? isCommand(first) : !isInBlock(plain)) {
+        if (c == ';' ? !isInBlock(plain) : isCommand(first)) {
           return at;
         }
       }
@@ -128,8 +128,11 @@ public final class StatementSplitter {
       return end < 0 ? -1 : end + 2;
     }
     if (text.startsWith("--", at) || text.startsWith("//", at)) {
-      int end = text.indexOf('\n', at);
-      return end < 0 ? text.length() : end;
+      int end = at;
+      while (end < text.length() && text.charAt(end) != '\n' && text.charAt(end) != '\r') {
+        end++;
+      }
+      return end;
     }
     if (text.startsWith("/*", at)) {
       int end = text.indexOf("*/", at + 2);
@@ -156,6 +159,20 @@ public final class StatementSplitter {
       at = next;
     }
     return isComment(text, at);
+  }
+
+  /** Ends each line with LF that ends with CR alone, except in quotes. Servers count only LF. */
+  static String withLineFeeds(String text) {
+    if (text.indexOf('\r') < 0) {
+      return text;
+    }
+    StringBuilder out = new StringBuilder(text);
+    for (int at = 0; at >= 0 && at < text.length(); at = afterToken(text, at)) {
+      if (text.charAt(at) == '\r' && !text.startsWith("\r\n", at)) {
+        out.setCharAt(at, '\n');
+      }
+    }
+    return out.toString();
   }
 
   /** Replaces comments by spaces. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jline.utils.Levenshtein;
@@ -65,6 +66,13 @@ final class SyntaxErrorText {
     }
     String line = lines.get(index).replace('\t', ' ');
     int column = isAtEnd ? line.length() : offset(line, Integer.parseInt(parts.group(2)));
+    String odd = isAtEnd ? null : oddCharacter(line, column);
+    if (odd != null) {
+      return "syntax error at "
+          + odd
+          + marked(line, column, firstLine + index)
+          + "\noutside quotes, CQL allows only ASCII: type it again";
+    }
     String found = tokenAt(line, column);
     String where = found.isEmpty() ? "the end" : Printable.line(shortened(found));
     String reason = parts.group(3);
@@ -87,6 +95,14 @@ final class SyntaxErrorText {
         + where
         + marked(line, column, firstLine + index)
         + (advice.isEmpty() && before.isBlank() ? "\nHELP lists statements and commands" : advice);
+  }
+
+  /** Names a character that word processors and web pages put in, and that is hard to see. */
+  private static @Nullable String oddCharacter(String line, int column) {
+    int c = column < line.length() ? line.codePointAt(column) : ' ';
+    return c < 128 || Character.isLetterOrDigit(c)
+        ? null
+        : "U+%04X %s".formatted(c, Objects.toString(Character.getName(c), ""));
   }
 
   private static String tokenAt(String line, int column) {

@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.copy.CsvFormat.Dialect;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,22 +27,18 @@ class CsvTest {
   private static List<List<@Nullable String>> read(String text, CsvFormat format)
       throws IOException {
     List<List<@Nullable String>> records = new ArrayList<>();
-    try (CsvReader reader =
-        new CsvReader(bytes(text), StandardCharsets.UTF_8, format, /* isFormatNamed= */ false)) {
-      for (CsvRecord record = reader.read(); record != null; record = reader.read()) {
-        assertThat(record.problem()).isNull();
-        records.add(record.values());
-      }
+    CsvReader reader = reader(text, format, !format.dialect().isOfCqlsh());
+    for (CsvRecord record = reader.read(); record != null; record = reader.read()) {
+      assertThat(record.problem()).isNull();
+      records.add(record.values());
     }
     return records;
   }
 
-  private static InputStream bytes(String text) {
-    return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static FormatGuess guess(String file) throws IOException {
-    return FormatGuess.of(() -> bytes(file), true, StandardCharsets.UTF_8, DEFAULT);
+  private static CsvReader reader(String text, CsvFormat format, boolean isNamed)
+      throws IOException {
+    return new CsvReader(
+        new TextInput(new StringReader(text), StandardCharsets.UTF_8), format, isNamed);
   }
 
   @ParameterizedTest
@@ -75,8 +70,8 @@ class CsvTest {
       String file = format.line(row) + "\n" + format.line(row) + "\r\n";
       assertThat(read(file, format)).as(file).containsExactly(row, row);
     }
-    String file = DEFAULT.line(List.of(value, value)) + "\n";
-    assertThat(read(file, guess(file).format())).as(file).containsExactly(List.of(value, value));
+    CsvRecord unnamed = reader(DEFAULT.line(List.of(value, "b")), DEFAULT, false).read();
+    assertThat(unnamed.values()).containsExactly(value, "b");
   }
 
   /** MySQL, Hive and others write this text for null. It is no escape. */
@@ -85,8 +80,8 @@ class CsvTest {
     CsvFormat format = new CsvFormat(Dialect.ESCAPED, ',', '"', '\\', "\\N");
     List<@Nullable String> row = Arrays.asList("C:\\new", null, "\\N", null);
     String file = format.line(row) + "\n";
-    FormatGuess guess = FormatGuess.of(() -> bytes(file), true, StandardCharsets.UTF_8, format);
-    assertThat(read(file, guess.format())).containsExactly(row);
+    assertThat(read(file, format)).containsExactly(row);
+    assertThat(reader("a,\\N\n", format, false).read().doubt()).isNull();
     // cqlsh escapes the backslash of null twice.
     assertThat(read("a,\\\\\\\\N\r\n", format.as(Dialect.CQLSH)))
         .containsExactly(Arrays.asList("a", null));
@@ -122,41 +117,40 @@ class CsvTest {
         "7,C:\\\\dir -> 7|C:\\dir"
       })
   void theFormatOfCqlshTakesEachLineThatCqlshLoads(String line, String values) throws IOException {
-    try (CsvReader reader =
-        new CsvReader(bytes(line), StandardCharsets.UTF_8, DEFAULT.as(Dialect.CQLSH), true)) {
-      CsvRecord record = reader.read();
-      assertThat(record.problem()).isNull();
-      assertThat(String.join("|", record.values())).isEqualTo(values);
-    }
+    CsvRecord record = reader(line, DEFAULT.as(Dialect.CQLSH), true).read();
+    assertThat(record.problem()).isNull();
+    assertThat(String.join("|", record.values())).isEqualTo(values);
   }
 
   /** Spreadsheets double quotes, and write a byte order mark. */
   @Test
   void filesOfOtherProgramsAreRead() throws IOException {
     String file = "\uFEFFa,\"say \"\"hi\"\"\"\r\n\r\nC:\\temp,5\" pipe";
-    assertThat(read(file, guess(file).format()))
+    assertThat(read(file, DEFAULT.as(Dialect.CSV)))
         .containsExactly(List.of("a", "say \"hi\""), List.of("C:\\temp", "5\" pipe"));
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "1,\\\\server\n",
-        "1,\"a,\\\"\n2,\"b\"\n",
-        "1,\"a,\\\"\n2,b\n",
-        "1,\"\\\\a,b\"\n2,\"say \"\"hi\"\"\"\n",
-        "1,\"C:\\new\"\r\n"
+        "1,\\\\server",
+        "1,\"a,\\\",b\"",
+        "1,\"a,\\\\b\"",
+        "1,\"C:\\new\"",
+        "1,\\N",
+        "1\t2"
       })
-  void standardCsvIsNoticed(String file) throws IOException {
-    assertThat(guess(file).format().dialect()).isEqualTo(Dialect.CSV);
-    assertThat(guess(file).note()).contains("FORMAT = 'csv'");
+  void aRowThatDialectsReadDifferentlyNeedsAFormat(String row) throws IOException {
+    assertThat(reader(row, DEFAULT, false).read().doubt()).contains("line 1", "name the FORMAT");
+    assertThat(reader(row, DEFAULT, true).read().doubt()).isNull();
   }
 
-  @Test
-  void aFileWithTwoMeaningsGetsANote() throws IOException {
-    assertThat(guess("1,\"a,\\\\b\"\n").note()).contains("'escaped'", "one backslash");
-    assertThat(guess("1,\"a \\\"b\\\" c\"\n").note()).isEmpty();
-    assertThat(guess("1,a\n").note()).isEmpty();
+  @ParameterizedTest
+  @ValueSource(strings = {"1,\"say \\\"hi\\\"\"", "1,\"say \"\"hi\"\"\""})
+  void quotesWithOneMeaningNeedNoFormat(String row) throws IOException {
+    CsvRecord record = reader(row, DEFAULT, false).read();
+    assertThat(record.doubt()).isNull();
+    assertThat(record.values()).containsExactly("1", "say \"hi\"");
   }
 
   @Test

@@ -38,14 +38,13 @@ public final class CsvFuzzing {
   public static void parse(byte[] input) throws IOException {
     CqlType type = ValueFuzzing.typeOf(Inputs.after(input, 1));
     InputStream lines = new ByteArrayInputStream(Inputs.after(input, 2));
-    try (CsvReader reader =
-        new CsvReader(lines, UTF_8, Inputs.choice(input, FORMATS), /* isFormatNamed= */ false)) {
-      for (CsvRecord record = reader.read(); record != null; record = reader.read()) {
-        if (record.problem() != null) {
-          throw new Refused(record.problem());
-        }
-        record.values().forEach(text -> VALUES.parse(type, text));
+    TextInput text = new TextInput(TextInput.decode(lines, UTF_8), UTF_8);
+    CsvReader reader = new CsvReader(text, Inputs.choice(input, FORMATS), /* isNamed= */ false);
+    for (CsvRecord record = reader.read(); record != null; record = reader.read()) {
+      if (record.problem() != null || text.wrongEncoding(record.text()) != null) {
+        throw new Refused(record.text());
       }
+      record.values().forEach(value -> VALUES.parse(type, value));
     }
   }
 }

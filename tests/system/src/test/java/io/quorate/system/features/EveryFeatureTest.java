@@ -139,7 +139,8 @@ class EveryFeatureTest {
       }
       for (String options :
           List.of(
-              "HEADER = false",
+              "FORMAT = 'escaped'",
+              "FORMAT = 'jsonl.gz'",
               "HEADER = true AND FORMAT = 'csv'",
               "FORMAT = 'text'",
               "HEADER = true AND DELIMITER = '|' AND NULL = 'null' AND BOOLSTYLE = 'yes,no'"

@@ -20,10 +20,11 @@ class ForeignFilesTest {
     try (TestCluster cluster = new TestCluster(directory).startNodes(1)) {
       cluster.shell("SOURCE '" + FILES + "rows.cql'");
 
-      assertThat(reload(cluster, "ks.cqlsh", "cqlsh.csv'")).contains("FORMAT = 'cqlsh'");
-      assertThat(reload(cluster, "ks.cqlsh", "cqlsh-old.csv'")).contains("FORMAT = 'cqlsh-old'");
-      assertThat(reload(cluster, "ks.postgres", "postgres.csv' WITH HEADER = true"))
-          .contains("FORMAT = 'csv'", "truncated to milliseconds");
+      reload(cluster, "ks.cqlsh", "cqlsh.csv' WITH FORMAT = 'cqlsh'");
+      reload(cluster, "ks.cqlsh", "cqlsh-old.csv' WITH FORMAT = 'cqlsh-old'");
+      assertThat(
+              reload(cluster, "ks.postgres", "postgres.csv' WITH HEADER = true AND FORMAT = 'csv'"))
+          .contains("truncated to milliseconds");
       reload(cluster, "ks.postgres", "postgres.txt' WITH FORMAT = 'text'");
 
       assertThat(cluster.shell("COPY ks.cqlsh (a) TO STDOUT"))

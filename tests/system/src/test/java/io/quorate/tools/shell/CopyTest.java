@@ -162,10 +162,10 @@ class CopyTest {
         INSERT INTO everything (k, c) VALUES (2, 'ä日😀');
         UPDATE everything SET s = 'without rows' WHERE k = 3;
         """);
-    assertCopied("everything", "");
+    assertCopied("everything", " WITH FORMAT = 'escaped'");
     assertCopied("everything", " WITH HEADER = true AND ESCAPE = '\"' AND DELIMITER = '\t'");
-    assertCopied("everything", " WITH NULL = '\\N'");
-    assertCopied("everything", " WITH NULL = 'null' AND PAGESIZE = 1 AND MAXREQUESTS = 1");
+    assertCopied("everything", " WITH NULL = '\\N' AND FORMAT = 'escaped'");
+    assertCopied("everything", " WITH FORMAT = 'jsonl' AND PAGESIZE = 1 AND MAXREQUESTS = 1");
   }
 
   @Test
@@ -202,7 +202,7 @@ class CopyTest {
         .contains(
             "row 2: id: Unable to make int from 'x'\n",
             "row 3: 2 values for 3 columns\n",
-            "row 4: invalid: ",
+            "row 4: id: a column of the primary key needs a value\n",
             "2 rows written to shop.orders in ");
     assertThat(Path.of(file + ".err"))
         .content()
@@ -295,27 +295,14 @@ class CopyTest {
   }
 
   @Test
-  void aHeaderWithLabelsIsSkipped() throws Exception {
-    String file = file("labels.csv", "Number,Amount,Name of the item\n1,4,lamp\n");
-    run("COPY orders FROM '" + file + "' WITH HEADER = true;");
-    assertThat(MESSAGES.toString()).contains("the columns are id, amount, item");
-    assertThat(rows("orders")).contains("{\"id\": 1, \"amount\": 4, \"item\": \"lamp\"}");
-
-    String swapped = file("swapped.csv", "amount,number,item\n4,1,lamp\n");
-    assertThatThrownBy(() -> run("COPY orders FROM '" + swapped + "' WITH HEADER = true;"))
-        .hasMessageContaining("list the columns");
-  }
-
-  @Test
-  void aByteOfAnotherEncodingSpoilsOnlyItsRow() throws Exception {
+  void aByteOfAnotherEncodingStopsAtItsRow() throws Exception {
     Path file = directory.resolve("latin.csv");
     Files.writeString(file, "1,1,\"two\nlines\"\n2,2,café\n3,3,tea\n", StandardCharsets.ISO_8859_1);
     assertThatThrownBy(() -> run("COPY orders FROM '" + file + "';"))
-        .hasMessageStartingWith("refused: 1 row");
-    assertThat(MESSAGES.toString()).contains("row 2: line 3 has the byte 0xe9", "2 rows written");
+        .hasMessageContainingAll("line 3 is no text in UTF-8", "SKIPROWS = 1");
 
-    run("COPY orders FROM '" + file + ".err' WITH ENCODING = 'latin-1';");
-    assertThat(rows("orders")).contains("café", "tea");
+    run("COPY orders FROM '" + file + "' WITH ENCODING = 'latin-1' AND SKIPROWS = 1;");
+    assertThat(rows("orders")).contains("lines", "café", "tea");
     assertThatThrownBy(() -> run("COPY orders TO '" + file + "' WITH ENCODING = 'ascii';"))
         .hasMessageContaining("US-ASCII lacks");
   }

@@ -65,7 +65,7 @@ class GuideTablesTest {
     assertThat(column("shell.md", "| option | default |", 0))
         .containsExactlyInAnyOrderElementsOf(CopyOption.NAMES);
     assertThat(column("shell.md", "| `FORMAT` | written by |", 0))
-        .hasSameSizeAs(CsvFormat.Dialect.values())
+        .hasSize(CsvFormat.Dialect.values().length + List.of("jsonl", "xlsx").size())
         .allMatch(CopyOption.FORMAT::accepts);
   }
 
