@@ -342,8 +342,9 @@ class FeedCopiesTest {
 
   // ---- other histories ----
 
-  /** Changes the id and the stamp of each position in the cursor, as a client can. */
+  /** Changes the id and the stamp of each position in the cursor, as a superuser can. */
   private static void forge(FeedCluster nodes, ObjIntConsumer<ByteBuffer> atId) {
+    nodes.cursor = nodes.cluster.metadata().seal().open(new UUID(0, 0), nodes.cursor);
     ByteBuffer cursor = ByteBuffer.wrap(nodes.cursor);
     int end = cursor.capacity() - Integer.BYTES;
     int[] ids =
