@@ -334,10 +334,15 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     return new UnaryOperator<>() {
       private ClusterMetadata ahead = ordered;
 
+      /** The last entry. Most changes come alone, so it is applied only if another one follows. */
+      private byte @Nullable [] last;
+
       @Override
       public byte[] apply(byte[] command) {
+        ahead = last == null ? ahead : MetadataLog.apply(ahead, last).metadata();
+        last = null;
         byte[] entry = MetadataLog.decide(ahead, command, environment.random()::secretBytes);
-        ahead = MetadataLog.apply(ahead, entry).metadata();
+        last = entry;
         return entry;
       }
     };
