@@ -236,7 +236,7 @@ final class Cluster {
     }
 
     @Override
-    public @Nullable String refusal(InetSocketAddress address, NodeIdentity told) {
+    public @Nullable String refusal(InetSocketAddress address, AnsweringNode told) {
       String refusal = checkCluster(told);
       return refusal != null || config.onlyContactPoints()
           ? refusal
@@ -299,7 +299,7 @@ final class Cluster {
     }
   }
 
-  private @Nullable String checkCluster(NodeIdentity told) {
+  private @Nullable String checkCluster(AnsweringNode told) {
     String knownName = name.compareAndExchange(null, told.clusterName());
     if (knownName != null && !knownName.equals(told.clusterName())) {
       return "belongs to the cluster '" + told.clusterName() + "', not to '" + knownName + "'";
@@ -516,7 +516,7 @@ final class Cluster {
     }
 
     @Override
-    public @Nullable String refusal(InetSocketAddress address, NodeIdentity told) {
+    public @Nullable String refusal(InetSocketAddress address, AnsweringNode told) {
       hostId = told.hostId();
       return checkCluster(told);
     }

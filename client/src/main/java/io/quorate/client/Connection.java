@@ -149,7 +149,7 @@ final class Connection {
     @Nullable String sharedName();
 
     /** Returns why the node that has answered at an address must not be used, or null. */
-    @Nullable String refusal(InetSocketAddress address, NodeIdentity told);
+    @Nullable String refusal(InetSocketAddress address, AnsweringNode told);
   }
 
   /** Is told about events of the whole connection. Called on the event loop. */
@@ -547,7 +547,7 @@ final class Connection {
             shard = ServerShard.of(supported.options());
             knowsRequestIds = supported.options().containsKey(ConditionalMark.OPTION);
             hasClock = supported.options().containsKey(QueryParameters.CLOCK_OPTION);
-            NodeIdentity told = NodeIdentity.of(supported.options());
+            AnsweringNode told = AnsweringNode.of(supported.options());
             if (told != null) {
               checkNode(told);
               return;
@@ -562,7 +562,7 @@ final class Connection {
     TopologyReader.clusterName(this)
         .whenComplete((name, error) -> {
           if (error == null) {
-            checkNode(new NodeIdentity(name, null, null));
+            checkNode(new AnsweringNode(name, null, null));
           } else {
             fail("did not report its cluster name: " + BlockingCall.unwrapped(error).getMessage());
           }
@@ -570,7 +570,7 @@ final class Connection {
   }
 
   /** The address of a node may have gone to another node, even of another cluster. */
-  private void checkNode(NodeIdentity told) {
+  private void checkNode(AnsweringNode told) {
     String refusal = listener.trust().refusal(address, told);
     if (refusal == null) {
       keyspaces = version == ProtocolVersion.V4 ? new KeyspaceSwitch(this) : null;

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Bounds the asynchronous statements of a session that have not ended. A loop of calls is thus
  * slowed down to the pace of the cluster, instead of filling the heap. An event loop must not wait,
- * so its call is refused when the memory is used up. Safe for concurrent use.
+ * so its call is refused, but only at twice the memory that a loop fills. Safe for concurrent use.
  */
 final class PendingCalls {
   /** Half of the requests that one connection can have in flight. */
@@ -37,7 +37,7 @@ final class PendingCalls {
    */
   void begin(long valueBytes, long timeoutNanos) {
     boolean mayWait = !(Thread.currentThread() instanceof FastThreadLocalThread);
-    if (mayWait ? isFull() && !awaitRoom(timeoutNanos) : bytes.get() > maxBytes) {
+    if (mayWait ? isFull() && !awaitRoom(timeoutNanos) : bytes.get() > 2 * maxBytes) {
       throw new ConnectionException(
           "the statement was not sent, because "
               + calls.get()

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Each method that waits has a twin that does not: {@link #execute} and {@link #executeAsync},
- * {@link #prepare} and {@link #prepareAsync}. The stages of an asynchronous call run on the threads
- * that receive responses, so they must not block.
+ * <p>Each method that waits for a result has a twin that does not: {@link #execute} and {@link
+ * #executeAsync}, {@link #prepare} and {@link #prepareAsync}. The stages of an asynchronous call
+ * run on the threads that receive responses, so they must not block.
  *
  * <p>The methods throw these errors, and futures fail with them:
  *
@@ -120,8 +120,8 @@ public final class Session implements AutoCloseable {
    * value, that of the later call wins, even if the earlier one has not ended.
    *
    * <p>While 8,192 statements have no answer, or their values fill a sixteenth of the heap, the
-   * call waits for room, up to its time limit. On a thread of Netty it fails instead, and only for
-   * lack of memory.
+   * call waits for room, up to its time limit. On a thread of Netty it never waits, and fails at
+   * twice that memory.
    */
   public CompletableFuture<ResultPage> executeAsync(Statement statement) {
     long valueBytes = statement.valueBytes();

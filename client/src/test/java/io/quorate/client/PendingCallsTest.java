@@ -7,6 +7,7 @@ import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 /** If this breaks, a loop of asynchronous statements fills the heap. */
@@ -39,13 +40,14 @@ class PendingCallsTest {
   }
 
   @Test
-  void anEventLoopIsRefusedAtOnce() {
+  void anEventLoopHasRoomOfItsOwnAndNeverWaits() {
     PendingCalls pending = new PendingCalls(1_000_000);
-    pending.begin(2_000_000, LONG_NANOS);
-    CompletableFuture<Void> call =
-        CompletableFuture.runAsync(
-            () -> pending.begin(1, LONG_NANOS), task -> new FastThreadLocalThread(task).start());
-    assertThatThrownBy(call::join).hasCauseInstanceOf(ConnectionException.class);
+    pending.begin(1_200_000, LONG_NANOS);
+    Runnable call = () -> pending.begin(900_000, LONG_NANOS);
+    Executor loop = task -> new FastThreadLocalThread(task).start();
+    CompletableFuture.runAsync(call, loop).join();
+    assertThatThrownBy(CompletableFuture.runAsync(call, loop)::join)
+        .hasCauseInstanceOf(ConnectionException.class);
   }
 
   @Test

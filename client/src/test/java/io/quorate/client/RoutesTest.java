@@ -53,7 +53,7 @@ class RoutesTest {
     }
 
     @Override
-    public String refusal(InetSocketAddress address, NodeIdentity told) {
+    public String refusal(InetSocketAddress address, AnsweringNode told) {
       return null;
     }
 

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId null for Cassandra, and for Quorate up to 0.5.0
  * @param hostId null for Cassandra
  */
-record NodeIdentity(String clusterName, @Nullable String clusterId, @Nullable String hostId) {
+record AnsweringNode(String clusterName, @Nullable String clusterId, @Nullable String hostId) {
   /** Reads the options of a SUPPORTED message. Returns null if they do not name a cluster. */
-  static @Nullable NodeIdentity of(Map<String, List<String>> options) {
+  static @Nullable AnsweringNode of(Map<String, List<String>> options) {
     String name = first(options, QueryParameters.CLUSTER_OPTION);
     return name == null
         ? null
-        : new NodeIdentity(
+        : new AnsweringNode(
             name,
             first(options, QueryParameters.CLUSTER_ID_OPTION),
             first(options, QueryParameters.HOST_OPTION));
