@@ -1,5 +1,7 @@
 package io.quorate.tools.copy;
 
+import io.quorate.protocol.types.Identifiers;
+import io.quorate.tools.cli.ResultPrinter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,5 +14,12 @@ record ColumnNames(List<String> names) {
     }
     List<String> similar = names.stream().filter(label.strip()::equalsIgnoreCase).toList();
     return similar.size() == 1 ? similar.getFirst() : null;
+  }
+
+  /** Returns a label that is no column, with the option that skips it. */
+  static String toSkip(String label) {
+    String shown = ResultPrinter.excerpt(label);
+    return "%s: set SKIPCOLS = '%s'"
+        .formatted(shown, Identifiers.quoteIfNeeded(shown).replace("'", "''"));
   }
 }

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A column of a table that is copied. */
-record CopyColumn(String name, Kind kind, boolean isCounter) {
+record CopyColumn(String name, Kind kind, String type) {
   /** The kinds of columns, in the order of files. */
   enum Kind {
     PARTITION_KEY,
@@ -46,9 +46,7 @@ record CopyColumn(String name, Kind kind, boolean isCounter) {
             .thenComparingInt(row -> isKey(row) ? row.getInt("position") : 0)
             .thenComparing(row -> text(row, "column_name")));
     return rows.stream()
-        .map(row ->
-            new CopyColumn(
-                text(row, "column_name"), kind(row), text(row, "type").equals("counter")))
+        .map(row -> new CopyColumn(text(row, "column_name"), kind(row), text(row, "type")))
         .toList();
   }
 
@@ -103,7 +101,7 @@ record CopyColumn(String name, Kind kind, boolean isCounter) {
       if (!wanted.contains(name)) {
         throw new CommandFailed("SKIPCOLS names " + name + ", which is not a column of the file");
       }
-      byName.put(name, new CopyColumn(name, Kind.SKIPPED, false));
+      byName.put(name, new CopyColumn(name, Kind.SKIPPED, ""));
     }
     List<CopyColumn> chosen = new ArrayList<>();
     for (String name : wanted) {
@@ -117,6 +115,15 @@ record CopyColumn(String name, Kind kind, boolean isCounter) {
       throw new CommandFailed("SKIPCOLS leaves no column to import");
     }
     return chosen;
+  }
+
+  boolean isCounter() {
+    return type.equals("counter");
+  }
+
+  /** Returns whether this is a column of the primary key with a type of text. */
+  boolean isTextKey() {
+    return isKey() && (type.equals("text") || type.equals("ascii"));
   }
 
   boolean isKey() {

@@ -38,7 +38,7 @@ public final class CopyFrom {
   private final @Nullable ConsistencyLevel consistency;
   private final CopyProgress progress;
 
-  /** Tells a header in a file whose command does not say whether it has one. */
+  /** Tells a header among the rows, if the command has not said where it is. */
   private Predicate<CsvRecord> isHeader = _ -> false;
 
   /** The reason why the rest of the file was not read; null if there is none. */
@@ -102,6 +102,7 @@ public final class CopyFrom {
     CsvHeader header = new CsvHeader(command, all, progress::note);
     if (command.hasHeader()) {
       CsvHeader.Found found = header.read(in);
+      isHeader = found.hasNames() ? isHeader : header::isHeader;
       copy(in, found.columns(), charset, found.text());
     } else {
       isHeader = command.has(CopyOption.HEADER) ? isHeader : header::isHeader;
@@ -164,7 +165,10 @@ public final class CopyFrom {
 
   private @Nullable String doubt(CsvRecord row, long rowsBefore) {
     return row.doubt() == null && rowsBefore == 0 && isHeader.test(row)
-        ? "the first row has the names of the columns: add HEADER = true, or HEADER = false to import it"
+        ? "the first row has the names of the columns: "
+            + (command.hasHeader()
+                ? "delete the title above it"
+                : "add HEADER = true, or HEADER = false to import it")
         : row.doubt();
   }
 
@@ -212,8 +216,9 @@ public final class CopyFrom {
   private void report(long rows, boolean isStopped, String missing) {
     if (doubt != null && !isStopped) {
       throw new CommandFailed(
-          doubt
-              + (rows == 0 ? "" : ". Then add SKIPROWS = " + rows + ", for the rows before it")
+          (command.file() == null ? "" : command.file() + ": ")
+              + doubt
+              + (rows == 0 ? "" : ". Then continue this file alone, with SKIPROWS = " + rows)
               + (missing.isEmpty() ? "" : "; " + missing));
     }
     if (isStopped) {

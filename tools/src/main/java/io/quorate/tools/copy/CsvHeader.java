@@ -1,7 +1,6 @@
 package io.quorate.tools.copy;
 
 import io.quorate.tools.cli.CommandFailed;
-import io.quorate.tools.cli.ResultPrinter;
 import io.quorate.tools.copy.CopyColumn.Kind;
 import java.io.IOException;
 import java.io.StringReader;
@@ -25,8 +24,9 @@ final class CsvHeader {
 
   /**
    * @param text the header as it is in the file
+   * @param hasNames false if it has other labels, and so may be a title
    */
-  record Found(List<CopyColumn> columns, String text) {}
+  record Found(List<CopyColumn> columns, String text, boolean hasNames) {}
 
   private final CopyCommand command;
   private final List<CopyColumn> all;
@@ -57,12 +57,14 @@ final class CsvHeader {
   Found read(CsvReader in) throws IOException {
     CsvRecord first = in.read();
     CsvRecord row = first;
+    List<@Nullable String> closest = first == null ? List.of() : first.values();
     for (int above = 0; row != null && above <= MAX_TITLE_ROWS; above++, row = in.read()) {
       if (row.doubt() != null && !row.text().contains("\t")) {
         throw new CommandFailed(row.doubt());
       }
       for (char delimiter : delimiters(in.format())) {
         List<@Nullable String> labels = split(row.text(), in.format().with(delimiter));
+        closest = countNames(labels) > countNames(closest) ? labels : closest;
         if (namesColumns(labels)) {
           if (delimiter != in.format().delimiter() || above > 0) {
             notes.accept(
@@ -70,17 +72,18 @@ final class CsvHeader {
                     .formatted(in.firstLine(), delimiter == '\t' ? "\\t" : delimiter));
           }
           in.use(delimiter);
-          return new Found(columns(labels), row.text());
+          return new Found(columns(labels), row.text(), true);
         }
       }
       if (above == 0 && labelsListedColumns(row.values())) {
-        return new Found(columns(row.values()), row.text());
+        in.use(in.format().delimiter());
+        return new Found(columns(row.values()), row.text(), false);
       }
     }
     if (first == null) {
-      return new Found(CopyColumn.choose(all, command.columns(), skipped), "");
+      return new Found(CopyColumn.choose(all, command.columns(), skipped), "", true);
     }
-    throw new CommandFailed(Objects.requireNonNullElse(first.doubt(), misfit(first.values())));
+    throw new CommandFailed(Objects.requireNonNullElse(first.doubt(), misfit(closest)));
   }
 
   private List<Character> delimiters(CsvFormat format) {
@@ -105,6 +108,10 @@ final class CsvHeader {
     return !named.isEmpty() && named.stream().allMatch(label -> known.find(label) != null);
   }
 
+  private long countNames(List<@Nullable String> labels) {
+    return labels.stream().filter(label -> known.find(label) != null).count();
+  }
+
   /** A title has fewer labels than the command has columns. */
   private boolean labelsListedColumns(List<@Nullable String> labels) {
     List<String> listed = command.columns();
@@ -124,11 +131,12 @@ final class CsvHeader {
     if (!listed.isEmpty()) {
       for (int i = 0; i < labels.size(); i++) {
         String name = known.find(labels.get(i));
-        if (name != null && listed.contains(name) && listed.indexOf(name) != i) {
+        String wanted = i < listed.size() ? listed.get(i) : "nothing";
+        if (name != null && !name.equals(wanted) && !skipped.contains(wanted)) {
           throw new CommandFailed(
-              ("the header has %s as column %d, but the command as column %d: remove the list of"
-                      + " columns. To rename columns, write SKIPROWS = 1 instead of HEADER")
-                  .formatted(name, i + 1, listed.indexOf(name) + 1));
+              ("column %d is %s in the header, but %s in the command: remove the list of columns. To"
+                      + " rename columns, write SKIPROWS = 1 instead of HEADER")
+                  .formatted(i + 1, name, wanted));
         }
       }
       return CopyColumn.choose(all, listed, skipped);
@@ -139,7 +147,7 @@ final class CsvHeader {
     for (int i = 0; i < labels.size(); i++) {
       if (known.find(labels.get(i)) == null) {
         notes.accept("column " + (i + 1) + " has no name in the header, so it is skipped");
-        columns.add(i, new CopyColumn("", Kind.SKIPPED, false));
+        columns.add(i, new CopyColumn("", Kind.SKIPPED, ""));
       }
     }
     return columns;
@@ -156,10 +164,9 @@ final class CsvHeader {
             .findFirst()
             .orElse("");
     return "the table has no column "
-        + ResultPrinter.excerpt(unknown)
-        + ", which the header names: "
-        + (labels.size() == 1 ? "set the DELIMITER, " : "")
-        + "name it in SKIPCOLS, or list the columns in the order of the file: COPY table (a, b) FROM";
+        + ColumnNames.toSkip(unknown)
+        + (labels.size() == 1 ? ", or the DELIMITER" : "")
+        + ", or list the columns in the order of the file: COPY table (a, b) FROM";
   }
 
   /** Returns whether a row of a file without a header has the names of several of its columns. */

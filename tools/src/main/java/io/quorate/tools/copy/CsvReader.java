@@ -42,6 +42,8 @@ public final class CsvReader implements RecordReader {
   /** True once a backslash has escaped a quote in a place where RFC 4180 allows no quote. */
   private boolean escapesQuotes;
 
+  private boolean hasHeader;
+
   // The row that is being read.
   private long firstLine;
   private @Nullable String problem;
@@ -62,7 +64,9 @@ public final class CsvReader implements RecordReader {
     return format;
   }
 
+  /** Goes on after the header, with its delimiter. */
   void use(char delimiter) {
+    hasHeader = true;
     format = format.with(delimiter);
   }
 
@@ -120,6 +124,10 @@ public final class CsvReader implements RecordReader {
     String earlierProblem = problem;
     String earlierDoubt = doubt;
     boolean wasQuoted = in.peek() == format.quote();
+    if (format.delimiter() == '\t' && !hasHeader && (wasQuoted || isEnd(in.peek()))) {
+      doubt("a quote or an empty value between tabs", NAME_FORMAT); // text in PostgreSQL's dumps
+      earlierDoubt = doubt;
+    }
     boolean isQuoted = wasQuoted && in.next() >= 0;
     int c;
     for (c = in.next(); isQuoted || !isEnd(c); c = in.next()) {

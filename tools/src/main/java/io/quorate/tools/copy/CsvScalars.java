@@ -56,9 +56,11 @@ final class CsvScalars {
 
   private static final Pattern LONG_YEAR = Pattern.compile("[+-]\\d{4,9}-.*Z");
 
-  /** These numbers are seconds, days, microseconds or nanoseconds rather than milliseconds. */
+  /**
+   * These numbers are seconds, days, dates, microseconds or nanoseconds rather than milliseconds.
+   */
   private static final Pattern OTHER_UNIT =
-      Pattern.compile("-?(?!0$)\\d{1,10}(\\.\\d+)?|[1-3]\\d{15}|[1-3]\\d{18}");
+      Pattern.compile("-?(?!0$)\\d{1,10}(\\.\\d+)?|\\d{14}|[1-3]\\d{15}|[1-3]\\d{18}");
 
   private static final Pattern DAY = Pattern.compile("(\\d{1,4})-(\\d\\d?)-(\\d\\d?)(?!\\d)");
   private static final Pattern ZONE_NAME = Pattern.compile(" (?!UTC|GMT)([A-Z]{3,5})$");
@@ -75,6 +77,7 @@ final class CsvScalars {
   private static final String NAME_TIME_FORMAT = "set DATETIMEFORMAT, such as '%m/%d/%Y'";
 
   private final @Nullable TimeFormat timeFormat;
+  private final boolean isOfCqlsh;
   private final List<String> booleans;
   private final String decimalSeparator;
   private final String thousandsSeparator;
@@ -86,6 +89,7 @@ final class CsvScalars {
   CsvScalars(CopyCommand command, Consumer<String> notes) {
     String pattern = command.option(CopyOption.DATETIMEFORMAT);
     this.timeFormat = pattern.isEmpty() ? null : new TimeFormat(pattern);
+    this.isOfCqlsh = command.csv().dialect().isOfCqlsh();
     this.booleans = List.of(command.option(CopyOption.BOOLSTYLE).strip().split("\\s*,\\s*"));
     this.decimalSeparator = command.option(CopyOption.DECIMALSEP);
     this.thousandsSeparator = command.option(CopyOption.THOUSANDSSEP);
@@ -221,8 +225,11 @@ final class CsvScalars {
     }
     long days = Long.parseLong(text);
     int year = days == (int) days ? LocalDate.ofEpochDay(days).getYear() : 1970;
-    if ((year >= 1 && year <= 9999) || text.matches("[12]\\d{3}(0[1-9]|1[0-2])[0-3]\\d")) {
-      throw new InvalidValueException("'" + text + "' is not a date such as 2026-12-01");
+    if (!isOfCqlsh
+        || (year >= 1 && year <= 9999)
+        || text.matches("[12]\\d{3}(0[1-9]|1[0-2])[0-3]\\d")) {
+      throw new InvalidValueException(
+          "'" + text + "' is not a date such as 2026-12-01; " + NAME_TIME_FORMAT);
     }
     return JavaValues.encode(Scalar.DATE, LocalDate.ofEpochDay(days));
   }

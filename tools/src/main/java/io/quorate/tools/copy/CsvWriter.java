@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes rows in a {@link CsvFormat}. */
 final class CsvWriter implements RecordWriter {
+  private static final String NAME_FORMAT = "import these rows with FORMAT = 'escaped'";
+
   private final Writer out;
   private final CsvFormat format;
   private final boolean isNamed;
@@ -22,6 +24,9 @@ final class CsvWriter implements RecordWriter {
     this.isNamed = command.namesDialect();
     this.texts = texts;
     this.notes = notes;
+    if (!isNamed && format.delimiter() == '\t' && !command.hasHeader()) {
+      notes.accept(NAME_FORMAT);
+    }
   }
 
   @Override
@@ -41,7 +46,7 @@ final class CsvWriter implements RecordWriter {
   private void write(List<? extends @Nullable String> values) throws IOException {
     String line = format.line(values);
     if (!isNamed && (line.indexOf('\\') >= 0 || line.indexOf('\0') >= 0)) {
-      notes.accept("some values have escapes: import them with FORMAT = 'escaped'");
+      notes.accept(NAME_FORMAT);
     }
     out.write(line);
     out.write('\n');

@@ -12,7 +12,7 @@ record FileFormat(Kind kind, boolean isCompressed) {
   /** The parts of an export end with a number, and the file of refused rows with {@code .err}. */
   private static final Pattern ENDING =
       Pattern.compile(
-          "(?s).*?(\\.jsonl|\\.ndjson|\\.json|\\.xlsx)?(\\.gz)?(?:\\.\\d+)?(\\.err.*)?");
+          "(?s).*?(\\.jsonl|\\.ndjson|\\.json|\\.xlsx)?(\\.gz)?(?:\\.\\d+)?(\\.err(?:\\.unknown|\\.[\\d_]+|\\.err)*)?");
 
   enum Kind {
     CSV,

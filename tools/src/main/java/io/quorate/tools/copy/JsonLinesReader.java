@@ -28,15 +28,20 @@ final class JsonLinesReader implements RecordReader {
               StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
           .build();
 
+  private static final String ONE_ROW_A_LINE =
+      "write one object in each line, as with jq -c, or orient='records' and lines=True in pandas";
+
   private final TextInput in;
   private final ColumnNames names;
   private final List<String> columns;
   private final List<Integer> positions;
+  private final List<String> textKeys;
 
   JsonLinesReader(TextInput in, List<CopyColumn> columns) {
     this.in = in;
     this.columns = columns.stream().map(CopyColumn::name).toList();
     this.names = new ColumnNames(this.columns);
+    this.textKeys = columns.stream().filter(CopyColumn::isTextKey).map(CopyColumn::name).toList();
     this.positions = IntStream.range(0, columns.size()).boxed().toList();
   }
 
@@ -62,7 +67,7 @@ final class JsonLinesReader implements RecordReader {
     String doubt = in.wrongEncoding(text);
     String start = text.strip();
     if (doubt == null && (start.startsWith("[") || start.equals("{"))) {
-      doubt = "line " + line + " is no JSON object: write one object in each line, as jq -c does";
+      doubt = "line " + line + " is no JSON object: " + ONE_ROW_A_LINE;
     }
     try (JsonParser json = JSON.createParser(text)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
@@ -71,11 +76,15 @@ final class JsonLinesReader implements RecordReader {
       for (String key = json.nextFieldName(); key != null; key = json.nextFieldName()) {
         String name = names.find(key);
         if (name == null) {
-          throw new InvalidValueException("there is no column " + key + ": name it in SKIPCOLS");
+          throw new InvalidValueException("there is no column " + ColumnNames.toSkip(key));
         } else if (!absent.remove(columns.indexOf(name))) {
           throw new InvalidValueException("the column " + name + " has two values");
         }
         values.set(columns.indexOf(name), nextValue(json, text));
+        if (json.currentToken().isStructEnd() && textKeys.contains(name) && doubt == null) {
+          doubt =
+              "line %d has several values for the key %s: %s".formatted(line, name, ONE_ROW_A_LINE);
+        }
       }
       if (json.nextToken() != null) {
         throw new InvalidValueException("line " + line + " has more than one JSON object");

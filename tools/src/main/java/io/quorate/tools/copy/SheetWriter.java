@@ -2,8 +2,8 @@ package io.quorate.tools.copy;
 
 import io.quorate.client.Row;
 import io.quorate.protocol.types.CqlType;
-import io.quorate.protocol.types.JavaValues;
 import io.quorate.protocol.types.CqlType.Scalar;
+import io.quorate.protocol.types.JavaValues;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
 import java.io.OutputStream;

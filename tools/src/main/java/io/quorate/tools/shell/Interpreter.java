@@ -230,7 +230,8 @@ final class Interpreter implements AutoCloseable {
       boolean hasRows =
           CopyCommand.readsInput(plain)
               && (lastEndOfRows > script.line() || (!isInputFree && rowPrompt == null))
-              && script.skipLine();
+              && script.skipLine()
+              && (script.hasMore() || !isInputFree);
       try (Reader rows = hasRows ? script.rows() : null) {
         run(part, plain, rows, file);
       }
@@ -509,7 +510,22 @@ final class Interpreter implements AutoCloseable {
       copyFrom(command, used)
           .run(TextInput.decode(System.in, command.charset()), command.charset());
     } else {
-      FileName.expand(file).forEach(one -> copyFrom(command.withFile(one), used).run());
+      copyFiles(command, FileName.expand(file), used);
+    }
+  }
+
+  private void copyFiles(CopyCommand command, List<String> files, Session used) {
+    int begun = 0;
+    try {
+      for (String file : files) {
+        begun++;
+        copyFrom(command.withFile(file), used).run();
+      }
+    } finally {
+      if (begun < files.size()) {
+        new CopyProgress(screen)
+            .note("not imported yet: " + String.join(", ", files.subList(begun, files.size())));
+      }
     }
   }
 

@@ -81,6 +81,10 @@ final class Script {
     return new Survey(lines, lastEndOfRows);
   }
 
+  boolean hasMore() throws IOException {
+    return has(1);
+  }
+
   int line() {
     return line;
   }

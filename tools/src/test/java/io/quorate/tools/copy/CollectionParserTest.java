@@ -94,6 +94,6 @@ class CollectionParserTest {
   void errorsNameThePlace(String type, String text, String message) {
     assertThatThrownBy(() -> parsed(type, text))
         .isInstanceOf(InvalidValueException.class)
-        .hasMessage(message);
+        .hasMessageStartingWith(message);
   }
 }

@@ -187,7 +187,7 @@ class CopyTest {
     assertThat(rows("orders")).contains("{\"id\": 1, \"amount\": 4, \"item\": null}");
     String other = file("other.csv", "number,count\n2,5\n");
     assertThatThrownBy(() -> run("COPY orders FROM '" + other + "' WITH HEADER = true;"))
-        .hasMessageContaining("no column number, which the header names");
+        .hasMessageContaining("no column number");
     run("COPY orders (id, amount) FROM '" + other + "' WITH HEADER = true;");
     assertThat(rows("orders")).contains("{\"id\": 2, \"amount\": 5, \"item\": null}");
   }

@@ -91,12 +91,20 @@ class OrdinaryFilesTest {
     assertThatThrownBy(() -> copy("", labels, HEADER))
         .hasMessageContainingAll("no column No.", "list the columns");
     assertThatThrownBy(() -> copy("(id, town, name)", "id,name,town\n1,Ida,Bergen\n", HEADER))
-        .hasMessageContaining("the header has name as column 2, but the command as column 3");
+        .hasMessageContaining("column 2 is name in the header, but town in the command");
     assertThatThrownBy(() -> copy("(id, name)", "ID,Name\n1,Ida\n", ""))
         .hasMessageContaining("add HEADER = true");
     assertThatThrownBy(() -> copy("(id, name)", "Members,\nNo.,Member\n1,Ida\n", HEADER))
         .hasMessageContaining("the header has 1 names, but the command has 2");
+    assertThatThrownBy(() -> copy("(id, name)", "id,town\n1,Bergen\n", HEADER))
+        .hasMessageContaining("column 2 is town in the header");
+    assertThatThrownBy(() -> copy("(id, name)", "Members,May\nid,name\n1,Ida\n", HEADER))
+        .hasMessageContaining("delete the title");
+    String further = "Members\nid;Full name\n2;Ida\n";
+    assertThatThrownBy(() -> copy("", further, HEADER))
+        .hasMessageContaining("SKIPCOLS = '\"Full name\"'");
     assertThat(rows("id")).isEmpty();
+    copy("", further.replace("2;", "1;"), HEADER + " AND SKIPCOLS = '\"Full name\"'");
 
     copy("(id, name)", "No.,Member\n1,Ida\n", HEADER);
     assertThat(rows("id, name")).containsExactly("1,Ida");
@@ -121,6 +129,8 @@ class OrdinaryFilesTest {
         .hasMessageContainingAll("line 1 has a backslash", "'text'");
     assertThatThrownBy(() -> shell.run("COPY t (id, name) FROM stdin;\n2\tone, two\n\\.\n"))
         .hasMessageContainingAll("has a tab", "'text'");
+    assertThatThrownBy(() -> copy("(id, name)", "1\t\"Ida\"\n", " WITH DELIMITER = '\\t'"))
+        .hasMessageContaining("between tabs");
     String share = "1,\"\\\\files, cellar\"\n";
     assertThatThrownBy(() -> copy("(id, name)", share, "")).hasMessageContaining("'csv'");
     assertThat(rows("id")).isEmpty();
@@ -132,7 +142,15 @@ class OrdinaryFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"1800000000", "46400", "46400.5", "20270115", "1800000000000000"})
+  @ValueSource(
+      strings = {
+        "1800000000",
+        "46400",
+        "46400.5",
+        "20270115",
+        "20270115080000",
+        "1800000000000000"
+      })
   void aNumberOfAnotherUnitIsNoTimestamp(String number) {
     assertThatThrownBy(() -> copy("(id, at)", "1," + number, "")).hasMessageStartingWith("refused");
     assertThat(shell.messages()).contains("the unit of " + number + " is not known");
@@ -146,6 +164,8 @@ class OrdinaryFilesTest {
 
     assertThatThrownBy(() -> copy("(id, day)", "1,3/4/2027", "")).hasMessageStartingWith("refused");
     assertThat(shell.messages()).contains("set DATETIMEFORMAT");
+    assertThatThrownBy(() -> copy("(id, day)", "1,1800000000", ""))
+        .hasMessageStartingWith("refused");
     copy("(id, day)", "1,3/4/2027", " WITH DATETIMEFORMAT = '%m/%d/%Y'");
     assertThat(rows("day")).startsWith("2027-03-04");
   }
@@ -185,8 +205,25 @@ class OrdinaryFilesTest {
   }
 
   @Test
+  void theColumnsOfPandasAreNoRow() throws IOException {
+    shell.run("CREATE TABLE words (k text PRIMARY KEY, v text)");
+    String columns = file("frame.json", "{\"k\":{\"0\":\"a\"},\"v\":{\"0\":\"b\"}}");
+    assertThatThrownBy(() -> shell.run("COPY words FROM " + columns))
+        .hasMessageContaining("lines=True");
+  }
+
+  @Test
+  void aStopNamesItsFileAndTheFilesAfterIt() throws IOException {
+    file("a.csv", "1,Ida\n2,C:\\new\n");
+    file("b.csv", "3,Bo\n");
+    assertThatThrownBy(() -> shell.run("COPY t (id, name) FROM '" + directory + "/*.csv'"))
+        .hasMessageContainingAll("a.csv: line 2", "this file alone, with SKIPROWS = 1");
+    assertThat(shell.messages()).contains("not imported yet: " + directory.resolve("b.csv"));
+  }
+
+  @Test
   void gzipIsChosenByTheName() throws IOException {
-    Path file = directory.resolve("rows.csv.gz");
+    Path file = directory.resolve("app.errors.csv.gz");
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
       out.write("1,Ida\n".getBytes(UTF_8));
     }
