@@ -18,7 +18,7 @@ final class PodRestarts {
   private static final int REFUSED_BY_BUDGET = 429;
   private static final int NOT_FOUND = 404;
 
-  record StatefulSet(Metadata metadata, Spec spec, Status status) {
+  record StatefulSet(StatefulSet.Metadata metadata, Spec spec, StatefulSet.Status status) {
     record Metadata(long generation) {}
 
     record Spec(int replicas) {}
@@ -32,7 +32,7 @@ final class PodRestarts {
 
   record Pods(List<Pod> items) {}
 
-  record Pod(Metadata metadata, Status status) {
+  record Pod(Pod.Metadata metadata, Pod.Status status) {
     record Metadata(
         String name,
         Map<String, String> labels,

@@ -334,7 +334,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     return new UnaryOperator<>() {
       private ClusterMetadata ahead = ordered;
 
-      /** The last entry. Most changes come alone, so it is applied only if another one follows. */
+      // The last entry. Most changes come alone, so it is applied only if another one follows.
       private byte @Nullable [] last;
 
       @Override
