@@ -164,6 +164,12 @@ class PointInTimeTest {
         .contains("10.0.0.2");
   }
 
+  /** In this run, the archive of the lost node ends while another node is about to leave. */
+  @Test
+  void theArchiveOfALeavingNodeKeepsBatchesWhole() throws IOException {
+    aRestoreHasTheWritesUpToItsTime(1_799_528_770_000_012L);
+  }
+
   @Test
   void aDecommissionWaitsForTheArchive() throws IOException {
     begin(2);

@@ -12,6 +12,7 @@ import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -125,10 +126,17 @@ public final class DataLossCheck {
    * centre. A node that is about to leave counts as absent beside them.
    */
   public static @Nullable String ofBatches(ClusterMetadata metadata, Set<UUID> absent) {
-    if (absent.isEmpty()) {
-      return null;
-    }
-    Set<UUID> present = metadata.placement().readingNodes();
+    return absent.isEmpty()
+        ? null
+        : ofBatches(metadata, absent, metadata.placement().readingNodes());
+  }
+
+  /**
+   * @param logged the nodes whose batch logs are at hand, unless they are absent
+   */
+  public static @Nullable String ofBatches(
+      ClusterMetadata metadata, Set<UUID> absent, Set<UUID> logged) {
+    Set<UUID> present = new HashSet<>(logged);
     present.removeAll(absent);
     for (NodeInfo node : metadata.nodes()) {
       if (absent.contains(node.hostId())) {

@@ -51,6 +51,11 @@ final class LogCoverage {
     return nodesExcept(metadata, host -> covers(host, micros));
   }
 
+  /** Returns the nodes whose logs the store has at a time, also one that is about to leave. */
+  Set<UUID> covered(long micros) {
+    return spans.keySet().stream().filter(host -> covers(host, micros)).collect(Collectors.toSet());
+  }
+
   /** Returns the nodes that answer reads, except some. */
   static List<NodeInfo> nodesExcept(ClusterMetadata metadata, Predicate<UUID> isExcepted) {
     Set<UUID> reading = metadata.placement().readingNodes();

@@ -144,7 +144,8 @@ final class LogHistory {
   /** The logs cannot make up for the rows from before the backup. */
   private void findMissingSnapshots(Set<UUID> saved) {
     List<NodeInfo> missing = LogCoverage.nodesExcept(metadata, saved::contains);
-    Map<KeyspaceMetadata, String> harms = missing.isEmpty() ? Map.of() : harmsWithout(missing);
+    Map<KeyspaceMetadata, String> harms =
+        missing.isEmpty() ? Map.of() : harmsWithout(missing, metadata.placement().readingNodes());
     harms.forEach((keyspace, harm) -> {
       String why = "the backup is missing " + addresses(missing) + harm;
       obstacles.put(
@@ -153,9 +154,9 @@ final class LogHistory {
   }
 
   /** Returns the wanted keyspaces that are not whole without some nodes, each with the reason. */
-  private Map<KeyspaceMetadata, String> harmsWithout(List<NodeInfo> nodes) {
+  private Map<KeyspaceMetadata, String> harmsWithout(List<NodeInfo> nodes, Set<UUID> logged) {
     Set<UUID> hosts = nodes.stream().map(NodeInfo::hostId).collect(Collectors.toSet());
-    boolean splitsBatches = DataLossCheck.ofBatches(metadata, hosts) != null;
+    boolean splitsBatches = DataLossCheck.ofBatches(metadata, hosts, logged) != null;
     Map<Replication, Boolean> areQuorum = new HashMap<>();
     Map<KeyspaceMetadata, String> harms =
         new TreeMap<>(Comparator.comparing(KeyspaceMetadata::name));
@@ -355,7 +356,7 @@ final class LogHistory {
       obstacles.putIfAbsent("all", new Obstacle(micros, null, lack(lacking, micros)));
       return false;
     }
-    Map<KeyspaceMetadata, String> harms = harmsWithout(lacking);
+    Map<KeyspaceMetadata, String> harms = harmsWithout(lacking, coverage.covered(micros));
     harms.forEach((keyspace, harm) ->
         obstacles.computeIfAbsent(
             "gap " + keyspace.name(),
