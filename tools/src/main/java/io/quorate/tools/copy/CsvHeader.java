@@ -63,7 +63,7 @@ final class CsvHeader {
         throw new CommandFailed(row.doubt());
       }
       for (char delimiter : delimiters(in.format())) {
-        List<@Nullable String> labels = split(row.text(), in.format().with(delimiter));
+        List<@Nullable String> labels = split(row.text(), in.format(), delimiter);
         closest = countNames(labels) > countNames(closest) ? labels : closest;
         if (namesColumns(labels)) {
           if (delimiter != in.format().delimiter() || above > 0) {
@@ -71,12 +71,12 @@ final class CsvHeader {
                 "the header is in line %d, and has the DELIMITER '%s'"
                     .formatted(in.firstLine(), delimiter == '\t' ? "\\t" : delimiter));
           }
-          in.use(delimiter);
+          in.use(delimiter, isSpaced(row.text(), delimiter));
           return new Found(columns(labels), row.text(), true);
         }
       }
       if (above == 0 && labelsListedColumns(row.values())) {
-        in.use(in.format().delimiter());
+        in.use(in.format().delimiter(), isSpaced(row.text(), in.format().delimiter()));
         return new Found(columns(row.values()), row.text(), false);
       }
     }
@@ -92,10 +92,17 @@ final class CsvHeader {
         : DELIMITERS;
   }
 
-  private static List<@Nullable String> split(String text, CsvFormat format) throws IOException {
+  private static boolean isSpaced(String header, char delimiter) {
+    return header.replace(delimiter + " ", "").indexOf(delimiter) < 0;
+  }
+
+  private static List<@Nullable String> split(String text, CsvFormat format, char delimiter)
+      throws IOException {
     try {
       TextInput in = new TextInput(new StringReader(text), StandardCharsets.UTF_8);
-      CsvRecord row = new CsvReader(in, format, true).read();
+      CsvReader reader = new CsvReader(in, format, true);
+      reader.use(delimiter, isSpaced(text, delimiter));
+      CsvRecord row = reader.read();
       return row == null || row.problem() != null ? List.of() : row.values();
     } catch (CommandFailed unclosedQuote) {
       return List.of();

@@ -43,6 +43,7 @@ public final class CsvReader implements RecordReader {
   private boolean escapesQuotes;
 
   private boolean hasHeader;
+  private boolean isSpaced;
 
   // The row that is being read.
   private long firstLine;
@@ -64,8 +65,13 @@ public final class CsvReader implements RecordReader {
     return format;
   }
 
-  /** Goes on after the header, with its delimiter. */
-  void use(char delimiter) {
+  /**
+   * Goes on after the header, with its delimiter.
+   *
+   * @param isSpaced whether a space follows each delimiter
+   */
+  void use(char delimiter, boolean isSpaced) {
+    this.isSpaced = isSpaced;
     hasHeader = true;
     format = format.with(delimiter);
   }
@@ -101,6 +107,9 @@ public final class CsvReader implements RecordReader {
       if (values.size() == MAX_VALUES) {
         throw new CommandFailed(
             "line " + firstLine + " has far more values than a table has columns");
+      }
+      if (isSpaced && !values.isEmpty() && in.peek() == ' ') {
+        in.next();
       }
       end = format.dialect() == Dialect.TEXT ? readText(values) : readValue(values);
     } while (end == format.delimiter());

@@ -75,6 +75,7 @@ class OrdinaryFilesTest {
         "id;name;town\r\n1;Ida, jun.;Bergen\r\n",
         "id\tname\ttown\n1\tIda, jun.\tBergen\n",
         "\"id\"|\"name\"|\"town\"\n1|Ida, jun.|Bergen",
+        "id, \"name\", town\n1, \"Ida, jun.\", Bergen\n",
         "sep=;\r\nid;name;town\r\n1;Ida, jun.;Bergen\r\n",
         "\uFEFF Town ,ID,Name\rBergen,1,\"Ida, jun.\"\r",
         "Members,,\r\n,,\r\nof May,,\r\nid,name,town\r\n1,\"Ida, jun.\",Bergen\r\n,,\r\n \r\n",
