@@ -141,7 +141,7 @@ final class ErrorCodec {
       case FUNCTION_FAILURE ->
           new ErrorDetails.FunctionFailure(in.string(), in.string(), in.stringList());
       case ALREADY_EXISTS -> new ErrorDetails.AlreadyExists(in.string(), in.string());
-      case UNPREPARED -> new ErrorDetails.Unprepared(in.md5());
+      case UNPREPARED -> unprepared(in);
       case SERVER_ERROR,
           PROTOCOL_ERROR,
           BAD_CREDENTIALS,
@@ -192,5 +192,13 @@ final class ErrorCodec {
       }
     }
     return reasons;
+  }
+
+  private static ErrorDetails unprepared(MessageReader in) {
+    try {
+      return new ErrorDetails.Unprepared(in.statementId());
+    } catch (ForeignIdException e) {
+      return e.response().details();
+    }
   }
 }

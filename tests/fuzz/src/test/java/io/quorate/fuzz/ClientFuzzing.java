@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.fuzz.FuzzTarget.Parser;
 import io.quorate.fuzz.ValueFuzzing.Column;
+import io.quorate.metadata.roles.Seal;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ColumnSpec;
@@ -144,8 +145,13 @@ final class ClientFuzzing {
     return cursor;
   }
 
+  /** A superuser may send a cursor without its seal, which would hide all changes of its bytes. */
   static List<byte[]> cursorSeeds() {
-    return follow(new FuzzedNodes(1), SEED_PAGES).stream().map(Checksums::mark).toList();
+    FuzzedNodes node = new FuzzedNodes(1);
+    Seal seal = node.first().metadata().seal();
+    return follow(node, SEED_PAGES).stream()
+        .map(cursor -> Checksums.mark(seal.open(new UUID(0, 0), cursor)))
+        .toList();
   }
 
   static Parser cursors() {
