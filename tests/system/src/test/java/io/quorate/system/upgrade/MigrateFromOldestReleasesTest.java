@@ -65,10 +65,10 @@ class MigrateFromOldestReleasesTest {
       assertThat(old.errors()).contains("an earlier version of Quorate", "quorate migrate");
       old.restartWith(release).awaitReady();
 
-      String check = Clients.run(0, "migrate", "check", "--from", FROM, "--to", TO);
-      assertThat(check.contains("element-times"))
-          .as(check)
-          .isEqualTo(accepted.contains("element-times"));
+      boolean hidesTimes = accepted.contains("element-times");
+      String check =
+          Clients.run(hidesTimes ? 4 : 0, "migrate", "check", "--from", FROM, "--to", TO);
+      assertThat(check.contains("element-times")).as(check).isEqualTo(hidesTimes);
       String migrate = "migrate --from %s --to %s --state %s --last --accept %s";
       Clients.run(0, migrate.formatted(FROM, TO, directory.resolve("state"), accepted).split(" "));
 
