@@ -151,7 +151,7 @@ class ExcusesTest {
     return List.of(
         mistake(
             "A_TIMEOUT_CLAIMS_NO_EFFECT",
-            208,
+            246,
             "wrong answer",
             new Edit(
                 "paxos.transaction.TransactionCoordination",

@@ -113,8 +113,10 @@ final class Compose implements AutoCloseable {
     cql(service, script.toString());
   }
 
+  /** The node must have the rows itself, because the others may be stopped. */
   void assertHasRows(String service) {
-    assertThat(cql(service, "SELECT count(*) FROM shop.t")).containsPattern("(?m)^ +20$");
+    assertThat(cql(service, "CONSISTENCY ONE; SELECT count(*) FROM shop.t"))
+        .containsPattern("(?m)^ +20$");
   }
 
   @Override
