@@ -68,7 +68,7 @@ class IgnoredProtectionsTest {
         "CERTIFICATE; tls_ca_file: c; client_tls: off; admin_tls: off",
         "CERTIFICATE; tls_ca_file: c; internode_tls: off",
         "audit_roles: ['*']",
-        "rack:"
+        "shards:"
       })
   void aProtectionWithAnEffectIsAccepted(String settings) {
     assertThat(parse(settings)).isNotNull();
