@@ -21,9 +21,11 @@ import org.jspecify.annotations.Nullable;
  *   cluster clock               3 s   B's clock, the fastest within the limit; A follows it
  * </pre>
  *
- * <p>In a large cluster, the median is that of a sample ({@link ClockPeers}), so the limits of two
- * nodes differ. All nodes must follow the same clock even so. Therefore a clock that its sender has
- * <i>checked</i> against a full sample is followed up to 5 s above this node's limit.
+ * <p>The limits of two nodes can differ: in a large cluster the median is that of a sample ({@link
+ * ClockPeers}), and during a partition it is that of one side. All nodes must follow the same clock
+ * even so. Therefore a clock is followed up to 5 s above this node's limit if it is <i>checked</i>:
+ * its sender has heard most of the clocks that it should hear. A sender whose own wall clock is
+ * right keeps any lead that is no leap, so its checked clock is followed that far.
  *
  * <p>An even number of clocks has two in the middle. The earlier one is the median, unless only the
  * later one is <i>steady</i>: it still shows the time on which most clocks have last agreed. So the
@@ -80,7 +82,7 @@ final class ClockLead {
    *
    * @param isSample true if the wall clock counts in the median of the receiver
    * @param isSteady true if the wall clock is {@linkplain ClockLead#isSteady steady}
-   * @param isChecked true if the sender has {@link #hasFullSample a full sample}
+   * @param isChecked true if the sender has {@linkplain #hasHeardMost heard most clocks}
    * @param surplusMicros the least offer that the sender knows in the period of its cluster clock
    */
   record Clocks(
@@ -307,7 +309,12 @@ final class ClockLead {
   }
 
   private boolean isWithinLimit(Reading reading) {
-    return reading.clusterLead() <= limit() + (reading.clocks.isChecked ? MAX_AHEAD_MICROS : 0);
+    if (!reading.clocks.isChecked) {
+      return reading.clusterLead() <= limit();
+    }
+    boolean keepsItsLead = reading.wallLead() <= limit();
+    return reading.clusterLead()
+        <= (keepsItsLead ? highMedian + LEAP_MICROS : limit() + MAX_AHEAD_MICROS);
   }
 
   /** Finds the median of the samples and this node's wall clock. */
@@ -426,8 +433,8 @@ final class ClockLead {
     return samples;
   }
 
-  /** Returns whether the median is of as many clocks as a node of a large cluster hears. */
-  boolean hasFullSample() {
-    return samples + 1 >= ClockPeers.FAN_OUT;
+  /** Returns whether the median is of a majority of the clocks that this node should hear. */
+  boolean hasHeardMost() {
+    return samples > 0 && samples + 1 > clockCount / 2;
   }
 }

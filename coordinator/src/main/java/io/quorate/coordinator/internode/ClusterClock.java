@@ -222,7 +222,7 @@ public final class ClusterClock {
             .putLong(clusterMicros)
             .putLong(wallMicrosAt(nowMicros))
             .put((byte) (!isSample ? 0 : lead.isSteady() ? 2 : 1))
-            .put((byte) (lead.hasFullSample() ? 1 : 0))
+            .put((byte) (lead.hasHeardMost() ? 1 : 0))
             .put((byte) (isOnlyEcho ? 1 : 0));
     links.stamp(node, nowMicros).write(message);
     message.putInt(links.condition().syncMicros()).putInt(links.condition().nearestMicros());

@@ -8,6 +8,7 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -207,11 +208,21 @@ class ClockLeadTest {
   private static ClockLead withFullSample() {
     ClockLead lead = new ClockLead(0, EPOCH);
     for (int i = 1; i < ClockPeers.FAN_OUT; i++) {
-      assertThat(lead.hasFullSample()).isFalse();
       lead.record(node(i), new Clocks(EPOCH, EPOCH, true, false, true, 0), NO_DELAY, 0);
     }
-    assertThat(lead.hasFullSample()).isTrue();
     return lead;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 1", "3, 1", "4, 2", "7, 3", "1000, 8"})
+  void aClockIsCheckedAgainstAMajority(int members, int neededSamples) {
+    ClockLead lead = new ClockLead(0, EPOCH);
+    lead.setMemberCount(members);
+    for (int i = 1; i <= neededSamples; i++) {
+      assertThat(lead.hasHeardMost()).isFalse();
+      lead.record(node(i), new Clocks(EPOCH, EPOCH, true, false, false, 0), NO_DELAY, 0);
+    }
+    assertThat(lead.hasHeardMost()).isTrue();
   }
 
   /** The sample of another node has a later median, so that node follows a faster clock. */

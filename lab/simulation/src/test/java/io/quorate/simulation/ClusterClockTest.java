@@ -12,6 +12,7 @@ import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Outcome;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -179,6 +180,28 @@ class ClusterClockTest {
     run.host(1).jumpClock(-8 * SECOND_MICROS);
     run.rewrite(WRITES / 2);
     assertThat(run.lost).isZero();
+    assertThat(run.refused).isZero();
+  }
+
+  /** The larger side keeps its lead when its clocks are corrected, so the other one must follow. */
+  @ParameterizedTest
+  @CsvSource({"7", "30", "59", "62", "300"})
+  void theSidesOfAPartitionFindOneClockAgain(int aheadSeconds) {
+    Run run = new Run(5, Flaw.NONE, new long[5]);
+    List<SimulatedHost> larger = run.cluster.hosts().subList(0, 3);
+    run.world
+        .links()
+        .partition(
+            larger.stream().map(SimulatedHost::name).toList(),
+            List.of(run.host(3).name(), run.host(4).name()));
+    larger.forEach(host -> host.jumpClock(aheadSeconds * SECOND_MICROS));
+    run.seconds(1);
+    larger.forEach(host -> host.jumpClock(-aheadSeconds * SECOND_MICROS));
+    run.seconds(1);
+    run.world.links().heal();
+    run.seconds(3);
+
+    assertThat(run.rewrite(100).lost).isZero();
     assertThat(run.refused).isZero();
   }
 
