@@ -20,7 +20,9 @@ async function main() {
     credentials: { username: "app", password },
     sslOptions: { ca: fs.readFileSync(caFile), rejectUnauthorized: true },
   });
-  await client.execute("INSERT INTO t (k, v) VALUES (?, ?)", [2, "b"], { prepare: true });
+  // The driver reads at LOCAL_ONE, from any replica.
+  const atAll = { prepare: true, consistency: types.consistencies.all };
+  await client.execute("INSERT INTO t (k, v) VALUES (?, ?)", [2, "b"], atAll);
   console.log((await client.execute("SELECT v FROM t WHERE k = 2")).first().v);
   await client.execute("DROP TABLE t").catch((error) => {
     if (error.code === types.responseErrorCodes.unauthorized) {

@@ -6,7 +6,7 @@ Prints what the role app gets with a wrong password, and with the right one over
 import ssl
 import sys
 
-from cassandra import AuthenticationFailed, Unauthorized
+from cassandra import AuthenticationFailed, ConsistencyLevel, Unauthorized
 from cassandra.auth import PlainTextAuthProvider
 from cassandra.cluster import Cluster, NoHostAvailable
 
@@ -22,7 +22,9 @@ except NoHostAvailable as error:
 
 cluster = Cluster([address], auth_provider=PlainTextAuthProvider("app", password), ssl_context=tls)
 session = cluster.connect("app")
-session.execute(session.prepare("INSERT INTO t (k, v) VALUES (?, ?)"), (2, "b"))
+insert = session.prepare("INSERT INTO t (k, v) VALUES (?, ?)")
+insert.consistency_level = ConsistencyLevel.ALL  # the driver reads at LOCAL_ONE, from any replica
+session.execute(insert, (2, "b"))
 print(session.execute("SELECT v FROM t WHERE k = 2").one().v)
 try:
     session.execute("DROP TABLE t")

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -212,14 +211,12 @@ class ChangeStatementTest {
   }
 
   @Test
-  void aCursorOfAnotherClusterIsInvalidAlthoughItsEpochNeverComes() {
+  void aCursorWithTheSealOfAnotherClusterIsInvalid() {
     run("CREATE TABLE moved (k int PRIMARY KEY) WITH cdc = true");
     Follower feed = Follower.fromNow("SELECT * FROM moved", 10);
     ByteBuffer cursor = ByteBuffer.allocate(feed.cursor.remaining()).put(feed.cursor);
-    int epochAt = 1 + 8 + 16 + 8 + 2 + "datacenter1".length() + 16;
-    CRC32C crc = new CRC32C();
-    crc.update(cursor.putLong(epochAt, 50_000).array(), 0, cursor.capacity() - 4);
-    feed.cursor = cursor.putInt(cursor.capacity() - 4, (int) crc.getValue()).flip();
+    int keyIdAt = 1;
+    feed.cursor = cursor.putInt(keyIdAt, ~cursor.getInt(keyIdAt)).flip();
     assertThatThrownBy(feed::catchUp).hasMessageContaining("valid: it belongs to another cluster");
   }
 
