@@ -388,10 +388,12 @@ class FeedCopiesTest {
     FeedCluster nodes = new FeedCluster();
     nodes.catchUp(nodes.c);
     int datacenterAt = 1 + 8 + 16 + 8;
-    forge(nodes, (cursor, _) -> {
-      int epochAt = datacenterAt + 2 + cursor.getShort(datacenterAt) + 16;
-      cursor.putLong(epochAt, 50_000);
-    });
+    forge(
+        nodes,
+        (cursor, _) -> {
+          int epochAt = datacenterAt + 2 + cursor.getShort(datacenterAt) + 16;
+          cursor.putLong(epochAt, 50_000);
+        });
     assertThat(nodes.page(nodes.c)).startsWith(INVALID_CURSOR).contains("another cluster");
   }
 
