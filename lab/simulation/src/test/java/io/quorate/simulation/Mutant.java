@@ -37,11 +37,7 @@ final class Mutant implements AutoCloseable {
     /** Returns the changed source. Fails if the edit does not fit the source any more. */
     String apply() throws IOException {
       String name = type.substring(0, type.indexOf('.'));
-      String module =
-          Stream.of("features/" + name, "lab/" + name)
-              .filter(each -> Files.exists(Path.of("../..", each)))
-              .findAny()
-              .orElse(name);
+      String module = Files.exists(Path.of("../../features", name)) ? "features/" + name : name;
       return applyTo(
           Files.readString(
               Path.of(

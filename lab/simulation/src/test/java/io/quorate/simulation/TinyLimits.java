@@ -56,12 +56,7 @@ final class TinyLimits {
               "coordinator.replica.ViewRequest",
               "expected + 3 * Math.sqrt(expected) + 2",
               "1 + (int) expected % 5"),
-          new Edit("coordinator.read.ViewLookup", "MAX_PIECES = 4_096", "MAX_PIECES = 16"),
-          // The lookup of a few rows thus needs several rounds, where the real limits need one.
-          new Edit(
-              "simulation.availability.Allowance",
-              "request.kind.steps * (isInTurns ? pieces : 1)",
-              "request.kind.steps * (isInTurns ? pieces : 1) * (request.kind == Kind.LOOKUP ? 2 : 1)"));
+          new Edit("coordinator.read.ViewLookup", "MAX_PIECES = 4_096", "MAX_PIECES = 16"));
 
   /** The small table is searched as a large one is. */
   private static final List<Edit> SEARCHES =
