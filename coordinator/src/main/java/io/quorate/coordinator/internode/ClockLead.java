@@ -280,7 +280,8 @@ final class ClockLead {
   private void update() {
     long limit = limit();
     boolean isLeapUndone = lead > limit && Math.abs(median - leadBeforeLeap) <= MAX_AHEAD_MICROS;
-    if (lead > limit && ((wallLead > limit && !haveOthersGoneBack()) || isLeapUndone)) {
+    if (lead > limit
+        && ((wallLead > limit && !haveOthersGoneBack()) || isLeapUndone || isOutvoted())) {
       // This node has followed a wrong clock: its own until it heard of the others, or most clocks
       // until they were corrected. Start over.
       leadBeforeLeap = NO_LEAP;
@@ -295,6 +296,16 @@ final class ClockLead {
     if (wallLead <= limit) {
       follow(wallLead);
     }
+  }
+
+  /** Returns whether most nodes have another cluster clock, and will never follow this node's. */
+  private boolean isOutvoted() {
+    long farthest = highMedian + LEAP_MICROS;
+    return lead > farthest
+        && others.values().stream()
+                .filter(other -> other.isSample() && other.clusterLead() <= farthest)
+                .count()
+            > clockCount / 2;
   }
 
   private void follow(long otherLead) {

@@ -205,6 +205,29 @@ class ClusterClockTest {
     assertThat(run.refused).isZero();
   }
 
+  @ParameterizedTest
+  @CsvSource({"7", "30", "59", "62", "300"})
+  void aMinorityThatHasHeardOnlyItselfFindsTheClockAgain(int aheadSeconds) {
+    Run run = new Run(5, Flaw.NONE, new long[5]);
+    List<SimulatedHost> smaller = List.of(run.host(3), run.host(4));
+    run.world
+        .links()
+        .partition(
+            List.of(run.host(0).name(), run.host(1).name(), run.host(2).name()),
+            smaller.stream().map(SimulatedHost::name).toList());
+    smaller.forEach(SimulatedHost::crash);
+    smaller.forEach(host -> host.jumpClock(aheadSeconds * SECOND_MICROS));
+    smaller.forEach(run.cluster::start);
+    run.seconds(5);
+    smaller.forEach(host -> host.jumpClock(-aheadSeconds * SECOND_MICROS));
+    run.seconds(1);
+    run.world.links().heal();
+    run.seconds(5);
+
+    assertThat(run.rewrite(100).lost).isZero();
+    assertThat(run.refused).isZero();
+  }
+
   /** The event comes at each stage of a period. A clock that stays ahead limits the fall. */
   @ParameterizedTest
   @CsvSource({"3, none", "3, pause", "3, restart", "3, outage", "20, none"})
