@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -40,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * &lt;name&gt;@&lt;number&gt;.json     the manifest of a backup; written last, and deleted first
  * heartbeats/              tell a cluster from its clones; see {@link FolderHeartbeat}
  * readers/                 the leases of the restores in other clusters
+ * expired/                 the backups that a sweep may be deleting, or whose logs it may
  * &lt;host id&gt;/backups/       the exports of a node; see {@link Exports}
  * </pre>
  *
@@ -59,6 +62,8 @@ public final class BackupFolder {
   private static final int MAX_NAMES_LENGTH = 4_096;
 
   private static final String OWNER = "OWNER";
+  private static final String EXPIRED = "expired";
+  private static final String OF_LOGS = ".logs";
   private static final String SUFFIX = ".json";
 
   private static final String TAKE_OVER =
@@ -150,18 +155,50 @@ public final class BackupFolder {
     return owner != null && owner.folderId().equals(state.folderId());
   }
 
-  /** Returns whether this cluster's folder has a backup that the cluster does not keep. */
+  /** Returns whether a sweep of this cluster or of another one may delete a backup. */
   public boolean isAboutToLose(String name, BackupState state) throws IOException {
     BackupId id = find(name);
     return id != null
-        && isOwnAndReadable(state)
-        && state.kept().stream().noneMatch(each -> each.number() == id.number());
+        && (store.exists(expiredKey(id.toString()))
+            || (isOwnAndReadable(state)
+                && state.kept().stream().noneMatch(each -> each.number() == id.number())));
   }
 
-  /** Returns whether this cluster's folder has a backup whose archived logs are not kept. */
+  /** As {@link #isAboutToLose}, for the archived logs since a backup. */
   public boolean isAboutToLoseLogs(String name, BackupState state) throws IOException {
     KeptBackup backup = state.named(name);
-    return backup != null && !state.keepsLogsOf(backup) && isOwnAndReadable(state);
+    BackupId id = find(name);
+    return (id != null && store.exists(expiredKey(id + OF_LOGS)))
+        || (backup != null && !state.keepsLogsOf(backup) && isOwnAndReadable(state));
+  }
+
+  /**
+   * Tells the readers in other clusters what a sweep will delete. A sweep stores these marks before
+   * it looks for leases, and a reader stores its lease before it looks for marks. So one of them
+   * sees the other, however long either pauses.
+   */
+  void markExpired(List<BackupId> backups, List<BackupId> withoutLogs) throws IOException {
+    Set<String> marks = new TreeSet<>();
+    backups.forEach(id -> marks.add(id.toString()));
+    withoutLogs.forEach(id -> marks.add(id + OF_LOGS));
+    store.children(exports.key(EXPIRED)).forEach(marks::remove);
+    for (String mark : marks) {
+      store.unencrypted().put(expiredKey(mark), new byte[0]);
+    }
+  }
+
+  /** Deletes the marks of some backups. */
+  void unmark(Predicate<BackupId> which) throws IOException {
+    for (String mark : store.children(exports.key(EXPIRED))) {
+      BackupId id = BackupId.parse(mark.replaceFirst(Pattern.quote(OF_LOGS) + "$", ""));
+      if (id != null && which.test(id)) {
+        store.delete(expiredKey(mark));
+      }
+    }
+  }
+
+  private String expiredKey(String mark) {
+    return exports.key(EXPIRED + "/" + mark);
   }
 
   /** As {@link #isOwnedBy}, but false if the object with the owner cannot be read. */
@@ -228,6 +265,7 @@ public final class BackupFolder {
   /** Takes the folder away from its present owner, which then cannot write or delete here. */
   void seize(UUID folderId, String cluster) throws IOException {
     store.unencrypted().put(exports.key(OWNER), encode(new Owner(VERSION, folderId, cluster)));
+    unmark(_ -> true);
   }
 
   // ---- manifests ----

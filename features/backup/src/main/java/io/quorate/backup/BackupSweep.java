@@ -71,8 +71,7 @@ public final class BackupSweep {
    * Blocks.
    *
    * @param isUploading tells whether a node takes part in a backup now
-   * @param checkReaders fails while another cluster reads the folder. It runs before the first
-   *     manifest is deleted, and again before the logs are
+   * @param checkReaders fails while another cluster reads the folder
    */
   public void run(Predicate<UUID> isUploading, IoTask checkReaders) throws IOException {
     if (needed.isEmpty() && !folder.isOwnedBy(state)) {
@@ -84,12 +83,23 @@ public final class BackupSweep {
     if (newest != null && !sealed.contains(BackupId.of(newest))) {
       throw new IOException(folder + " is missing the newest backup, " + newest.name());
     }
+    List<BackupId> garbage = sealed.stream().filter(this::isGarbage).toList();
+    OptionalLong logsMillis =
+        needed.values().stream()
+            .filter(state::keepsLogsOf)
+            .mapToLong(KeptBackup::createdMillis)
+            .min();
+    folder.markExpired(
+        garbage,
+        needed.values().stream()
+            .filter(each -> each.createdMillis() < logsMillis.orElse(Long.MIN_VALUE))
+            .map(BackupId::of)
+            .toList());
     checkReaders.run();
-    for (BackupId id : sealed) {
-      if (isGarbage(id)) {
-        store.delete(folder.manifestKey(id));
-      }
+    for (BackupId id : garbage) {
+      store.delete(folder.manifestKey(id));
     }
+    folder.unmark(this::isGarbage);
     List<UUID> hosts = folder.exports().hosts();
     for (UUID host : hosts) {
       deleteExports(host);
@@ -100,8 +110,10 @@ public final class BackupSweep {
         store.abortUploads(folder.exports().backupsFolder(host));
       }
     }
-    checkReaders.run();
-    deleteArchivedLogs();
+    if (logsMillis.isPresent()) {
+      new ArchivedLogs(folder.exports())
+          .deleteBefore(1_000 * logsMillis.getAsLong() - ArchivedLogs.MARGIN_MICROS);
+    }
     if (unreadable != null) {
       throw unreadable;
     }
@@ -127,18 +139,6 @@ public final class BackupSweep {
     // For all hosts, because the metadata lack a node that has given up its join. A live node
     // repeats a heartbeat whose upload was aborted.
     store.abortUploads(FolderHeartbeat.FOLDER);
-  }
-
-  private void deleteArchivedLogs() throws IOException {
-    OptionalLong oldestMillis =
-        needed.values().stream()
-            .filter(state::keepsLogsOf)
-            .mapToLong(KeptBackup::createdMillis)
-            .min();
-    if (oldestMillis.isPresent()) {
-      new ArchivedLogs(folder.exports())
-          .deleteBefore(1_000 * oldestMillis.getAsLong() - ArchivedLogs.MARGIN_MICROS);
-    }
   }
 
   private boolean isGarbage(BackupId id) {

@@ -146,11 +146,12 @@ public final class BackupSweeper implements NodeService {
 
   /** Fails while a reader has a lease, and deletes the expired ones. Blocks. */
   private void checkReaders() throws IOException {
+    // A pause after the listing must not age a lease, which may have been renewed meanwhile.
+    long askedNanos = node.clock().nanos();
     List<String> names = folder.store().children(BackupFolder.READERS);
-    long nowNanos = node.clock().nanos();
     leases.keySet().retainAll(names);
-    names.forEach(name -> leases.putIfAbsent(name, nowNanos));
-    if (leases.values().stream().anyMatch(seenNanos -> nowNanos - seenNanos < LEASE_NANOS)) {
+    names.forEach(name -> leases.putIfAbsent(name, node.clock().nanos()));
+    if (leases.values().stream().anyMatch(seenNanos -> askedNanos - seenNanos < LEASE_NANOS)) {
       throw new IOException(IS_READ);
     }
     for (String name : names) {

@@ -18,6 +18,7 @@ import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -93,25 +94,27 @@ class BackupSweepTest {
 
   /** Sweeps by the state of the time when the last of the kept backups had ended. */
   private void sweep(KeptBackup... kept) throws IOException {
+    new BackupSweep(folder, state(0, kept)).run(_ -> false, () -> {});
+  }
+
+  private static BackupState state(long oldestWithLogs, KeptBackup... kept) {
     long last = kept[kept.length - 1].number();
-    BackupState state =
-        new BackupState(
-            BackupSchedule.NONE,
-            0,
-            0,
-            last,
-            last,
-            0,
-            List.of(kept),
-            List.of(),
-            List.of(),
-            0,
-            0,
-            FOLDER_ID,
-            null,
-            null,
-            0);
-    new BackupSweep(folder, state).run(_ -> false, () -> {});
+    return new BackupState(
+        BackupSchedule.NONE,
+        0,
+        0,
+        last,
+        last,
+        0,
+        List.of(kept),
+        List.of(),
+        List.of(),
+        0,
+        0,
+        FOLDER_ID,
+        null,
+        null,
+        oldestWithLogs);
   }
 
   /** Returns the files of node A, each as its number and that of its backup. */
@@ -128,6 +131,23 @@ class BackupSweepTest {
     assertThat(files()).containsExactly("2@10", "3@20");
     assertThat(folder.backups()).containsExactly(new BackupId("daily", 20));
     assertThat(fixture.keys()).noneMatch(key -> key.contains("daily@10"));
+  }
+
+  /** A reader that stores its lease just after the check must see what the sweep will delete. */
+  @Test
+  void expiredLogsAreMarkedBeforeTheCheckForReaders() throws IOException {
+    KeptBackup second = backUp(20, A, "", file(2, 10));
+    List<String> atCheck = new ArrayList<>();
+    new BackupSweep(folder, state(20, first, second))
+        .run(_ -> false, () -> atCheck.addAll(fixture.keys()));
+    assertThat(atCheck).filteredOn(key -> key.contains("expired")).hasSize(1);
+    assertThat(folder.isAboutToLoseLogs("daily", BackupState.NONE)).isFalse();
+
+    fixture.store.delete(folder.manifestKey(BackupId.of(second))); // now the name means the first
+    assertThat(folder.isAboutToLoseLogs("daily", BackupState.NONE)).isTrue();
+    assertThat(folder.isAboutToLose("daily", BackupState.NONE)).isFalse();
+    sweep(backUp(30, A, ""));
+    assertThat(fixture.keys()).noneMatch(key -> key.contains("expired"));
   }
 
   @Test

@@ -252,6 +252,9 @@ final class BackupClients extends SimulatedBackups implements Actor {
     try {
       for (KeptBackup backup : state().kept()) {
         rest.removeAll(objectsOf(backup.name()));
+        if (!state().keepsLogsOf(backup)) {
+          rest.remove("expired/%s@%d.logs".formatted(backup.name(), backup.number()));
+        }
       }
       for (SimulatedHost host : cluster.dataHosts()) {
         host.disk().list(Path.of("/data/storage/snapshots")).stream()

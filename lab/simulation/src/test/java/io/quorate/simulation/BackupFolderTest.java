@@ -251,6 +251,27 @@ class BackupFolderTest {
     assertThat(owner.sealed()).isEmpty();
   }
 
+  /** The sweep has seen no lease, and pauses before its first deletion. */
+  @Test
+  void aRestoreDoesNotBeginWithABackupThatASweepIsAboutToDelete() throws IOException {
+    BackupCluster owner = withBackup(1);
+    owner.bucket.observe((request, _) -> {
+      if (request == SimulatedBucket.Request.DELETE) {
+        throw new IOException("paused");
+      }
+    });
+    assertThat(
+            owner.command(first(owner), (control, answer) -> control.delete("one", true, answer)))
+        .isEmpty();
+    pass(owner, 5);
+    assertThat(owner.sealed()).containsExactly("one");
+
+    BackupCluster reader = new BackupCluster(4, 1, 1, _ -> {});
+    mirror(owner, reader);
+    assertThatThrownBy(() -> SimulatedRestore.run(reader.cluster, restoreOfOne(false)))
+        .hasMessageContainingAll("SEARCHING", "the backup was deleted");
+  }
+
   @Test
   @Tag("soak")
   void theLeaseOfALostClusterExpires() throws IOException {
