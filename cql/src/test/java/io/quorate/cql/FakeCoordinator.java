@@ -622,7 +622,7 @@ final class FakeCoordinator implements Coordinator, Traces {
   @Override
   public void change(
       MetadataChange change, long deadlineNanos, Callback<ChangeOutcome, RequestFailure> answer) {
-    ChangeOutcome outcome = SealRules.apply(metadata, change, byte[]::new);
+    ChangeOutcome outcome = SealRules.apply(metadata, change, byte[]::new, 0);
     if (outcome instanceof ChangeOutcome.Applied applied) {
       metadata = applied.metadata();
     }

@@ -15,6 +15,7 @@ import io.quorate.metadata.ring.Placement;
 import io.quorate.metadata.ring.TokenRing;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
+import io.quorate.metadata.roles.GrantTimes;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.roles.Seal;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -60,6 +61,7 @@ public final class ClusterMetadata {
   private final @Nullable Restore restore;
   private final @Nullable UUID clusterId;
   private final @Nullable Seal seal;
+  private final GrantTimes grantTimes;
   private final SortedMap<UUID, Long> lifetimeLimits;
   private final UUID schemaVersion;
 
@@ -85,6 +87,7 @@ public final class ClusterMetadata {
     this.restore = draft.restore;
     this.clusterId = draft.clusterId;
     this.seal = draft.seal;
+    this.grantTimes = draft.grantTimes;
     this.lifetimeLimits = draft.lifetimeLimits;
     this.version = draft.version;
     this.schemaEpoch = draft.schemaEpoch;
@@ -115,6 +118,7 @@ public final class ClusterMetadata {
     public @Nullable Restore restore;
     public @Nullable UUID clusterId;
     public @Nullable Seal seal;
+    public GrantTimes grantTimes = GrantTimes.NONE;
     public SortedMap<UUID, Long> lifetimeLimits = Collections.emptySortedMap();
 
     public ClusterMetadata build(long epoch) {
@@ -143,6 +147,7 @@ public final class ClusterMetadata {
     draft.restore = restore;
     draft.clusterId = clusterId;
     draft.seal = seal;
+    draft.grantTimes = grantTimes;
     draft.lifetimeLimits = lifetimeLimits;
     change.accept(draft);
     return new ClusterMetadata(this, newEpoch, draft);
@@ -242,6 +247,10 @@ public final class ClusterMetadata {
   /** Returns the key for paging states and cursors; null until an upgrade is finalized. */
   public @Nullable Seal seal() {
     return seal;
+  }
+
+  public GrantTimes grantTimes() {
+    return grantTimes;
   }
 
   /** Returns the address of a node for a message, or its host ID if it is no member. */

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * cursor   := version u8 (1) | origin | epoch i64 | ownership epoch i64 | removed i32 | quorum i32
  *           | pace i32 | list of (node id | position) | list of the ids of lost nodes
  *           | has scan u8 | [token i64 | key bytes16 | row key bytes32]
- *           | [last entry i64 of each position] | crc32c u32 of all before
+ *           | [last entry i64 of each position | [permitted i64]] | crc32c u32 of all before
  * origin   := consumer i64 | table id | since i64 | data centre text | tokens range
  * position := stamp i64 | series i64 | place bytes32
  * </pre>
@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param pace the most names that the next page takes. It falls if their rows do not fit
  * @param lost the nodes whose entries had a gap since the last covering page
  * @param scan the position of the first scan; null when it has ended
+ * @param permittedSeconds no row may be named that was gone before this time (F12)
  */
 record FeedCursor(
     Origin origin,
@@ -50,7 +51,8 @@ record FeedCursor(
     int pace,
     SortedMap<UUID, Position> positions,
     SortedSet<UUID> lost,
-    @Nullable RangePosition scan) {
+    @Nullable RangePosition scan,
+    long permittedSeconds) {
 
   private static final int VERSION = 1;
   private static final int MAX_ROW_KEY_BYTES = RowKey.MAX_BYTES + 8;
@@ -111,11 +113,11 @@ record FeedCursor(
     }
     Origin ofPart =
         new Origin(origin.consumer, origin.table, origin.since, origin.datacenter, part);
-    return new FeedCursor(ofPart, epoch, covered, pace, positions, lost, rest);
+    return new FeedCursor(ofPart, epoch, covered, pace, positions, lost, rest, permittedSeconds);
   }
 
-  FeedCursor withScan(@Nullable RangePosition other) {
-    return new FeedCursor(origin, epoch, covered, pace, positions, lost, other);
+  FeedCursor with(@Nullable RangePosition otherScan, long otherSeconds) {
+    return new FeedCursor(origin, epoch, covered, pace, positions, lost, otherScan, otherSeconds);
   }
 
   /** Returns whether each node that an earlier cursor knows has moved on by some time. */
@@ -142,8 +144,11 @@ record FeedCursor(
       Wire.writeBytes16(out.writeLong(scan.token()), scan.key());
       Wire.writeBytes32(out, scan.afterRow());
     }
-    if (positions.values().stream().anyMatch(position -> position.lastEntry != 0)) {
+    if (permittedSeconds != 0 || positions.values().stream().anyMatch(it -> it.lastEntry != 0)) {
       positions.values().forEach(position -> out.writeLong(position.lastEntry));
+    }
+    if (permittedSeconds != 0) {
+      out.writeLong(permittedSeconds);
     }
     return ByteBufUtil.getBytes(out.writeInt(Crc32c.of(out.array(), 0, out.writerIndex())));
   }
@@ -180,7 +185,8 @@ record FeedCursor(
     if (in.isReadable()) {
       positions.replaceAll((_, position) -> position.withLastEntry(in.readLong()));
     }
-    return new FeedCursor(origin, epoch, covered, pace, positions, lost, scan);
+    long permitted = in.isReadable() ? in.readLong() : 0;
+    return new FeedCursor(origin, epoch, covered, pace, positions, lost, scan, permitted);
   }
 
   private static byte[] bound(ByteBuf in) {

@@ -18,8 +18,9 @@ import java.util.List;
  *        | 2 u8 | length uvarint | start | length uvarint | end      a deleted slice
  * </pre>
  *
- * @param micros the cluster clock at the write. It sorts the entries of different nodes, so that
- *     those of one write mostly share a page. No guarantee depends on it
+ * @param micros the cluster clock at the write, or the time of a deletion in it that has come late
+ *     (F12). It sorts the entries of different nodes, so that those of one write mostly share a
+ *     page
  */
 record FeedEntry(long stamp, long micros, long token, byte[] key, List<Name> names) {
   private static final int ROW = 1;

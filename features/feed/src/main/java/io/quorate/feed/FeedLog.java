@@ -18,6 +18,7 @@ import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangeTombstone;
 import io.quorate.sstable.row.RowKeys;
+import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -151,6 +152,8 @@ public final class FeedLog implements ChangeRecorder {
     private final byte[] key;
     private final long token;
     private final FragmentWriter entries = new FragmentWriter();
+    private final FragmentReader reader = new FragmentReader();
+    private final RowReader row = new RowReader();
     private final ByteWriter value = new ByteWriter(128);
     private final byte[] epochCell = new byte[Long.BYTES];
 
@@ -164,10 +167,9 @@ public final class FeedLog implements ChangeRecorder {
       byte[] bytes = mutation.bytes();
       value.clear();
       FeedEntry.writeHead(
-          value, clusterMicros.getAsLong(), bytes, mutation.keyOffset(), mutation.keyLength());
+          value, micros(mutation), bytes, mutation.keyOffset(), mutation.keyLength());
       int headBytes = value.length();
-      FragmentReader changes =
-          new FragmentReader().reset(bytes, mutation.fragmentOffset(), mutation.fragmentLength());
+      FragmentReader changes = changesOf(mutation);
       entries.begin(InternalTable.FEED.id(), token, key);
       boolean isWhole = !changes.partitionDeletion().isNone();
       FragmentReader.Entry change = changes.next();
@@ -185,6 +187,18 @@ public final class FeedLog implements ChangeRecorder {
         endEntry(mutation, headBytes);
       }
       return entries.isEmpty() ? null : Mutation.of(entries.finish());
+    }
+
+    private FragmentReader changesOf(Mutation mutation) {
+      return reader.reset(mutation.bytes(), mutation.fragmentOffset(), mutation.fragmentLength());
+    }
+
+    /** Returns the present time, or that of the oldest deletion if it has come late (F12). */
+    private long micros(Mutation mutation) {
+      long nowMicros = clusterMicros.getAsLong();
+      long nowSeconds = nowMicros / 1_000_000;
+      long seconds = OldDeletions.oldestSeconds(changesOf(mutation), row, nowSeconds);
+      return seconds < nowSeconds ? seconds * 1_000_000 : nowMicros;
     }
 
     private void addName(FragmentReader.Entry change, FragmentReader at) {

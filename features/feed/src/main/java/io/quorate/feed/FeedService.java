@@ -31,7 +31,6 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.sstable.row.RangePosition;
-import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.TokenRange;
 import java.util.List;
 import java.util.Objects;
@@ -51,7 +50,6 @@ public final class FeedService implements FeedCoordinator {
   final Replicas replicas;
   final FeedLog log;
   final FeedConsumers consumers;
-  private final NewReaders newReaders = new NewReaders();
   private final Randomness random;
   private final LongSupplier marginNanos;
 
@@ -77,7 +75,6 @@ public final class FeedService implements FeedCoordinator {
     this.marginNanos = marginNanos;
     // Begun in advance, so that a first page does not wait for a disk that hangs later.
     replicas.ring().onMetadata(_ -> afterWritesWithoutEntries(() -> {}));
-    replicas.ring().onMetadata(this::followRoles);
     replicas
         .internode()
         .onRequest(
@@ -252,68 +249,12 @@ public final class FeedService implements FeedCoordinator {
       answer.succeeded(new ChangePage(List.of(), last.narrowed(read.tokens()).encode(), false));
       return;
     }
-    FeedCursor cursor = last == null ? emptyCursor(metadata, read) : last.narrowed(read.tokens());
-    long waitNanos = last == null ? waitOfNewReader(metadata, read) : 0;
-    Callback<ChangePage, RequestFailure> then =
-        waitNanos == 0
-            ? answer
-            : Callback.of(
-                first -> skipRecent(metadata, read, first, waitNanos, context, answer),
-                answer::failed);
-    new PageCoordination(this, metadata, read, cursor, context, then).start();
-  }
-
-  private void followRoles(ClusterMetadata metadata) {
-    newReaders.follow(metadata.roles(), replicas.nowNanos(), marginNanos());
-  }
-
-  private long waitOfNewReader(ClusterMetadata metadata, ChangeRead read) {
-    String reader = read.reader();
-    if (reader == null || !read.withRows()) {
-      return 0;
+    if (last == null) {
+      new FirstPage(this, metadata, read, context, answer).start(emptyCursor(metadata, read));
+    } else {
+      new PageCoordination(this, metadata, read, last.narrowed(read.tokens()), context, answer)
+          .start();
     }
-    followRoles(metadata);
-    return newReaders.remainingNanos(reader, read.table(), replicas.nowNanos(), marginNanos());
-  }
-
-  /**
-   * Moves a first cursor past the entries that are older than it (F11). Their rows are read and
-   * dropped. That brings them to a quorum (F4), so the first scan will find them.
-   */
-  private void skipRecent(
-      ClusterMetadata metadata,
-      ChangeRead read,
-      ChangePage firstPage,
-      long waitNanos,
-      RequestContext context,
-      Callback<ChangePage, RequestFailure> answer) {
-    FeedCursor first = Objects.requireNonNull(FeedCursor.decode(firstPage.cursor()));
-    Consumer<ChangePage> skipped =
-        page -> {
-          FeedCursor next = Objects.requireNonNull(FeedCursor.decode(page.cursor()));
-          if (page.isComplete() && next.isAheadOf(first, marginNanos())) {
-            answer.succeeded(
-                new ChangePage(List.of(), next.withScan(first.scan()).encode(), false));
-          } else {
-            answer.failed(
-                RequestFailure.overloaded(
-                    ("User %s has just got its permission on %s, or this node has just started. The"
-                            + " feed still names rows that were deleted before. Retry in %d s")
-                        .formatted(
-                            read.reader(), read.table(), Math.ceilDiv(waitNanos, 1_000_000_000))));
-          }
-        };
-    ReadLimits all = read.limits().withLiveRows(ChangeRead.MAX_ROWS);
-    ChangeRead recent =
-        new ChangeRead(read.table(), read.tokens(), firstPage.cursor(), false, all, read.reader());
-    new PageCoordination(
-            this,
-            metadata,
-            recent,
-            first.withScan(null),
-            context,
-            Callback.of(skipped, answer::failed))
-        .start();
   }
 
   private @Nullable RequestFailure refusalOfFirst(ClusterMetadata metadata, ChangeRead read) {
@@ -383,6 +324,7 @@ public final class FeedService implements FeedCoordinator {
         ChangeRead.MAX_ROWS,
         new TreeMap<>(),
         new TreeSet<>(),
-        read.withRows() ? RangePosition.startOf(read.tokens().first()) : null);
+        read.withRows() ? RangePosition.startOf(read.tokens().first()) : null,
+        FirstPage.permittedSeconds(metadata, read, replicas.clock().wallSeconds()));
   }
 }

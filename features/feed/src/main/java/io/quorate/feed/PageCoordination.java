@@ -313,7 +313,8 @@ final class PageCoordination implements NamedRows.Listener {
             cursor.pace(),
             positions,
             lost,
-            cursor.scan());
+            cursor.scan(),
+            cursor.permittedSeconds());
     succeed(List.of(), first, false);
   }
 
@@ -340,6 +341,14 @@ final class PageCoordination implements NamedRows.Listener {
 
   @Override
   public void delivered(List<ChangePage.Part> parts, int rows, OptionalInt fittingNames) {
+    if (nameOldDeletion(parts)) {
+      failed(
+          FeedService.invalidCursor(
+              "a replica has only now reported a deletion from before the GRANT to this consumer,"
+                  + " which may not see its key. The same can happen to a new cursor until two"
+                  + " minutes after all replicas have caught up"));
+      return;
+    }
     int pace = Math.clamp(fittingNames.orElse(2 * cursor.pace()), 1, ChangeRead.MAX_ROWS);
     RangePosition from = cursor.scan();
     if (from == null) {
@@ -347,6 +356,19 @@ final class PageCoordination implements NamedRows.Listener {
       return;
     }
     scan(from, Math.max(1, read.limits().liveRows() - rows), parts, pace);
+  }
+
+  /** The parts are those of the first partitions of the entries. */
+  private boolean nameOldDeletion(List<ChangePage.Part> parts) {
+    long seconds = cursor.permittedSeconds();
+    List<PageEntries.Named> named = entries.partitions();
+    for (int i = 0; seconds != 0 && i < parts.size(); i++) {
+      long oldestMicros = named.get(i).oldestMicros;
+      if (OldDeletions.areIn(parts.get(i), oldestMicros, seconds, read.limits().nowSeconds())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void scan(RangePosition from, int wanted, List<ChangePage.Part> parts, int pace) {
@@ -414,7 +436,8 @@ final class PageCoordination implements NamedRows.Listener {
             pace,
             positions,
             covers ? new TreeSet<>() : lost,
-            scan);
+            scan,
+            cursor.permittedSeconds());
     succeed(parts, next, covers && scan == null);
   }
 

@@ -38,6 +38,9 @@ final class PageEntries {
     /** The nodes whose entries have these names. */
     final List<UUID> namers = new ArrayList<>(3);
 
+    /** The least {@link FeedEntry#micros} of the entries. */
+    long oldestMicros = Long.MAX_VALUE;
+
     /** The page has the rows below this bound. */
     byte[] deliveredBelow = RowKeys.LOWEST;
 
@@ -111,6 +114,7 @@ final class PageEntries {
     if (!partition.namers.contains(source.node)) {
       partition.namers.add(source.node);
     }
+    partition.oldestMicros = Math.min(partition.oldestMicros, entry.micros());
     source.taken.add(partition);
   }
 

@@ -21,7 +21,7 @@
  *
  * <ul>
  *   <li>{@link io.quorate.feed.FeedService}: checks the {@code FeedCursor}, and starts the page.
- *   <li>{@code NewReaders}: tells whether a first page may repeat the recent entries to a role.
+ *   <li>{@code FirstPage}, {@code OldDeletions}: hide the rows that were deleted before a grant.
  *   <li>{@code PageCoordination}: collects the tails, and computes the next cursor.
  *   <li>{@code PageEntries}: chooses the entries that fit into the page.
  *   <li>{@code NamedRows}: reads the rows that they name.

@@ -32,11 +32,14 @@ class FeedCursorTest {
                   B,
                   FeedCursor.Position.UNKNOWN)),
           new TreeSet<>(List.of(B)),
-          new RangePosition(10, new byte[] {1, 2}, new byte[] {0x41, 9}));
+          new RangePosition(10, new byte[] {1, 2}, new byte[] {0x41, 9}),
+          0);
 
   @Test
   void aCursorSurvivesARoundTrip() {
     assertThat(FeedCursor.decode(CURSOR.encode())).usingRecursiveComparison().isEqualTo(CURSOR);
+    FeedCursor ofRole = CURSOR.with(null, 1_800_000_000);
+    assertThat(FeedCursor.decode(ofRole.encode())).usingRecursiveComparison().isEqualTo(ofRole);
   }
 
   @Test

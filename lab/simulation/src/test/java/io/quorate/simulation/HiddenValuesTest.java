@@ -37,6 +37,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** If this breaks, a role learns a masked, expired, deleted or forbidden value. */
 class HiddenValuesTest {
@@ -68,7 +70,15 @@ class HiddenValuesTest {
         mistake(
             "A_FIRST_PAGE_REPEATS_OLD_DELETIONS",
             HiddenValuesTest::aFeedNamesNoRowThatWasDeletedBeforeTheGrant,
-            new Edit("feed.FeedService", "waitNanos == 0", "true")),
+            new Edit("feed.FirstPage", "youngNanos <= 0", "true")),
+        mistake(
+            "A_LATE_DELETION_IS_DATED_BY_ITS_ARRIVAL",
+            test -> test.aFeedNamesNoRowWhoseDeletionComesLate(Late.UNDER_A_NEW_DELETION),
+            new Edit("feed.FeedLog", "seconds < nowSeconds", "false")),
+        mistake(
+            "A_LATE_INSERT_NAMES_A_DELETED_ROW",
+            test -> test.aFeedNamesNoRowWhoseDeletionComesLate(Late.INSERT),
+            new Edit("feed.OldDeletions", "last != 0", "false")),
         mistake(
             "A_REPORT_SHOWS_ANY_KEY",
             HiddenValuesTest::aReportShowsAKeyOnlyToAReaderOfItsTable,
@@ -298,6 +308,75 @@ class HiddenValuesTest {
     execute("GRANT UNMASK ON ks.t TO anna");
     nodes.catchUp(nodes.a);
     assertThat(nodes.changes).isEmpty();
+  }
+
+  /** The statements that C misses before the grant, and learns after the first complete page. */
+  enum Late {
+    ROW("DELETE FROM ks.w WHERE k = 2 AND c = 7"),
+    CELL("UPDATE ks.w SET v = null WHERE k = 2 AND c = 7"),
+    RANGE("DELETE FROM ks.w WHERE k = 2 AND c >= 7"),
+    PARTITION("DELETE FROM ks.w WHERE k = 2"),
+    INSERT("UPDATE ks.w USING TIMESTAMP 1 SET v = 1 WHERE k = 2 AND c = 7"),
+    UNDER_A_NEW_DELETION("DELETE FROM ks.w WHERE k = 2 AND c = 7"),
+    /** C has the deletion, and its last entries name it. */
+    NOTHING("SELECT * FROM ks.w");
+
+    final String statement;
+
+    Late(String statement) {
+      this.statement = statement;
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aFeedNamesNoRowWhoseDeletionComesLate(Late late) {
+    missAndGrant(late, false);
+    nodes.catchUp(nodes.a);
+    if (late == Late.UNDER_A_NEW_DELETION) {
+      execute("DELETE FROM ks.w WHERE k = 2 AND c > 3");
+    }
+    nodes.start(nodes.c);
+    nodes.run(30_000);
+    assertThat(nodes.pages(nodes.a)).contains("deletion from before the GRANT", "Begin again");
+    assertThat(nodes.changes).containsExactly("[row, 1, 1, 1]");
+
+    nodes.run(121_000);
+    nodes.cursor = null;
+    nodes.catchUp(nodes.c);
+    assertThat(nodes.changes).containsExactly("[row, 1, 1, 1]", "[row, 1, 1, 1]");
+  }
+
+  @Test
+  void aLateDeletionFromAfterTheGrantIsDelivered() {
+    missAndGrant(Late.ROW, true);
+    nodes.catchUp(nodes.a);
+    nodes.start(nodes.c);
+    nodes.run(30_000);
+    nodes.catchUp(nodes.a);
+    assertThat(nodes.changes).contains("[delete, 2, 7, null]");
+  }
+
+  private void missAndGrant(Late late, boolean isGrantFirst) {
+    execute("CREATE TABLE ks.w (k int, c int, v int, PRIMARY KEY (k, c)) WITH cdc = true");
+    execute("CREATE ROLE anna WITH LOGIN = true");
+    if (isGrantFirst) {
+      execute("GRANT SELECT ON ks.w TO anna");
+      nodes.run(1_000);
+    }
+    execute("INSERT INTO ks.w (k, c, v) VALUES (1, 1, 1)");
+    execute("UPDATE ks.w SET v = 1 WHERE k = 2 AND c = 7");
+    if (late == Late.INSERT || late == Late.NOTHING) {
+      execute(Late.ROW.statement);
+    }
+    nodes.run(late == Late.NOTHING ? 0 : 130_000);
+    nodes.c.kill();
+    nodes.run(20_000);
+    execute(late.statement);
+    // This changes no time if the role has the permission already.
+    execute("GRANT SELECT ON ks.w TO anna");
+    nodes.role = "anna";
+    nodes.source = "k, c, v FROM ks.w";
   }
 
   /** C tells its first position, but not the entries after it. */

@@ -11,6 +11,7 @@ import io.quorate.metadata.ring.Newcomer;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
+import io.quorate.metadata.roles.GrantTimes;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.roles.Seal;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -49,7 +50,8 @@ record StoredMetadata(
     Feeds feeds,
     PastRings rings,
     @Nullable UUID clusterId,
-    @Nullable Seal seal) {
+    @Nullable Seal seal,
+    GrantTimes grantTimes) {
 
   /** The {@link ChangeFeeds} without their rings. */
   record Feeds(
@@ -61,7 +63,7 @@ record StoredMetadata(
 
   static Codec<StoredMetadata> declare(Layouts all) {
     SortedMap<?, ?> none = Collections.emptySortedMap();
-    all.bare(Feeds.class);
+    all.bare(Feeds.class, GrantTimes.class);
     all.record(Seal.class).closed();
     all.add(
         MissedRanges.class,
@@ -88,6 +90,7 @@ record StoredMetadata(
         .section(17, "rings", PastRings.NONE)
         .section(18, "clusterId", null)
         .section(19, "seal", null)
+        .section(20, "grantTimes", GrantTimes.NONE)
         .closed();
   }
 
@@ -127,7 +130,8 @@ record StoredMetadata(
         Feeds.of(metadata.feeds()),
         metadata.feeds().rings(),
         metadata.clusterId(),
-        metadata.seal());
+        metadata.seal(),
+        metadata.grantTimes());
   }
 
   /**
@@ -156,6 +160,7 @@ record StoredMetadata(
           draft.restore = restore;
           draft.clusterId = clusterId;
           draft.seal = seal;
+          draft.grantTimes = grantTimes;
           draft.lifetimeLimits = lifetimeLimits;
         });
   }

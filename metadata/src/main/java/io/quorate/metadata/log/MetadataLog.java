@@ -53,9 +53,11 @@ public final class MetadataLog {
    * @throws IllegalArgumentException if the bytes are no change
    */
   public static byte[] decide(
-      ClusterMetadata metadata, byte[] command, IntFunction<byte[]> secrets) {
+      ClusterMetadata metadata, byte[] command, IntFunction<byte[]> secrets, long nowSeconds) {
     return decideBy(
-        metadata, command, (before, change) -> SealRules.apply(before, change, secrets));
+        metadata,
+        command,
+        (before, change) -> SealRules.apply(before, change, secrets, nowSeconds));
   }
 
   static byte[] decideBy(

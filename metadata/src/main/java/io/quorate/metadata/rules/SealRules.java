@@ -3,6 +3,7 @@ package io.quorate.metadata.rules;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.roles.GrantTimes;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
@@ -17,17 +18,20 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.IntFunction;
 
-/** Gives a cluster its {@link Seal}, with the first change at which its version allows one. */
+/**
+ * The rules that need more than the metadata and a change. They give a cluster its {@link Seal} as
+ * soon as its version allows one, and note the {@link GrantTimes} from then on.
+ */
 public final class SealRules {
   private SealRules() {}
 
   /**
-   * Applies the {@link MetadataRules}, and adds a seal that is missing.
+   * Applies the {@link MetadataRules}, and adds a seal or times that are missing.
    *
    * @param secrets returns a number of bytes that nobody can predict
    */
   public static ChangeOutcome apply(
-      ClusterMetadata before, MetadataChange change, IntFunction<byte[]> secrets) {
+      ClusterMetadata before, MetadataChange change, IntFunction<byte[]> secrets, long nowSeconds) {
     ChangeOutcome outcome = MetadataRules.apply(before, change);
     // A command of the old kind may have raised the version, and has no room for a seal.
     if (outcome instanceof ChangeOutcome.Unchanged
@@ -38,6 +42,12 @@ public final class SealRules {
     if (outcome instanceof ChangeOutcome.Applied(ClusterMetadata next) && lacksSeal(next)) {
       Seal seal = Seal.of(secrets.apply(Seal.SECRET_BYTES), readersOfFeeds(next));
       return new ChangeOutcome.Applied(next.at(next.epoch(), draft -> draft.seal = seal));
+    }
+    if (outcome instanceof ChangeOutcome.Applied(ClusterMetadata next)
+        && next.seal() != null
+        && next.roles().epoch() != before.roles().epoch()) {
+      GrantTimes times = before.grantTimes().after(before.roles(), next.roles(), nowSeconds);
+      return new ChangeOutcome.Applied(next.at(next.epoch(), draft -> draft.grantTimes = times));
     }
     return outcome;
   }

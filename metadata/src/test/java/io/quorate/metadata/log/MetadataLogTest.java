@@ -39,7 +39,8 @@ class MetadataLogTest {
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
 
   private byte[] commit(MetadataChange change) {
-    byte[] entry = MetadataLog.decide(metadata, MetadataCodec.encode(change), byte[]::new);
+    byte[] entry =
+        MetadataLog.decide(metadata, MetadataCodec.encode(change), byte[]::new, metadata.epoch());
     metadata = MetadataLog.apply(metadata, entry).metadata();
     return entry;
   }
@@ -51,7 +52,7 @@ class MetadataLogTest {
     for (int i = 0; i < 1_500 * Integer.getInteger("seeds.factor", 1); i++) {
       MetadataChange change = changes.next(metadata, ClusterVersion.LATEST);
       assertThat(MetadataCodec.decodeChange(MetadataCodec.encode(change))).isEqualTo(change);
-      ChangeOutcome outcome = SealRules.apply(metadata, change, byte[]::new);
+      ChangeOutcome outcome = SealRules.apply(metadata, change, byte[]::new, metadata.epoch());
       ClusterMetadata expected =
           outcome instanceof ChangeOutcome.Applied(ClusterMetadata next) ? next : metadata;
       ClusterMetadata before = metadata;

@@ -79,7 +79,7 @@ public record NodeCore(
             ? (next, ready) -> ready.run()
             : new SchemaFollower(
                 engine, shard, environment.random(), settings, checkedClock, self.hostId());
-    RaftMetadataRing ring = new RaftMetadataRing(environment, shard, preparation);
+    RaftMetadataRing ring = new RaftMetadataRing(environment, checkedClock, shard, preparation);
     ring.onMetadata(settings::metadataChanged);
     settings.follow(NodeConfig::compaction, engine.maintenance()::configure);
     settings.follow(now -> now.diagnostics().logLevels(), new LogLevels()::apply);

@@ -3,6 +3,7 @@ package io.quorate.node.core;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
+import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.RetryTimeout;
@@ -60,6 +61,7 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private static final long RECOVERY_PAUSE_NANOS = 500_000_000;
 
   private final Environment environment;
+  private final Clock clock;
   private final Shard shard;
   private final List<Consumer<ClusterMetadata>> listeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<ClusterMetadata>> nodeListeners = new CopyOnWriteArrayList<>();
@@ -135,8 +137,10 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   /**
    * @param shard shard of the metadata ring, on which the methods of the state machine are called
    */
-  public RaftMetadataRing(Environment environment, Shard shard, Preparation preparation) {
+  public RaftMetadataRing(
+      Environment environment, Clock clock, Shard shard, Preparation preparation) {
     this.environment = environment;
+    this.clock = clock;
     this.shard = shard;
     this.preparation = preparation;
   }
@@ -341,7 +345,9 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
       public byte[] apply(byte[] command) {
         ahead = last == null ? ahead : MetadataLog.apply(ahead, last).metadata();
         last = null;
-        byte[] entry = MetadataLog.decide(ahead, command, environment.random()::secretBytes);
+        byte[] entry =
+            MetadataLog.decide(
+                ahead, command, environment.random()::secretBytes, clock.wallSeconds());
         last = entry;
         return entry;
       }

@@ -213,7 +213,8 @@ final class PeerFuzzing {
     seeds.add(
         Inputs.of(
             1,
-            MetadataLog.decide(new FuzzedNodes(NODES).first().metadata(), command, byte[]::new)));
+            MetadataLog.decide(
+                new FuzzedNodes(NODES).first().metadata(), command, byte[]::new, 0)));
     seeds.add(Inputs.of(1, command));
     for (byte[] part : FileFuzzing.seeds(".*\\.changes")) {
       FileFuzzing.archivedLog(
