@@ -1,7 +1,7 @@
 package io.quorate.cql;
 
 import io.quorate.cql.system.NodeActivity;
-import io.quorate.sstable.maintenance.CompactionHistory;
+import io.quorate.sstable.compaction.CompactionHistory;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.util.ArrayList;
 import java.util.HashMap;

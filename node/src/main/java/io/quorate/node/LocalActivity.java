@@ -14,7 +14,7 @@ import io.quorate.node.core.NodeCore;
 import io.quorate.node.data.HintedHandoff;
 import io.quorate.node.state.Tasks;
 import io.quorate.sstable.StorageEngine;
-import io.quorate.sstable.maintenance.CompactionHistory;
+import io.quorate.sstable.compaction.CompactionHistory;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.Snapshots;
 import io.quorate.sstable.table.StorageTask;

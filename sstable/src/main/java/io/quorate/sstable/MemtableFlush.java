@@ -7,7 +7,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
-import io.quorate.sstable.maintenance.Compaction;
+import io.quorate.sstable.compaction.Compaction;
 import io.quorate.sstable.snapshot.SnapshotCut;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.Table;

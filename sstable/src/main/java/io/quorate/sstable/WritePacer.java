@@ -2,7 +2,7 @@ package io.quorate.sstable;
 
 import io.quorate.environment.Clock;
 import io.quorate.sstable.commitlog.CommitLog;
-import io.quorate.sstable.maintenance.Compaction;
+import io.quorate.sstable.compaction.Compaction;
 import io.quorate.sstable.table.Backlog;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;

@@ -7,9 +7,9 @@
  * sstable              the engine: writes, reads, flushes, recovery
  * sstable.transfer     SSTables that move between nodes
  * sstable.snapshot     snapshots, and their export and import
- * sstable.maintenance  compaction, cleanup, verification
+ * sstable.compaction   compaction, cleanup, verification
  * sstable.table        the SSTables and settings of each table
- * sstable.compaction   the decisions which SSTables are merged
+ * sstable.strategy     the decisions which SSTables are merged
  * sstable.commitlog    durability of writes, replay
  * sstable.file         SSTables
  * sstable.block        the blocks of SSTables, and their cache

@@ -13,7 +13,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.commitlog.SyncStart;
 import io.quorate.sstable.file.SSTableParts;
-import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.compaction.CompactionOptions;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.FragmentMerger;
 import io.quorate.sstable.row.Mutation;

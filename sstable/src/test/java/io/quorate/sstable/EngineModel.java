@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.simulated.Seeds;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.sstable.maintenance.Maintenance;
+import io.quorate.sstable.compaction.Maintenance;
 import io.quorate.sstable.row.CellKeys;
 import io.quorate.sstable.row.CellSelection;
 import io.quorate.sstable.row.FragmentMerger;

@@ -10,7 +10,7 @@ import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
 import io.quorate.sstable.commitlog.SyncStart;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.Mutation;

@@ -2,9 +2,9 @@ package io.quorate.sstable;
 
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
-import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.maintenance.CompactionOptions;
-import io.quorate.sstable.maintenance.StrongCompression;
+import io.quorate.sstable.strategy.CompactionSettings;
+import io.quorate.sstable.compaction.CompactionOptions;
+import io.quorate.sstable.compaction.StrongCompression;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.TableSettings;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.quorate.environment.Shards;
 import io.quorate.environment.WorkloadId;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.Seeds;
-import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.compaction.CompactionOptions;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;

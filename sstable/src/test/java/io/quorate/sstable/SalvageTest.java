@@ -8,7 +8,7 @@ import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.file.SSTableParts;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;

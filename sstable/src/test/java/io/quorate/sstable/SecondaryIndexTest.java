@@ -13,7 +13,7 @@ import io.quorate.sstable.file.SSTableParts;
 import io.quorate.sstable.index.Candidates;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.index.TermRange;
-import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.compaction.CompactionOptions;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.FragmentWriter;

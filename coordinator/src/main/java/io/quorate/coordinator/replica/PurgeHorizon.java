@@ -7,7 +7,7 @@ import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.AutoSnapshots;

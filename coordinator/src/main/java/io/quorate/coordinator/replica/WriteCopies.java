@@ -4,7 +4,7 @@ import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.RemovedWrites;

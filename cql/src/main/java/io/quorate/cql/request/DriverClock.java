@@ -2,7 +2,7 @@ package io.quorate.cql.request;
 
 import io.quorate.coordinator.request.ClusterView;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;

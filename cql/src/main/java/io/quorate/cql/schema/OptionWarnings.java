@@ -4,7 +4,7 @@ import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.metadata.settings.ClusterVersion;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.quorate.cql.schema;
 
 import io.quorate.cql.request.RequestException;
 import io.quorate.metadata.schema.TableOptions;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.table.CompressionSettings;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.Request;
-import io.quorate.sstable.maintenance.CompactionHistory;
+import io.quorate.sstable.compaction.CompactionHistory;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.net.InetAddress;
 import java.time.Instant;

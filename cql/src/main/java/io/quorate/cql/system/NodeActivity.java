@@ -1,6 +1,6 @@
 package io.quorate.cql.system;
 
-import io.quorate.sstable.maintenance.CompactionHistory;
+import io.quorate.sstable.compaction.CompactionHistory;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.net.InetSocketAddress;
 import java.util.List;

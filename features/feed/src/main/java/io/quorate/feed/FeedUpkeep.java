@@ -15,7 +15,7 @@ import io.quorate.node.state.NodeService;
 import io.quorate.sstable.RepairState;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.commitlog.SyncMode;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.util.Map;

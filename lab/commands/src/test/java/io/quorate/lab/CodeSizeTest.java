@@ -66,7 +66,7 @@ class CodeSizeTest {
   /** Returns the Java files of all modules, without the tests. */
   private static List<Path> mainSources() throws IOException {
     List<Path> sources = new ArrayList<>();
-    for (Path root : CommentOpeningTest.mainSources()) {
+    for (Path root : MainSources.roots()) {
       try (Stream<Path> files = Files.walk(root)) {
         files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
       }

@@ -36,7 +36,7 @@ class IrreversibleStepsTest {
   @Test
   void theServerMarksEachStep() throws IOException {
     Set<String> marked = new TreeSet<>();
-    for (Path root : CommentOpeningTest.mainSources()) {
+    for (Path root : MainSources.roots()) {
       for (Path file : root.toString().contains("simulation") ? List.<Path>of() : sources(root)) {
         MARK.matcher(Files.readString(file)).results().forEach(mark -> marked.add(mark.group(1)));
       }
@@ -50,7 +50,7 @@ class IrreversibleStepsTest {
   @Test
   void theTestsOfTheUnreachedStepsExist() throws IOException {
     List<String> names = new ArrayList<>();
-    for (Path root : CommentOpeningTest.mainSources()) {
+    for (Path root : MainSources.roots()) {
       Path tests = Path.of(root.toString().replace("src/main", "src/test"));
       for (Path file : Files.exists(tests) ? sources(tests) : List.<Path>of()) {
         names.add(file.getFileName().toString().replace(".java", ""));

@@ -11,7 +11,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedRestore;
-import io.quorate.sstable.maintenance.Maintenance;
+import io.quorate.sstable.compaction.Maintenance;
 import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -21,7 +21,7 @@ import io.quorate.simulation.cluster.LongJobs.Job;
 import io.quorate.simulation.cluster.Operator;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.StorageEngine;
-import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.compaction.CompactionOptions;
 import io.quorate.sstable.table.Backlog;
 import io.quorate.sstable.table.TableUse;
 import java.nio.ByteBuffer;

@@ -17,7 +17,7 @@ import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
-import io.quorate.sstable.maintenance.Maintenance;
+import io.quorate.sstable.compaction.Maintenance;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.transfer.TransferSizes;
 import java.io.IOException;

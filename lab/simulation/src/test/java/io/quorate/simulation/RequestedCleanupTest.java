@@ -9,7 +9,7 @@ import io.quorate.metadata.schema.Replication;
 import io.quorate.node.RunningNode;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.commitlog.SyncMode;
-import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.compaction.CompactionOptions;
 import io.quorate.sstable.table.StorageTask;
 import org.junit.jupiter.api.Test;
 

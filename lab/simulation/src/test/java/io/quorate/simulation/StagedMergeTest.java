@@ -13,7 +13,7 @@ import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.TableModel;
 import io.quorate.sstable.EngineOptions;
-import io.quorate.sstable.maintenance.Maintenance;
+import io.quorate.sstable.compaction.Maintenance;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -43,12 +43,12 @@ class StagedMergeTest {
             "stages.PURGES_OVER_AN_INPUT_THAT_STAYS",
             trial.withSymptom("is back"),
             new Edit(
-                "sstable.maintenance.RewriteJob", "parts.element().stage.replaced()", "inputs")),
+                "sstable.compaction.RewriteJob", "parts.element().stage.replaced()", "inputs")),
         new PlantedMistake(
             "stages.DELETES_AN_INPUT_TOO_EARLY",
             trial.withSymptom("is lost"),
             new Edit(
-                "sstable.maintenance.MergeStage",
+                "sstable.compaction.MergeStage",
                 "input.tokens().last() <= tokens.last()",
                 "true")));
   }

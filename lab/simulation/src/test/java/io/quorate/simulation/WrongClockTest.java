@@ -42,14 +42,14 @@ class WrongClockTest {
             "clocks.COMPACTS_BY_ITS_OWN_CLOCK",
             PlantedMistake.Trial.of(1, 1, 20, Scenario.CLOCKS::recipe, "before their expiry"),
             new Edit(
-                "sstable.maintenance.RewriteJob",
+                "sstable.compaction.RewriteJob",
                 "compaction.confirmedSeconds()",
                 "compaction.nowSeconds()")),
         mistake(
             "PURGES_BY_ITS_OWN_CLOCK",
             test::aPurgeByAgeKeepsRecentTombstones,
             new Edit(
-                "sstable.maintenance.Compaction",
+                "sstable.compaction.Compaction",
                 "purgeRule.confirmedSeconds(clock.wallSeconds())",
                 "clock.wallSeconds()")),
         mistake(

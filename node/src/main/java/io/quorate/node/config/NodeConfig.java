@@ -2,7 +2,7 @@ package io.quorate.node.config;
 
 import io.quorate.environment.Endpoint;
 import io.quorate.sstable.commitlog.SyncMode;
-import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.compaction.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.transfer.TransferSizes;
 import java.nio.file.Path;

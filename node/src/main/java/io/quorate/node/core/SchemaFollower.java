@@ -19,7 +19,7 @@ import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.sstable.StorageEngine;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.table.CompressionSettings;

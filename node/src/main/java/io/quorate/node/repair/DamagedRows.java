@@ -22,7 +22,7 @@ import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
 import io.quorate.sstable.RepairState;
 import io.quorate.sstable.StorageEngine;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import io.quorate.environment.encrypted.KeySource;
 import io.quorate.node.config.ConfigFile.ConfigException;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.commitlog.SyncMode;
-import io.quorate.sstable.maintenance.CompactionOptions;
+import io.quorate.sstable.compaction.CompactionOptions;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.transfer.TransferSizes;
 import java.io.IOException;

@@ -1,30 +1,40 @@
 /**
- * The decisions of compaction: which SSTables of a table are merged, and when. Pure functions; the
- * engine carries them out.
+ * Background work on the SSTables of tables: compaction, and the requests of administrators.
  *
  * <ul>
- *   <li>{@link io.quorate.sstable.compaction.CompactionSettings}: the CQL option {@code compaction}
- *       of a table, which gives the strategy.
- *   <li>{@link io.quorate.sstable.compaction.CompactionStrategy}: takes the SSTables as {@link
- *       io.quorate.sstable.compaction.CompactionCandidate}s and returns {@link
- *       io.quorate.sstable.compaction.CompactionPlan}s. There are four: {@code Unified} (the
- *       default), {@code SizeTiered}, {@code Leveled} and {@code TimeWindow}.
- *   <li>{@code Run}: the fragments of one merge, which count as one SSTable.
- *   <li>{@link io.quorate.sstable.compaction.DiskSpace}: the garbage that a table may have, and the
- *       size of fragments, on a disk that is more or less full.
- *   <li>{@code Overlap}: groups of SSTables whose token ranges overlap.
- *   <li>{@link io.quorate.sstable.compaction.TombstoneRule}: decides whether an SSTable is
- *       rewritten alone, for the tombstones in it that can be purged.
+ *   <li>{@code Compaction}: runs the compactions that are due. Each table has a {@code
+ *       CompactionQueue}. {@link io.quorate.sstable.compaction.CompactionHistory} lists the last
+ *       jobs.
+ *   <li>{@code CompactionPlanner}: chooses the next job of a table, for a {@code JobReason}.
+ *   <li>{@code CompactionScheduler}: gives threads to each {@code ScheduledJob}; it does no I/O.
+ *   <li>{@code CompactionSpace}: the disk space that jobs may use, and their waits for it.
+ *   <li>{@code StageRunner}: runs the steps of jobs, and measures their {@code MergeSpeed}.
+ *   <li>{@link io.quorate.sstable.compaction.Maintenance}: turns the request of an administrator
+ *       into a {@code MaintenanceRequest} with jobs. {@code OwnRequests} are those of the node
+ *       itself.
+ *   <li>{@code CompactionJob}: works in short steps. A {@code RewriteJob} merges or rewrites
+ *       SSTables, a {@code CleanupJob} removes the rows of other nodes, a {@code VerifyJob} checks
+ *       one, and a {@code ScrubJob} recovers the rows of a damaged one. A {@code RestoreWritesJob}
+ *       brings back writes that a flush has set aside.
+ *   <li>{@link io.quorate.sstable.compaction.StrongCompression}: decides which new SSTables get
+ *       it, and finds their dictionary.
+ *   <li>{@code Merges}: fits the merges of a table to the disk. The {@code GarbageRule} makes them
+ *       due when a {@code GarbageSample} finds too many overwritten rows. A large merge takes
+ *       effect one {@code MergeStage} after the other.
+ *   <li>{@code OtherWindows}: the SSTables that the merge of a time window consults. The {@code
+ *       WindowRule} makes such a merge due for an old window.
  * </ul>
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>No two plans share an SSTable, and no plan has an SSTable that is being compacted.
- *   <li>Carrying out all plans, again and again, comes to an end.
+ *   <li>A job that fails or is cancelled changes nothing, except by the stages that it has
+ *       completed.
+ *   <li>A tombstone is purged only if no memtable, and no SSTable that stays in the table, may have
+ *       data that it covers.
  * </ul>
  *
- * <p>Threads: all values are immutable and safe for concurrent use.
+ * <p>Threads: one thread decides on compactions, and worker threads run the jobs.
  */
 @NullMarked
 package io.quorate.sstable.compaction;

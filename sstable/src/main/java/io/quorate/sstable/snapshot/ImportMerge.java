@@ -2,8 +2,8 @@ package io.quorate.sstable.snapshot;
 
 import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.block.CompressionDictionary;
-import io.quorate.sstable.compaction.CompactionSettings;
-import io.quorate.sstable.compaction.DiskSpace;
+import io.quorate.sstable.strategy.CompactionSettings;
+import io.quorate.sstable.strategy.DiskSpace;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.ColumnMapping;

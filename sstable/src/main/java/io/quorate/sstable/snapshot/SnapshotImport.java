@@ -8,7 +8,7 @@ import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
-import io.quorate.sstable.maintenance.Compaction;
+import io.quorate.sstable.compaction.Compaction;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ColumnMapping;
 import io.quorate.sstable.row.EntryCursor;

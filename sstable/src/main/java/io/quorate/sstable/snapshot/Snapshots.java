@@ -14,7 +14,7 @@ import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
-import io.quorate.sstable.maintenance.Compaction;
+import io.quorate.sstable.compaction.Compaction;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.TokenRange;

@@ -2,7 +2,7 @@ package io.quorate.sstable.table;
 
 import com.github.luben.zstd.util.Native;
 import io.quorate.sstable.block.BlockCompression;
-import io.quorate.sstable.compaction.OptionReader;
+import io.quorate.sstable.strategy.OptionReader;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -10,7 +10,7 @@ import io.quorate.environment.ObjectStore;
 import io.quorate.environment.Pacer;
 import io.quorate.environment.Parallelism;
 import io.quorate.sstable.block.BlockCache;
-import io.quorate.sstable.compaction.DiskSpace;
+import io.quorate.sstable.strategy.DiskSpace;
 import io.quorate.sstable.file.NewFile;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableSink;

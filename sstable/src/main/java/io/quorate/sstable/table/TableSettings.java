@@ -2,7 +2,7 @@ package io.quorate.sstable.table;
 
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.file.SSTableSettings;
 
 /**

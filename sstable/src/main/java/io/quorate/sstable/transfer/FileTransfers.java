@@ -8,7 +8,7 @@ import io.quorate.environment.Countdown;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.sstable.file.SSTable;
-import io.quorate.sstable.maintenance.Compaction;
+import io.quorate.sstable.compaction.Compaction;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.CrashLoopGuard;
 import io.quorate.sstable.table.SetAsideWork;

@@ -3,7 +3,7 @@ package io.quorate.sstable.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sstable.EngineFixture;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotExport.Exported;
 import io.quorate.sstable.snapshot.SnapshotImport.Imported;

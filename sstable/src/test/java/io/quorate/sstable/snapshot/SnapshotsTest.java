@@ -8,7 +8,7 @@ import io.quorate.environment.simulated.PowerLoss;
 import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.EngineFixture;
 import io.quorate.sstable.RepairState;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotExport.Exported;
 import io.quorate.sstable.snapshot.SnapshotImport.Imported;

@@ -11,7 +11,7 @@ import io.quorate.environment.simulated.RecordingCallback;
 import io.quorate.sstable.EngineFixture;
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
-import io.quorate.sstable.compaction.CompactionSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.Purge;

@@ -14,7 +14,7 @@ import io.quorate.admin.api.TaskAnswers.Compactions;
 import io.quorate.admin.api.TaskAnswers.Task;
 import io.quorate.environment.Endpoint;
 import io.quorate.node.keys.TlsStatus;
-import io.quorate.sstable.maintenance.CompactionStats;
+import io.quorate.sstable.compaction.CompactionStats;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;
 import io.quorate.tools.cli.TextWidth;

@@ -1,7 +1,7 @@
 package io.quorate.admin.api;
 
 import io.quorate.admin.api.Json.Inline;
-import io.quorate.sstable.maintenance.CompactionStats;
+import io.quorate.sstable.compaction.CompactionStats;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

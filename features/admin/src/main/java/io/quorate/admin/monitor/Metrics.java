@@ -18,7 +18,7 @@ import io.quorate.node.core.NodeCore;
 import io.quorate.raft.RaftStatus;
 import io.quorate.sstable.EngineStatus;
 import io.quorate.sstable.StorageMetrics;
-import io.quorate.sstable.maintenance.CompactionStats;
+import io.quorate.sstable.compaction.CompactionStats;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
