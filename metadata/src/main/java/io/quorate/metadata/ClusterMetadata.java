@@ -8,7 +8,7 @@ import io.quorate.metadata.feed.PastRings;
 import io.quorate.metadata.repair.HeldRanges;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.MissedRanges;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Ownership;
 import io.quorate.metadata.ring.Placement;
@@ -303,8 +303,8 @@ public final class ClusterMetadata {
   }
 
   /** Returns the new nodes that have not joined yet, by host ID. */
-  public SortedMap<UUID, Newcomer> newcomers() {
-    return topology.newcomers();
+  public SortedMap<UUID, JoiningNode> joiningNodes() {
+    return topology.joiningNodes();
   }
 
   /** Returns the ranges that moved while one of their replicas was left out. */

@@ -9,7 +9,7 @@ import io.quorate.metadata.backup.Restore;
 import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.repair.HintWait;
 import io.quorate.metadata.repair.RepairRounds;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
@@ -245,10 +245,10 @@ public sealed interface MetadataChange {
    * @param knownMembers number of members when the tokens were chosen. If it differs, the change
    *     ends in a conflict: the tokens would not balance the ring
    */
-  record AddNewcomer(Newcomer newcomer, int knownMembers) implements OwnershipChange {}
+  record AddJoiningNode(JoiningNode joiningNode, int knownMembers) implements OwnershipChange {}
 
   /** Removes a new node that has not joined yet, and cancels its change of ownership. */
-  record DropNewcomer(UUID hostId) implements OwnershipChange {}
+  record DropJoiningNode(UUID hostId) implements OwnershipChange {}
 
   /**
    * Starts a change of ownership.
@@ -289,16 +289,16 @@ public sealed interface MetadataChange {
       return new BeginTransition(Transition.Kind.REMOVE, nodes, dead, forced, acceptsLoss);
     }
 
-    /** The join of newcomers. Either all of them replace dead nodes, or none does. */
-    public static BeginTransition of(List<Newcomer> newcomers) {
+    /** The join of some nodes. Either all of them replace dead nodes, or none does. */
+    public static BeginTransition of(List<JoiningNode> joiningNodes) {
       NavigableSet<UUID> dead = new TreeSet<>();
-      newcomers.stream().map(Newcomer::replaced).filter(Objects::nonNull).forEach(dead::add);
+      joiningNodes.stream().map(JoiningNode::replaced).filter(Objects::nonNull).forEach(dead::add);
       return new BeginTransition(
           dead.isEmpty() ? Transition.Kind.JOIN : Transition.Kind.REPLACE,
-          newcomers.stream().map(Newcomer::node).toList(),
+          joiningNodes.stream().map(JoiningNode::node).toList(),
           dead,
           false,
-          newcomers.stream().allMatch(Newcomer::acceptsLoss));
+          joiningNodes.stream().allMatch(JoiningNode::acceptsLoss));
     }
   }
 
@@ -320,9 +320,9 @@ public sealed interface MetadataChange {
   /**
    * Cancels a transition and returns to the previous owners.
    *
-   * @param keepsNewcomers whether its new nodes wait for another change
+   * @param keepsJoiningNodes whether its new nodes wait for another change
    */
-  record CancelTransition(long transition, boolean keepsNewcomers) implements OwnershipChange {}
+  record CancelTransition(long transition, boolean keepsJoiningNodes) implements OwnershipChange {}
 
   /**
    * Finalizes an upgrade, for good. Nodes of a lower version can no longer start or join.
@@ -579,13 +579,13 @@ public sealed interface MetadataChange {
       UUID hostId();
     }
 
-    /** The driver changes the schema, a role or a setting, or truncates a table. */
+    /** The coordinator changes the schema, a role or a setting, or truncates a table. */
     record Apply(long turn, UUID hostId, MetadataChange change, List<String> notes)
         implements OfTurn {
       public Apply {
         Invariant.check(
             !(change instanceof RestoreChange || change instanceof Requested),
-            "no change of a driver");
+            "no change of a coordinator");
         notes = Restore.bounded(notes);
       }
     }
@@ -611,7 +611,7 @@ public sealed interface MetadataChange {
     /** A partial restore goes on without a node that is down. */
     record LeaveOut(long turn, UUID hostId) implements OfTurn {}
 
-    /** The driver is down, and another node takes its step in a new turn. */
+    /** The coordinator is down, and another node takes its step in a new turn. */
     record HandOver(long turn, UUID hostId, UUID successor) implements OfTurn {}
   }
 }

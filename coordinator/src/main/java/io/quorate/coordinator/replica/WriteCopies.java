@@ -89,7 +89,7 @@ public final class WriteCopies {
         TimeUnit.MICROSECONDS.toSeconds(mutation.oldestMicros()) + table.options().gcGraceSeconds();
     boolean isJudgedByAge =
         switch (kind) {
-          case HINT -> isLate(metadata, plannedEpoch);
+          case HINT -> predatesClosedRound(metadata, plannedEpoch);
           case ONLY_COPY -> isPassed;
           case REGISTER -> true;
         };
@@ -167,7 +167,7 @@ public final class WriteCopies {
   }
 
   /** Returns whether a repair round was closed after a write had been planned. */
-  public static boolean isLate(ClusterMetadata metadata, long plannedEpoch) {
+  public static boolean predatesClosedRound(ClusterMetadata metadata, long plannedEpoch) {
     return plannedEpoch < metadata.repairRounds().fence();
   }
 
@@ -177,6 +177,6 @@ public final class WriteCopies {
    * it arrives after the next round was closed, which may move the horizon.
    */
   public static long epochOfReplay(ClusterMetadata metadata, long plannedEpoch) {
-    return isLate(metadata, plannedEpoch) ? metadata.fence() : metadata.epoch();
+    return predatesClosedRound(metadata, plannedEpoch) ? metadata.fence() : metadata.epoch();
   }
 }

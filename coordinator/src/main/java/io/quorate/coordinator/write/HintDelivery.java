@@ -298,7 +298,7 @@ public final class HintDelivery {
     List<NodeInfo> recipients = recipients(metadata, target, table.keyspace(), hint);
     if (hint.isAcknowledgement()) {
       onlyCopies.sends(mutation);
-      if (WriteCopies.isLate(metadata, hint.epoch())) {
+      if (WriteCopies.predatesClosedRound(metadata, hint.epoch())) {
         // The rounds that compared the other replicas are over, and did not find the write.
         recipients.forEach(recipient -> compare.accept(recipient.hostId()));
       }

@@ -331,7 +331,7 @@ public final class BackupFolder {
     return String.format("%08x", Crc32c.of(text.toString().getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Writes the manifest of a backup, unless another steward has done so. */
+  /** Writes the manifest of a backup, unless another coordinator has done so. */
   void seal(BackupManifest manifest) throws IOException {
     BackupId id = new BackupId(manifest.backup(), manifest.number());
     store.claim(manifestKey(id), encode(manifest));
@@ -344,7 +344,7 @@ public final class BackupFolder {
   }
 
   /**
-   * Returns whether the exports of a backup are still there. A paused steward can write the
+   * Returns whether the exports of a backup are still there. A paused coordinator can write the
    * manifest of a backup that has been deleted meanwhile. One export tells this, because a sweep
    * deletes the manifests of all exports before the first file.
    */

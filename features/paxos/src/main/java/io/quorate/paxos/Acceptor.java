@@ -759,7 +759,7 @@ public final class Acceptor implements RegisterStore {
           return false;
         }
         if (changesRows
-            && WriteCopies.isLate(ring.metadata(), chosen.epoch())
+            && WriteCopies.predatesClosedRound(ring.metadata(), chosen.epoch())
             && isOwnOpen(register, chosen)) {
           hasAppliedLate.set(true);
         }

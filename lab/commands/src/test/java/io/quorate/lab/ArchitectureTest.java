@@ -228,7 +228,7 @@ class ArchitectureTest {
           "io.quorate.sstable.snapshot.AutoSnapshots",
           "io.quorate.sstable.snapshot.RemovedWrites",
           "io.quorate.sstable.snapshot.Exports",
-          "io.quorate.sstable.snapshot.LaterWrites",
+          "io.quorate.sstable.snapshot.WritesAfterSnapshot",
           "io.quorate.sstable.compaction.Maintenance",
           "io.quorate.sstable.snapshot.SnapshotCut",
           "io.quorate.sstable.snapshot.SnapshotExport",

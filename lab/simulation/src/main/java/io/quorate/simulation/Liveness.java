@@ -92,7 +92,7 @@ final class Liveness {
           states.append(", awaited ").append(transition.awaited());
           states.append(", receivers ").append(transition.receivers());
         }
-        states.append(", newcomers ").append(metadata.newcomers().keySet());
+        states.append(", joining ").append(metadata.joiningNodes().keySet());
         states.append(", behind ").append(metadata.missed().nodes());
       }
       states.append("; ");

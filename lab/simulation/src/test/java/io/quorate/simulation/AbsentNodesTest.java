@@ -263,17 +263,17 @@ class AbsentNodesTest {
     }
 
     SimulatedHost replace(int node) {
-      SimulatedHost newcomer = run.cluster.addReplacement(hosts.get(node));
-      run.cluster.start(newcomer);
-      return newcomer;
+      SimulatedHost joiningNode = run.cluster.addReplacement(hosts.get(node));
+      run.cluster.start(joiningNode);
+      return joiningNode;
     }
 
-    /** Kills a newcomer as soon as a node has been removed, or after half a minute. */
-    void killAfterRemoval(SimulatedHost newcomer) {
+    /** Kills a joining node as soon as a node has been removed, or after half a minute. */
+    void killAfterRemoval(SimulatedHost joiningNode) {
       run.world.runUntil(() -> !run.metadata().removed().isEmpty(), TimeUnit.SECONDS.toNanos(30));
-      newcomer.crash();
-      run.cluster.retire(newcomer);
-      run.await("the newcomer is dropped", () -> run.metadata().newcomers().isEmpty());
+      joiningNode.crash();
+      run.cluster.retire(joiningNode);
+      run.await("the joiningNode is dropped", () -> run.metadata().joiningNodes().isEmpty());
     }
 
     void alter(int factor) {
@@ -287,7 +287,7 @@ class AbsentNodesTest {
     void awaitEnd() {
       run.await(
           "the change ends",
-          () -> !run.metadata().isChanging() && run.metadata().newcomers().isEmpty());
+          () -> !run.metadata().isChanging() && run.metadata().joiningNodes().isEmpty());
       runSeconds(3);
     }
 

@@ -245,7 +245,7 @@ class BackupFaultsTest {
     }
   }
 
-  /** Lets the steward of a backup write the manifest, but keeps it from learning that. */
+  /** Lets the coordinator of a backup write the manifest, but keeps it from learning that. */
   private static void sealInVain(BackupCluster backups, String name) {
     backups.bucket.observe((request, key) -> {
       if (key.endsWith(".json")

@@ -295,7 +295,7 @@ class MovedNodesTest {
   @Test
   void aReplacementVotesBeforeItHasItsRows() {
     StoryCluster nodes = start(3);
-    UUID replacement = stallReplacement(nodes).newcomers().firstKey();
+    UUID replacement = stallReplacement(nodes).joiningNodes().firstKey();
 
     assertThat(nodes.cluster.node(nodes.first).raft().status().voters())
         .hasSize(3)

@@ -7,7 +7,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.rules.MetadataRules;
 import io.quorate.node.ownership.NextChange;
@@ -129,7 +129,7 @@ class ReplicationFactorTest {
 
     ClusterMetadata metadata = nodes.cluster.metadata(nodes.first);
     assertThat(metadata.removed()).isEmpty();
-    Newcomer waiting = metadata.newcomers().firstEntry().getValue();
+    JoiningNode waiting = metadata.joiningNodes().firstEntry().getValue();
     assertThat(NextChange.whyWaiting(metadata, waiting, id -> id.equals(waiting.replaced())))
         .contains("keyspace k", "replace_accepts_data_loss");
 

@@ -92,7 +92,7 @@ class RestoreCrashTest {
             "WAITS_FOR_A_DEAD_DRIVER",
             "no successor",
             test -> test.crash(test.asked, Step.ALTERING),
-            new Edit("backup.restore.RestoreLeader", "millis >= DRIVER_MILLIS", "false")),
+            new Edit("backup.restore.RestoreLeader", "millis >= COORDINATOR_MILLIS", "false")),
         mistake(
             "REFUSES_TO_REPEAT_AN_IMPORT",
             "could come back",
@@ -140,14 +140,14 @@ class RestoreCrashTest {
     backups.await(() -> restore().step().compareTo(step) >= 0 || !restore().isRunning());
   }
 
-  /** Crashes a node when a step begins. The asked node is the driver, and needs a successor. */
+  /** Crashes a node when a step begins. The asked node is the coordinator, and needs a successor. */
   private void crash(SimulatedHost victim, Step step) {
     begin(false);
     awaitStep(step);
     long turn = restore().turn(); // perhaps only the victim knows it yet
     victim.crash();
     BooleanSupplier goesOn = () -> restore().turn() > turn || !restore().isRunning();
-    if (!backups.world.runUntil(goesOn, 15 * SECOND) && step.isOfDriver()) {
+    if (!backups.world.runUntil(goesOn, 15 * SECOND) && step.isOfCoordinator()) {
       violations.add("no successor for " + step);
     }
     restartAndCheck(victim, "a crash of " + victim.name() + " while " + step);

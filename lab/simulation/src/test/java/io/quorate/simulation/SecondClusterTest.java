@@ -335,7 +335,7 @@ class SecondClusterTest {
   }
 
   @Test
-  void aNewcomerThatWasStartedAloneBeforeDoesNotStopItsSeed() {
+  void aJoiningNodeThatWasStartedAloneBeforeDoesNotStopItsSeed() {
     StoryCluster nodes = new StoryCluster(1, _ -> {});
     SimulatedHost added = nodes.cluster.addHost();
     nodes.cluster.setVoterAndSeeds(added, added.name(), added.name());

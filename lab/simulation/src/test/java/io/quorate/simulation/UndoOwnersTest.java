@@ -233,8 +233,8 @@ class UndoOwnersTest {
     ClusterMetadata before = story.cluster.metadata();
     join();
     story.runFor(30);
-    UUID newcomer = story.cluster.node(story.cluster.hosts().getLast()).core().hostId();
-    long token = story.cluster.metadata().node(newcomer).tokens().getFirst();
+    UUID joiningNode = story.cluster.node(story.cluster.hosts().getLast()).core().hostId();
+    long token = story.cluster.metadata().node(joiningNode).tokens().getFirst();
     String giver = story.cluster.hostOf(before.replicas("k", token).getFirst());
     SimulatedHost former =
         story.cluster.hosts().stream()

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
  * have the {@linkplain Finding findings} that later steps need. Immutable.
  *
  * @param number the epoch at which it began
- * @param turn the epoch at which its step began, or got another driver. A change of a node names
+ * @param turn the epoch at which its step began, or got another coordinator. A change of a node names
  *     its turn, and has no effect in another one
- * @param driver the node that takes the steps of one node
+ * @param coordinator the node that takes the steps of one node
  * @param nodes the nodes that take part
  * @param awaited the nodes that have not completed the step; empty when the restore has ended
  * @param leftOut the nodes that a partial restore does without, because they were down
@@ -29,7 +29,7 @@ public record Restore(
     RestoreRequest request,
     Step step,
     long turn,
-    UUID driver,
+    UUID coordinator,
     SortedSet<UUID> nodes,
     SortedSet<UUID> awaited,
     SortedSet<UUID> leftOut,
@@ -51,24 +51,24 @@ public record Restore(
   public enum Step {
     /** Only for a time: each node archives its last writes. */
     ARCHIVING,
-    /** Only for a time: the driver finds the {@link Source}. */
+    /** Only for a time: the coordinator finds the {@link Source}. */
     RESOLVING,
     /** Each node looks for the backup in its directory ({@link Found}). */
     SEARCHING,
-    /** The driver makes the {@link Plan}, and creates the missing keyspaces, types and tables. */
+    /** The coordinator makes the {@link Plan}, and creates the missing keyspaces, types and tables. */
     CREATING,
     /** Each node verifies the files that it needs. No rows have changed so far. */
     VERIFYING,
-    /** The driver brings back columns and indexes, and truncates the tables that are replaced. */
+    /** The coordinator brings back columns and indexes, and truncates the tables that are replaced. */
     ALTERING,
     /** Each node imports the rows that it owns ({@link Losses}). */
     IMPORTING,
     /** Only for an auto snapshot: the replicas compare their rows, since each had its own files. */
     REPAIRING,
-    /** The driver brings back roles and settings. */
+    /** The coordinator brings back roles and settings. */
     FINISHING;
 
-    public boolean isOfDriver() {
+    public boolean isOfCoordinator() {
       return this == RESOLVING || this == CREATING || this == ALTERING || this == FINISHING;
     }
   }
@@ -144,8 +144,8 @@ public record Restore(
     return turn == inTurn && awaited.contains(hostId);
   }
 
-  /** Returns the nodes that can be the driver in the present step. */
-  public List<UUID> possibleDrivers() {
+  /** Returns the nodes that can be the coordinator in the present step. */
+  public List<UUID> possibleCoordinators() {
     return nodes.stream()
         .filter(host -> step == Step.RESOLVING || found.readers().contains(host))
         .toList();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param awaited the nodes that have not uploaded their snapshots yet
  * @param exported the nodes that have
  * @param leftOut the nodes that do not take part, with the reasons
- * @param excused the nodes that went down or failed as {@linkplain #steward steward}
+ * @param excused the nodes that went down or failed as {@linkplain #coordinator coordinator}
  * @param keyIds the master keys of the uploads so far
  */
 public record RunningBackup(
@@ -36,11 +36,11 @@ public record RunningBackup(
 
   /** The steps of a backup, in their order. */
   public enum Step {
-    /** The steward checks that the folder in the store belongs to this cluster. */
+    /** The coordinator checks that the folder in the store belongs to this cluster. */
     CLAIMING,
     /** Each node takes a snapshot, and uploads it. */
     UPLOADING,
-    /** The steward checks the uploads, and writes the manifest of the backup. */
+    /** The coordinator checks the uploads, and writes the manifest of the backup. */
     SEALING
   }
 
@@ -53,7 +53,7 @@ public record RunningBackup(
   }
 
   /** Returns the node that does the first or the last step; null if no node is left for it. */
-  public @Nullable UUID steward() {
+  public @Nullable UUID coordinator() {
     return (step == Step.SEALING ? exported : awaited)
         .stream().filter(host -> !excused.contains(host)).findFirst().orElse(null);
   }
@@ -63,7 +63,7 @@ public record RunningBackup(
     if (step == Step.UPLOADING) {
       return awaited;
     }
-    UUID steward = steward();
-    return steward == null ? Set.of() : Set.of(steward);
+    UUID coordinator = coordinator();
+    return coordinator == null ? Set.of() : Set.of(coordinator);
   }
 }

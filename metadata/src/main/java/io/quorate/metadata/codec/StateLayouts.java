@@ -13,7 +13,7 @@ import io.quorate.metadata.repair.HintWait;
 import io.quorate.metadata.repair.RepairRound;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.MissedRanges;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.roles.Cidr;
@@ -82,8 +82,8 @@ final class StateLayouts {
                 node.raftName().equals(node.internode().toString()) ? node.withRaftName("") : node,
             node ->
                 node.raftName().isEmpty() ? node.withRaftName(node.internode().toString()) : node);
-    all.keyed(Newcomer.class, Newcomer::hostId);
-    all.record(Newcomer.class).section(1, "replaced", null).closed();
+    all.keyed(JoiningNode.class, JoiningNode::hostId);
+    all.record(JoiningNode.class).section(1, "replaced", null).closed();
     all.bare(Transition.Alteration.class);
     all.record(Transition.class)
         .first("number", "kind", "step", "awaited", "receivers", "absent", "dead")

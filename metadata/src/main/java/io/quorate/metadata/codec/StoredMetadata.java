@@ -7,7 +7,7 @@ import io.quorate.metadata.feed.ChangeFeeds;
 import io.quorate.metadata.feed.PastRings;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.MissedRanges;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
@@ -41,7 +41,7 @@ record StoredMetadata(
     RepairRounds rounds,
     Roles roles,
     SortedMap<UUID, Long> lifetimeLimits,
-    SortedMap<UUID, Newcomer> newcomers,
+    SortedMap<UUID, JoiningNode> joiningNodes,
     MissedRanges missed,
     ClusterSettings settings,
     BackupState backups,
@@ -80,7 +80,7 @@ record StoredMetadata(
         .section(7, "rounds", RepairRounds.NONE)
         .section(8, "roles", Roles.NONE)
         .section(9, "lifetimeLimits", none)
-        .section(10, "newcomers", none)
+        .section(10, "joiningNodes", none)
         .section(11, "missed", MissedRanges.NONE)
         .section(12, "settings", ClusterSettings.NONE)
         .section(13, "backups", BackupState.NONE)
@@ -121,7 +121,7 @@ record StoredMetadata(
         metadata.repairRounds(),
         metadata.roles(),
         metadata.lifetimeLimits(),
-        topology.newcomers(),
+        topology.joiningNodes(),
         topology.missed(),
         metadata.settings(),
         metadata.backups(),
@@ -139,7 +139,7 @@ record StoredMetadata(
    */
   ClusterMetadata restored(ClusterMetadata earlier) {
     Topology topology =
-        new Topology(nodes, transitions, newcomers, missed, ownershipEpoch, removed);
+        new Topology(nodes, transitions, joiningNodes, missed, ownershipEpoch, removed);
     ChangeFeeds allFeeds = new ChangeFeeds(feeds.byTable, feeds.fence, feeds.removed, rings);
     return earlier.at(
         epoch,

@@ -296,7 +296,7 @@ final class OldBackups {
       RunningBackup next =
           without(backup, host, backup.exported(), leftOut, excused, backup.keyIds());
       running = next;
-      if (next.steward() == null || excused.size() >= MAX_EXCUSED) {
+      if (next.coordinator() == null || excused.size() >= MAX_EXCUSED) {
         fail(next, about(host, why));
       }
       return;

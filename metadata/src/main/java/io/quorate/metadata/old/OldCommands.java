@@ -116,8 +116,8 @@ public final class OldCommands {
     return switch (change) {
       case MetadataChange.RegisterNode it ->
           admit(List.of(it.node()), nodes.register(it.node(), metadata.hasTables()));
-      case MetadataChange.AddNewcomer it -> admit(List.of(it.newcomer().node()), nodes.add(it));
-      case MetadataChange.DropNewcomer it -> withTopology(nodes.drop(it.hostId()));
+      case MetadataChange.AddJoiningNode it -> admit(List.of(it.joiningNode().node()), nodes.add(it));
+      case MetadataChange.DropJoiningNode it -> withTopology(nodes.drop(it.hostId()));
       case MetadataChange.BeginTransition it ->
           admit(
               it.nodes().stream().filter(node -> metadata.node(node.hostId()) == null).toList(),
@@ -126,7 +126,7 @@ public final class OldCommands {
       case MetadataChange.FinishStreaming it -> withTopology(steps.finish(it));
       case MetadataChange.LeaveOutOfTransition it -> withTopology(steps.leaveOut(it));
       case MetadataChange.CancelTransition it ->
-          withTopology(nodes.cancel(it.transition(), it.keepsNewcomers()));
+          withTopology(nodes.cancel(it.transition(), it.keepsJoiningNodes()));
     };
   }
 

@@ -1,7 +1,7 @@
 package io.quorate.metadata.old;
 
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The old rules for nodes and newcomers. */
+/** The old rules for nodes and joining nodes. */
 record OldNodes(Topology topology, long epoch) {
   @Nullable Topology register(NodeInfo node, boolean rowsMayExist) {
     NodeInfo known = topology.nodes().get(node.hostId());
@@ -25,7 +25,7 @@ record OldNodes(Topology topology, long epoch) {
         || (isNewOwner
             && (rowsMayExist
                 || !topology.transitions().isEmpty()
-                || !topology.newcomers().isEmpty()))
+                || !topology.joiningNodes().isEmpty()))
         || rejects(node, topology.replacementsOf(node.hostId()))) {
       return null;
     }
@@ -58,36 +58,36 @@ record OldNodes(Topology topology, long epoch) {
             .anyMatch(new HashSet<>(node.tokens())::contains);
   }
 
-  @Nullable Topology add(MetadataChange.AddNewcomer change) {
-    Newcomer newcomer = change.newcomer();
-    UUID replaced = newcomer.replaced();
+  @Nullable Topology add(MetadataChange.AddJoiningNode change) {
+    JoiningNode joiningNode = change.joiningNode();
+    UUID replaced = joiningNode.replaced();
     SortedMap<UUID, NodeInfo> members = topology.members();
     boolean fits =
         replaced == null
             ? change.knownMembers() == members.size()
             : topology.nodes().containsKey(replaced) && topology.replacementsOf(replaced).isEmpty();
     return !fits
-            || members.containsKey(newcomer.hostId())
-            || rejects(newcomer.node(), replaced == null ? Set.of() : Set.of(replaced))
+            || members.containsKey(joiningNode.hostId())
+            || rejects(joiningNode.node(), replaced == null ? Set.of() : Set.of(replaced))
         ? null
-        : topology.with(Persistent.map(topology.newcomers()).plus(newcomer.hostId(), newcomer));
+        : topology.with(Persistent.map(topology.joiningNodes()).plus(joiningNode.hostId(), joiningNode));
   }
 
   @Nullable Topology drop(UUID hostId) {
-    if (!topology.newcomers().containsKey(hostId)) {
+    if (!topology.joiningNodes().containsKey(hostId)) {
       return null;
     }
-    Topology dropped = topology.withoutNewcomers(hostId::equals);
+    Topology dropped = topology.withoutJoiningNodes(hostId::equals);
     Transition joining = topology.transitionOf(hostId);
     return joining == null ? dropped : new OldNodes(dropped, epoch).cancel(joining.number(), true);
   }
 
-  @Nullable Topology cancel(long number, boolean keepsNewcomers) {
+  @Nullable Topology cancel(long number, boolean keepsJoiningNodes) {
     Transition now = topology.transition(number);
     if (now == null || now.step() != Transition.Step.WRITE_BOTH) {
       return null;
     }
     Topology cancelled = topology.without(now).ownedSince(epoch);
-    return keepsNewcomers ? cancelled : cancelled.withoutNewcomers(now::isOf);
+    return keepsJoiningNodes ? cancelled : cancelled.withoutJoiningNodes(now::isOf);
   }
 }

@@ -27,7 +27,7 @@ final class OldRestores {
   private final Restore before;
   private Step step;
   private long turn;
-  private UUID driver;
+  private UUID coordinator;
   private final SortedSet<UUID> nodes;
   private final SortedSet<UUID> awaited;
   private final SortedSet<UUID> leftOut;
@@ -45,7 +45,7 @@ final class OldRestores {
     this.before = before;
     this.step = before.step();
     this.turn = before.turn();
-    this.driver = before.driver();
+    this.coordinator = before.coordinator();
     this.nodes = new TreeSet<>(before.nodes());
     this.awaited = new TreeSet<>(before.awaited());
     this.leftOut = new TreeSet<>(before.leftOut());
@@ -123,25 +123,25 @@ final class OldRestores {
     }
     UUID host = change.hostId();
     return switch (change) {
-      case RestoreChange.Apply apply -> applyForDriver(apply);
+      case RestoreChange.Apply apply -> applyForCoordinator(apply);
       case RestoreChange.Report report -> {
         notes.addAll(report.notes());
         record(report.finding());
         yield complete(host);
       }
       case RestoreChange.Fail fail -> {
-        fail(step.isOfDriver() ? fail.why() : metadata.addressOf(host) + ": " + fail.why());
+        fail(step.isOfCoordinator() ? fail.why() : metadata.addressOf(host) + ": " + fail.why());
         yield complete(host);
       }
       case RestoreChange.LeaveOut _
-          when before.request().isPartial() && !step.isOfDriver() && nodes.size() > 1 -> {
+          when before.request().isPartial() && !step.isOfCoordinator() && nodes.size() > 1 -> {
         nodes.remove(host);
         leftOut.add(host);
         yield complete(host);
       }
       case RestoreChange.HandOver over
-          when step.isOfDriver() && before.possibleDrivers().contains(over.successor()) -> {
-        driver = over.successor();
+          when step.isOfCoordinator() && before.possibleCoordinators().contains(over.successor()) -> {
+        coordinator = over.successor();
         enter(step);
         yield outcome(metadata);
       }
@@ -149,7 +149,7 @@ final class OldRestores {
     };
   }
 
-  private @Nullable ClusterMetadata applyForDriver(RestoreChange.Apply apply) {
+  private @Nullable ClusterMetadata applyForCoordinator(RestoreChange.Apply apply) {
     MetadataChange change = apply.change();
     if (change instanceof MetadataChange.TruncateTable truncate
         && (step != Step.ALTERING || isTruncated(truncate.table()))) {
@@ -240,14 +240,14 @@ final class OldRestores {
     step = next;
     turn = epoch;
     awaited.clear();
-    List<UUID> possible = state().possibleDrivers();
-    if (!step.isOfDriver()) {
+    List<UUID> possible = state().possibleCoordinators();
+    if (!step.isOfCoordinator()) {
       awaited.addAll(nodes);
     } else if (possible.isEmpty()) {
       fail("the nodes that can read the backup are down: start them, and run the command again");
     } else {
-      driver = possible.contains(driver) ? driver : possible.getFirst();
-      awaited.add(driver);
+      coordinator = possible.contains(coordinator) ? coordinator : possible.getFirst();
+      awaited.add(coordinator);
     }
   }
 
@@ -263,7 +263,7 @@ final class OldRestores {
         before.request(),
         step,
         turn,
-        driver,
+        coordinator,
         nodes,
         awaited,
         leftOut,

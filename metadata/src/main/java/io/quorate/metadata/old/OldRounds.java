@@ -42,7 +42,7 @@ final class OldRounds {
   private final long epoch;
   private final RepairRounds before;
   private final SortedMap<String, HeldRanges> held;
-  private final SortedSet<UUID> newcomers;
+  private final SortedSet<UUID> joiningNodes;
   private TreePMap<UUID, Long> compareSince;
   private TreePMap<UUID, Absence> absences;
   private RepairRound newest;
@@ -64,7 +64,7 @@ final class OldRounds {
     compareSince = Persistent.map(before.compareSince());
     absences = Persistent.map(before.absences());
     held = new TreeMap<>(before.held());
-    newcomers = new TreeSet<>(before.newcomers());
+    joiningNodes = new TreeSet<>(before.joiningNodes());
     newest = before.newest();
     fence = before.fence();
     equalSeconds = before.equalSeconds();
@@ -88,7 +88,7 @@ final class OldRounds {
         compareSince,
         absences,
         held,
-        newcomers,
+        joiningNodes,
         leastBeforeMicros,
         comparedSinceMicros,
         unreported,
@@ -205,7 +205,7 @@ final class OldRounds {
   private void close(CloseRound by) {
     newest = newest.closedBy(by.hostId(), by.wallSeconds(), by.leastMicros(), by.lacking());
     backdated = backdated.with(by.backdated(), by.leastMicros());
-    newcomers.remove(by.hostId());
+    joiningNodes.remove(by.hostId());
     if (by.mayAllLack()) {
       unreported = Math.max(unreported, 1);
     }
@@ -450,7 +450,7 @@ final class OldRounds {
   private void followOwners(SortedSet<UUID> oldOwners) {
     SortedSet<UUID> owners = owners(metadata);
     if (newest.number() > 0) {
-      newcomers.addAll(owners.stream().filter(host -> !oldOwners.contains(host)).toList());
+      joiningNodes.addAll(owners.stream().filter(host -> !oldOwners.contains(host)).toList());
     }
     if (!owners.containsAll(oldOwners)) {
       unreported = UNREPORTED_ROUNDS;
@@ -460,7 +460,7 @@ final class OldRounds {
           Persistent.updated(compareSince, (host, since) -> owners.contains(host) ? since : null);
       absences =
           Persistent.updated(absences, (host, absence) -> owners.contains(host) ? absence : null);
-      newcomers.retainAll(owners);
+      joiningNodes.retainAll(owners);
     }
   }
 }

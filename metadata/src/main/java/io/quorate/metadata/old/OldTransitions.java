@@ -216,13 +216,13 @@ record OldTransitions(
     }
     List<OldRange> moving = moving(now);
     Transition next = now.leavingOut(hostId);
-    boolean sparesNewcomer =
+    boolean sparesJoiningNode =
         Release.V0_4.isIn(version)
             && now.kind() == Kind.JOIN
             && now.isOf(hostId)
             && next.subjects().stream().anyMatch(next::takesPart)
             && moving.stream().allMatch(range -> range.hasQuorums(next));
-    return sparesNewcomer || mayLeaveOut(now, hostId, moving)
+    return sparesJoiningNode || mayLeaveOut(now, hostId, moving)
         ? without(now, Set.of(hostId), moving)
         : null;
   }

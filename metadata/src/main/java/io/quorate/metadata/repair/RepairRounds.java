@@ -72,7 +72,7 @@ import java.util.concurrent.TimeUnit;
  * @param absences the nodes that may lack tombstones, because they were left out of a round or may
  *     have lost data. A node is removed one round after it was compared with the other replicas
  * @param held the ranges with a horizon of their own, by keyspace
- * @param newcomers the nodes that have joined the cluster, and have not closed a round yet
+ * @param joiningNodes the nodes that have joined the cluster, and have not closed a round yet
  * @param leastBeforeMicros least timestamp of the data that the nodes reported when they closed the
  *     last round
  * @param comparedSinceMicros least timestamp of the data that the last comparison has exchanged;
@@ -93,7 +93,7 @@ public record RepairRounds(
     SortedMap<UUID, Long> compareSince,
     SortedMap<UUID, Absence> absences,
     SortedMap<String, HeldRanges> held,
-    SortedSet<UUID> newcomers,
+    SortedSet<UUID> joiningNodes,
     long leastBeforeMicros,
     long comparedSinceMicros,
     int unreported,
@@ -154,7 +154,7 @@ public record RepairRounds(
     absences = Persistent.map(absences);
     imports = Persistent.map(imports);
     held = Collections.unmodifiableSortedMap(new TreeMap<>(held));
-    newcomers = Collections.unmodifiableSortedSet(new TreeSet<>(newcomers));
+    joiningNodes = Collections.unmodifiableSortedSet(new TreeSet<>(joiningNodes));
   }
 
   /** Returns the horizon to which the rounds so far will lead. It should be in the past. */
@@ -218,7 +218,7 @@ public record RepairRounds(
     if (absence != null) {
       return absence.closedRound;
     }
-    return newcomers.contains(hostId) ? 0 : fence;
+    return joiningNodes.contains(hostId) ? 0 : fence;
   }
 
   /**

@@ -126,13 +126,13 @@ public final class Placement {
 
   /**
    * Returns the nodes that will own ranges when all changes of ownership in progress have
-   * completed, and all newcomers have joined.
+   * completed, and all joining nodes have joined.
    */
   public Collection<NodeInfo> nodesAfter() {
     SortedMap<UUID, NodeInfo> after = new TreeMap<>(topology.nodesAfter());
-    for (Newcomer newcomer : topology.newcomers().values()) {
-      if (newcomer.replaced() == null) {
-        after.put(newcomer.hostId(), newcomer.node());
+    for (JoiningNode joiningNode : topology.joiningNodes().values()) {
+      if (joiningNode.replaced() == null) {
+        after.put(joiningNode.hostId(), joiningNode.node());
       }
     }
     return after.values().stream().filter(node -> !node.isWitness()).toList();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodes members of the cluster including witnesses, by host ID
  * @param transitions changes of ownership in progress, oldest first
- * @param newcomers new nodes that wait for a change of ownership or are in one, by host ID
+ * @param joiningNodes new nodes that wait for a change of ownership or are in one, by host ID
  * @param missed the ranges that moved while one of their replicas was left out
  * @param ownershipEpoch epoch of the last change of replicas; requests that were planned earlier
  *     are refused
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public record Topology(
     SortedMap<UUID, NodeInfo> nodes,
     List<Transition> transitions,
-    SortedMap<UUID, Newcomer> newcomers,
+    SortedMap<UUID, JoiningNode> joiningNodes,
     MissedRanges missed,
     long ownershipEpoch,
     SortedSet<UUID> removed) {
@@ -44,14 +44,14 @@ public record Topology(
   public Topology {
     nodes = Persistent.map(nodes);
     transitions = List.copyOf(transitions);
-    newcomers = Persistent.map(newcomers);
+    joiningNodes = Persistent.map(joiningNodes);
     removed = Persistent.set(removed);
   }
 
   /** Returns the nodes, including those that are joining. */
   public SortedMap<UUID, NodeInfo> members() {
     SortedMap<UUID, NodeInfo> all = new TreeMap<>(nodes);
-    newcomers.forEach((hostId, newcomer) -> all.put(hostId, newcomer.node()));
+    joiningNodes.forEach((hostId, joiningNode) -> all.put(hostId, joiningNode.node()));
     for (Transition transition : transitions) {
       transition.nodes().forEach(node -> all.putIfAbsent(node.hostId(), node));
     }
@@ -65,7 +65,7 @@ public record Topology(
   @SuppressWarnings("ReferenceEquality")
   public boolean hasSameNodes(Topology earlier) {
     return nodes == earlier.nodes
-        && newcomers == earlier.newcomers
+        && joiningNodes == earlier.joiningNodes
         && removed == earlier.removed
         && steps().equals(earlier.steps());
   }
@@ -77,7 +77,7 @@ public record Topology(
         || (ownershipEpoch == earlier.ownershipEpoch
             && nodes.keySet().equals(earlier.nodes.keySet())
             && transitions.equals(earlier.transitions)
-            && newcomers.equals(earlier.newcomers)
+            && joiningNodes.equals(earlier.joiningNodes)
             && missed.equals(earlier.missed)
             && removed.equals(earlier.removed));
   }
@@ -139,11 +139,11 @@ public record Topology(
     return null;
   }
 
-  /** Returns the newcomers that ask for the place of a node. They may have its name. */
+  /** Returns the joining nodes that ask for the place of a node. They may have its name. */
   public Set<UUID> replacementsOf(UUID hostId) {
-    return newcomers.values().stream()
-        .filter(newcomer -> hostId.equals(newcomer.replaced()))
-        .map(Newcomer::hostId)
+    return joiningNodes.values().stream()
+        .filter(joiningNode -> hostId.equals(joiningNode.replaced()))
+        .map(JoiningNode::hostId)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
@@ -157,7 +157,7 @@ public record Topology(
     SortedSet<UUID> gone = ended.leaving();
     SortedSet<UUID> allRemoved = new TreeSet<>(removed);
     allRemoved.addAll(gone);
-    SortedMap<UUID, Newcomer> waiting = new TreeMap<>(newcomers);
+    SortedMap<UUID, JoiningNode> waiting = new TreeMap<>(joiningNodes);
     waiting.keySet().removeIf(ended::isOf);
     gone.forEach(hostId -> waiting.keySet().removeAll(replacementsOf(hostId)));
     return new Topology(
@@ -186,7 +186,7 @@ public record Topology(
 
   /** Returns this topology with a new fence. */
   public Topology ownedSince(long epoch) {
-    return new Topology(nodes, transitions, newcomers, missed, epoch, removed);
+    return new Topology(nodes, transitions, joiningNodes, missed, epoch, removed);
   }
 
   /** Adds a transition, or updates it. */
@@ -194,29 +194,29 @@ public record Topology(
     List<Transition> changed = new ArrayList<>(without(next).transitions);
     changed.add(next);
     changed.sort(Comparator.comparingLong(Transition::number));
-    return new Topology(nodes, changed, newcomers, missed, ownershipEpoch, removed);
+    return new Topology(nodes, changed, joiningNodes, missed, ownershipEpoch, removed);
   }
 
   public Topology without(Transition transition) {
     List<Transition> rest =
         transitions.stream().filter(other -> other.number() != transition.number()).toList();
-    return new Topology(nodes, rest, newcomers, missed, ownershipEpoch, removed);
+    return new Topology(nodes, rest, joiningNodes, missed, ownershipEpoch, removed);
   }
 
   public Topology with(MissedRanges changed) {
-    return new Topology(nodes, transitions, newcomers, changed, ownershipEpoch, removed);
+    return new Topology(nodes, transitions, joiningNodes, changed, ownershipEpoch, removed);
   }
 
   public Topology withNodes(SortedMap<UUID, NodeInfo> changed) {
-    return new Topology(changed, transitions, newcomers, missed, ownershipEpoch, removed);
+    return new Topology(changed, transitions, joiningNodes, missed, ownershipEpoch, removed);
   }
 
-  public Topology with(SortedMap<UUID, Newcomer> changed) {
+  public Topology with(SortedMap<UUID, JoiningNode> changed) {
     return new Topology(nodes, transitions, changed, missed, ownershipEpoch, removed);
   }
 
-  public Topology withoutNewcomers(Predicate<UUID> isDropped) {
-    SortedMap<UUID, Newcomer> rest = new TreeMap<>(newcomers);
+  public Topology withoutJoiningNodes(Predicate<UUID> isDropped) {
+    SortedMap<UUID, JoiningNode> rest = new TreeMap<>(joiningNodes);
     rest.keySet().removeIf(isDropped);
     return with(rest);
   }

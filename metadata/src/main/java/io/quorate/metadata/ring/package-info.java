@@ -2,7 +2,7 @@
  * The nodes, and the ranges that they own.
  *
  * <ul>
- *   <li>{@link NodeInfo}: a node. {@link Newcomer}: a new node that has not joined yet.
+ *   <li>{@link NodeInfo}: a node. {@link JoiningNode}: a new node that has not joined yet.
  *   <li>{@link Topology}: all nodes, and each {@link Transition}, which changes the owners in
  *       steps. {@link MissedRanges}: the ranges that moved while a replica was down.
  *   <li>{@link TokenRing}: the ranges, and the replicas that follow from a replication. {@link

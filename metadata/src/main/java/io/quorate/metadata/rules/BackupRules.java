@@ -338,13 +338,13 @@ public final class BackupRules {
   private void leaveOut(RunningBackup backup, UUID host, String why) {
     SortedMap<UUID, String> leftOut = new TreeMap<>(backup.leftOut());
     if (backup.step() == Step.SEALING) {
-      // The files of the steward stay in the backup.
+      // The files of the coordinator stay in the backup.
       SortedSet<UUID> excused = new TreeSet<>(backup.excused());
       excused.add(host);
       RunningBackup next =
           without(backup, host, backup.exported(), leftOut, excused, backup.keyIds());
       running = next;
-      if (next.steward() == null || excused.size() >= MAX_EXCUSED) {
+      if (next.coordinator() == null || excused.size() >= MAX_EXCUSED) {
         fail(next, about(host, why));
       }
       return;

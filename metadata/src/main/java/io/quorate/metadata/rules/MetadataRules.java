@@ -101,8 +101,8 @@ public final class MetadataRules {
     return switch (change) {
       case MetadataChange.RegisterNode register ->
           admit(List.of(register.node()), nodes.register(register.node(), metadata.hasTables()));
-      case MetadataChange.AddNewcomer add -> admit(List.of(add.newcomer().node()), nodes.add(add));
-      case MetadataChange.DropNewcomer drop -> withTopology(nodes.drop(drop.hostId()));
+      case MetadataChange.AddJoiningNode add -> admit(List.of(add.joiningNode().node()), nodes.add(add));
+      case MetadataChange.DropJoiningNode drop -> withTopology(nodes.drop(drop.hostId()));
       case MetadataChange.BeginTransition begin ->
           admit(
               begin.nodes().stream().filter(node -> metadata.node(node.hostId()) == null).toList(),
@@ -111,7 +111,7 @@ public final class MetadataRules {
       case MetadataChange.FinishStreaming done -> withTopology(steps.finish(done));
       case MetadataChange.LeaveOutOfTransition leave -> withTopology(steps.leaveOut(leave));
       case MetadataChange.CancelTransition cancel ->
-          withTopology(nodes.cancel(cancel.transition(), cancel.keepsNewcomers()));
+          withTopology(nodes.cancel(cancel.transition(), cancel.keepsJoiningNodes()));
     };
   }
 

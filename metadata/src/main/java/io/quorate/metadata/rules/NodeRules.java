@@ -1,7 +1,7 @@
 package io.quorate.metadata.rules;
 
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
@@ -15,11 +15,11 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The rules by which nodes register, and newcomers are added and dropped. Deterministic. */
+/** The rules by which nodes register, and joining nodes are added and dropped. Deterministic. */
 final class NodeRules {
   private final Topology topology;
   private final SortedMap<UUID, NodeInfo> nodes;
-  private final SortedMap<UUID, Newcomer> newcomers;
+  private final SortedMap<UUID, JoiningNode> joiningNodes;
   private final long epoch;
 
   /**
@@ -28,7 +28,7 @@ final class NodeRules {
   NodeRules(Topology topology, long epoch) {
     this.topology = topology;
     this.nodes = topology.nodes();
-    this.newcomers = topology.newcomers();
+    this.joiningNodes = topology.joiningNodes();
     this.epoch = epoch;
   }
 
@@ -57,7 +57,7 @@ final class NodeRules {
     }
     if (known == null
         && !node.isWitness()
-        && (rowsMayExist || !topology.transitions().isEmpty() || !newcomers.isEmpty())) {
+        && (rowsMayExist || !topology.transitions().isEmpty() || !joiningNodes.isEmpty())) {
       return new RingOutcome.Conflict(); // it has to join by a transition
     }
     RingOutcome rejection = rejection(node, topology.replacementsOf(node.hostId()));
@@ -122,11 +122,11 @@ final class NodeRules {
   }
 
   /** Adds a node to those that wait for a change of ownership. */
-  RingOutcome add(MetadataChange.AddNewcomer change) {
-    Newcomer newcomer = change.newcomer();
-    UUID replaced = newcomer.replaced();
+  RingOutcome add(MetadataChange.AddJoiningNode change) {
+    JoiningNode joiningNode = change.joiningNode();
+    UUID replaced = joiningNode.replaced();
     SortedMap<UUID, NodeInfo> members = topology.members();
-    if (members.containsKey(newcomer.hostId())) {
+    if (members.containsKey(joiningNode.hostId())) {
       return new RingOutcome.Unchanged();
     }
     if (replaced == null ? change.knownMembers() != members.size() : !nodes.containsKey(replaced)) {
@@ -137,21 +137,21 @@ final class NodeRules {
           "another new node replaces node " + replaced + " already: stop one of the two");
     }
     RingOutcome rejection =
-        rejection(newcomer.node(), replaced == null ? Set.of() : Set.of(replaced));
+        rejection(joiningNode.node(), replaced == null ? Set.of() : Set.of(replaced));
     if (rejection != null) {
       return rejection;
     }
-    SortedMap<UUID, Newcomer> more = new TreeMap<>(newcomers);
-    more.put(newcomer.hostId(), newcomer);
+    SortedMap<UUID, JoiningNode> more = new TreeMap<>(joiningNodes);
+    more.put(joiningNode.hostId(), joiningNode);
     return new RingOutcome.Changed(topology.with(more));
   }
 
-  /** Removes a newcomer. If its change has begun, the other newcomers of that change wait again. */
+  /** Removes a joining node. If its change has begun, the other joining nodes of that change wait again. */
   RingOutcome drop(UUID hostId) {
-    if (!newcomers.containsKey(hostId)) {
+    if (!joiningNodes.containsKey(hostId)) {
       return new RingOutcome.Unchanged();
     }
-    Topology dropped = topology.withoutNewcomers(hostId::equals);
+    Topology dropped = topology.withoutJoiningNodes(hostId::equals);
     Transition joining = topology.transitionOf(hostId);
     return joining == null
         ? new RingOutcome.Changed(dropped)
@@ -159,7 +159,7 @@ final class NodeRules {
   }
 
   /** Cancels a transition, which is possible until reads go to the new owners. */
-  RingOutcome cancel(long number, boolean keepsNewcomers) {
+  RingOutcome cancel(long number, boolean keepsJoiningNodes) {
     Transition now = topology.transition(number);
     if (now == null) {
       return new RingOutcome.Refused(
@@ -172,6 +172,6 @@ final class NodeRules {
     }
     Topology cancelled = topology.without(now).ownedSince(epoch);
     return new RingOutcome.Changed(
-        keepsNewcomers ? cancelled : cancelled.withoutNewcomers(now::isOf));
+        keepsJoiningNodes ? cancelled : cancelled.withoutJoiningNodes(now::isOf));
   }
 }

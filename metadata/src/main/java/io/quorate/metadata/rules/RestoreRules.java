@@ -33,7 +33,7 @@ final class RestoreRules {
   // The components of the next state.
   private Step step;
   private long turn;
-  private UUID driver;
+  private UUID coordinator;
   private final SortedSet<UUID> nodes;
   private final SortedSet<UUID> awaited;
   private final SortedSet<UUID> leftOut;
@@ -51,7 +51,7 @@ final class RestoreRules {
     this.before = before;
     this.step = before.step();
     this.turn = before.turn();
-    this.driver = before.driver();
+    this.coordinator = before.coordinator();
     this.nodes = new TreeSet<>(before.nodes());
     this.awaited = new TreeSet<>(before.awaited());
     this.leftOut = new TreeSet<>(before.leftOut());
@@ -146,25 +146,25 @@ final class RestoreRules {
     }
     UUID host = change.hostId();
     return switch (change) {
-      case RestoreChange.Apply apply -> applyForDriver(apply);
+      case RestoreChange.Apply apply -> applyForCoordinator(apply);
       case RestoreChange.Report report -> {
         notes.addAll(report.notes());
         record(report.finding());
         yield complete(host);
       }
       case RestoreChange.Fail fail -> {
-        fail(step.isOfDriver() ? fail.why() : metadata.addressOf(host) + ": " + fail.why());
+        fail(step.isOfCoordinator() ? fail.why() : metadata.addressOf(host) + ": " + fail.why());
         yield complete(host);
       }
       case RestoreChange.LeaveOut _
-          when before.request().isPartial() && !step.isOfDriver() && nodes.size() > 1 -> {
+          when before.request().isPartial() && !step.isOfCoordinator() && nodes.size() > 1 -> {
         nodes.remove(host);
         leftOut.add(host);
         yield complete(host);
       }
       case RestoreChange.HandOver over
-          when step.isOfDriver() && before.possibleDrivers().contains(over.successor()) -> {
-        driver = over.successor();
+          when step.isOfCoordinator() && before.possibleCoordinators().contains(over.successor()) -> {
+        coordinator = over.successor();
         enter(step);
         yield outcome(metadata);
       }
@@ -173,7 +173,7 @@ final class RestoreRules {
   }
 
   /** A table is truncated at most once, and only before the first import. */
-  private ChangeOutcome applyForDriver(RestoreChange.Apply apply) {
+  private ChangeOutcome applyForCoordinator(RestoreChange.Apply apply) {
     MetadataChange change = apply.change();
     if (change instanceof MetadataChange.TruncateTable truncate
         && (step != Step.ALTERING || isTruncated(truncate.table()))) {
@@ -264,14 +264,14 @@ final class RestoreRules {
     step = next;
     turn = epoch;
     awaited.clear();
-    List<UUID> possible = state().possibleDrivers();
-    if (!step.isOfDriver()) {
+    List<UUID> possible = state().possibleCoordinators();
+    if (!step.isOfCoordinator()) {
       awaited.addAll(nodes);
     } else if (possible.isEmpty()) {
       fail("the nodes that can read the backup are down: start them, and run the command again");
     } else {
-      driver = possible.contains(driver) ? driver : possible.getFirst();
-      awaited.add(driver);
+      coordinator = possible.contains(coordinator) ? coordinator : possible.getFirst();
+      awaited.add(coordinator);
     }
   }
 
@@ -287,7 +287,7 @@ final class RestoreRules {
         before.request(),
         step,
         turn,
-        driver,
+        coordinator,
         nodes,
         awaited,
         leftOut,

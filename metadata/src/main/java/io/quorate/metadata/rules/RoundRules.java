@@ -55,7 +55,7 @@ final class RoundRules {
   private final RepairRounds before;
 
   private final SortedMap<String, HeldRanges> held;
-  private final SortedSet<UUID> newcomers;
+  private final SortedSet<UUID> joiningNodes;
   private TreePMap<UUID, Long> compareSince;
   private TreePMap<UUID, Absence> absences;
   private RepairRound newest;
@@ -77,7 +77,7 @@ final class RoundRules {
     compareSince = Persistent.map(before.compareSince());
     absences = Persistent.map(before.absences());
     held = new TreeMap<>(before.held());
-    newcomers = new TreeSet<>(before.newcomers());
+    joiningNodes = new TreeSet<>(before.joiningNodes());
     newest = before.newest();
     fence = before.fence();
     equalSeconds = before.equalSeconds();
@@ -101,7 +101,7 @@ final class RoundRules {
         compareSince,
         absences,
         held,
-        newcomers,
+        joiningNodes,
         leastBeforeMicros,
         comparedSinceMicros,
         unreported,
@@ -231,7 +231,7 @@ final class RoundRules {
   private void close(CloseRound by) {
     newest = newest.closedBy(by.hostId(), by.wallSeconds(), by.leastMicros(), by.lacking());
     backdated = backdated.with(by.backdated(), by.leastMicros());
-    newcomers.remove(by.hostId());
+    joiningNodes.remove(by.hostId());
     if (by.mayAllLack()) {
       unreported = Math.max(unreported, 1);
     }
@@ -502,7 +502,7 @@ final class RoundRules {
     SortedSet<UUID> owners = owners(metadata);
     // Before the first round, no node needs to have closed one.
     if (newest.number() > 0) {
-      newcomers.addAll(owners.stream().filter(host -> !oldOwners.contains(host)).toList());
+      joiningNodes.addAll(owners.stream().filter(host -> !oldOwners.contains(host)).toList());
     }
     if (!owners.containsAll(oldOwners)) {
       unreported = UNREPORTED_ROUNDS;
@@ -512,7 +512,7 @@ final class RoundRules {
           Persistent.updated(compareSince, (host, since) -> owners.contains(host) ? since : null);
       absences =
           Persistent.updated(absences, (host, absence) -> owners.contains(host) ? absence : null);
-      newcomers.retainAll(owners);
+      joiningNodes.retainAll(owners);
     }
   }
 }

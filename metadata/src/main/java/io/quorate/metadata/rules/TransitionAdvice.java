@@ -59,12 +59,12 @@ public final class TransitionAdvice {
   }
 
   /**
-   * Returns false if the join of a newcomer makes writes at a quorum fail while some nodes are
+   * Returns false if the join of a node makes writes at a quorum fail while some nodes are
    * down.
    */
   public static boolean takesWrites(
-      ClusterMetadata metadata, Transition joining, UUID newcomer, Predicate<UUID> isDown) {
-    return TransitionRules.of(metadata).takesWrites(joining, newcomer, isDown);
+      ClusterMetadata metadata, Transition joining, UUID joiningNode, Predicate<UUID> isDown) {
+    return TransitionRules.of(metadata).takesWrites(joining, joiningNode, isDown);
   }
 
   /**

@@ -335,7 +335,7 @@ final class TransitionRules {
     }
     List<MovingRange> moving = moving(now);
     String refusal =
-        maySpareNewcomer(now, hostId, moving) ? null : refusalToLeaveOut(now, hostId, moving);
+        maySpareJoiningNode(now, hostId, moving) ? null : refusalToLeaveOut(now, hostId, moving);
     if (refusal != null) {
       return new RingOutcome.Refused(now.name() + " " + refusal);
     }
@@ -388,8 +388,8 @@ final class TransitionRules {
     return new RingOutcome.Changed(advanced(next.receivedBy(receivers)));
   }
 
-  /** A newcomer is like any other absent receiver, if the join still serves another one. */
-  private boolean maySpareNewcomer(Transition now, UUID hostId, List<MovingRange> moving) {
+  /** A joining node is like any other absent receiver, if the join still serves another one. */
+  private boolean maySpareJoiningNode(Transition now, UUID hostId, List<MovingRange> moving) {
     Transition next = now.leavingOut(hostId);
     return now.kind() == Kind.JOIN
         && now.isOf(hostId)
@@ -398,11 +398,11 @@ final class TransitionRules {
   }
 
   /**
-   * Returns false if the join of a newcomer makes writes at a quorum fail while some nodes are
+   * Returns false if the join of a node makes writes at a quorum fail while some nodes are
    * down.
    */
-  boolean takesWrites(Transition joining, UUID newcomer, Predicate<UUID> isDown) {
-    return moving(joining).stream().allMatch(range -> range.takesWrites(newcomer, isDown));
+  boolean takesWrites(Transition joining, UUID joiningNode, Predicate<UUID> isDown) {
+    return moving(joining).stream().allMatch(range -> range.takesWrites(joiningNode, isDown));
   }
 
   /**

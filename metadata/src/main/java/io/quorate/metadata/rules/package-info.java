@@ -4,7 +4,7 @@
  * <ul>
  *   <li>{@code SchemaRules}: keyspaces, tables and types. {@code MetadataLimits} bounds the schema
  *       and the roles in bytes.
- *   <li>{@code NodeRules}: nodes and newcomers. {@code TransitionRules} begins a change of
+ *   <li>{@code NodeRules}: nodes and joining nodes. {@code TransitionRules} begins a change of
  *       ownership and takes its steps. Both give a {@code RingOutcome}.
  *   <li>{@code Overlaps} decides which changes of ownership may run at the same time. {@code
  *       MovingRange} says whether a range has its quorums, and {@link Receivers} which nodes fetch

@@ -16,7 +16,7 @@ import io.quorate.metadata.backup.RestoreRequest.Wish;
 import io.quorate.metadata.backup.RestoreScope;
 import io.quorate.metadata.backup.RunningBackup;
 import io.quorate.metadata.repair.RepairRound;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.ring.Transition.Kind;
@@ -389,19 +389,19 @@ final class RandomProposals {
     return switch (random.nextInt(metadata.nodes().size() > 5 ? 14 : 11)) {
       case 0 ->
           rarely()
-              ? new MetadataChange.DropNewcomer(host())
+              ? new MetadataChange.DropJoiningNode(host())
               : new MetadataChange.RaiseVersion(version);
       case 1 ->
           new MetadataChange.RegisterNode(
               rarely() ? newNode().movedTo("", List.of()) : started(node, newNode().internode()));
       case 2, 3 ->
-          new MetadataChange.AddNewcomer(
-              new Newcomer(newNode(), null, false), metadata.members().size());
+          new MetadataChange.AddJoiningNode(
+              new JoiningNode(newNode(), null, false), metadata.members().size());
       case 4 ->
-          new MetadataChange.AddNewcomer(
-              new Newcomer(newNode().movedTo(node.rack(), node.tokens()), node.hostId(), rarely()),
+          new MetadataChange.AddJoiningNode(
+              new JoiningNode(newNode().movedTo(node.rack(), node.tokens()), node.hostId(), rarely()),
               0);
-      case 5, 6 -> MetadataChange.BeginTransition.of(List.of(one(metadata.newcomers().values())));
+      case 5, 6 -> MetadataChange.BeginTransition.of(List.of(one(metadata.joiningNodes().values())));
       case 7 -> joinOfAll();
       case 8 ->
           MetadataChange.BeginTransition.of(Kind.MOVE, node.movedTo(one(NAMES), tokens()), false);
@@ -418,10 +418,10 @@ final class RandomProposals {
   }
 
   private MetadataChange joinOfAll() {
-    List<Newcomer> all =
-        metadata.newcomers().values().stream().filter(it -> it.replaced() == null).toList();
+    List<JoiningNode> all =
+        metadata.joiningNodes().values().stream().filter(it -> it.replaced() == null).toList();
     return all.isEmpty()
-        ? new MetadataChange.DropNewcomer(host())
+        ? new MetadataChange.DropJoiningNode(host())
         : MetadataChange.BeginTransition.of(all);
   }
 

@@ -183,7 +183,7 @@ class BackupRulesTest {
     BackupState state = metadata.backups();
     assertThat(state).hasNoNullFieldsOrProperties();
     assertThat(state.held()).hasSize(1);
-    assertThat(state.running()).extracting(RunningBackup::steward).isEqualTo(hosts.get(2));
+    assertThat(state.running()).extracting(RunningBackup::coordinator).isEqualTo(hosts.get(2));
 
     apply(new BackupChange.Cancel(number()));
     apply(new BackupChange.TakeOver(number(), new UUID(7, 8), 300, found));

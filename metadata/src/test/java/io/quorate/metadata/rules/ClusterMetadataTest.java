@@ -10,7 +10,7 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.repair.RepairRounds;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.TokenRing;
 import io.quorate.metadata.ring.Transition;
@@ -90,14 +90,14 @@ class ClusterMetadataTest {
             new MetadataChange.RegisterNode(
                 at(node(1, "dc1", "r1", 5, -7), ClusterVersion.LAST_RELEASE)),
             MetadataChange.BeginTransition.of(
-                List.of(new Newcomer(node(1, "dc1", "r1", 5), new UUID(3, 4), true))),
+                List.of(new JoiningNode(node(1, "dc1", "r1", 5), new UUID(3, 4), true))),
             MetadataChange.BeginTransition.of(Transition.Kind.JOIN, node(1, "dc1", "r1", 5), false),
             MetadataChange.BeginTransition.removal(
                 List.of(node(1, "dc1", "r1", 5), node(2, "dc1", "r1", 6)), false, true),
-            new MetadataChange.AddNewcomer(
-                new Newcomer(node(1, "dc1", "r1", 5), new UUID(3, 4), true), 3),
-            new MetadataChange.AddNewcomer(new Newcomer(node(1, "dc1", "r1", 5), null, false), 3),
-            new MetadataChange.DropNewcomer(new UUID(3, 4)),
+            new MetadataChange.AddJoiningNode(
+                new JoiningNode(node(1, "dc1", "r1", 5), new UUID(3, 4), true), 3),
+            new MetadataChange.AddJoiningNode(new JoiningNode(node(1, "dc1", "r1", 5), null, false), 3),
+            new MetadataChange.DropJoiningNode(new UUID(3, 4)),
             new MetadataChange.LeaveOutOfTransition(7, new UUID(3, 4)),
             new MetadataChange.AcknowledgeStep(7, Transition.Step.READ_NEW, new UUID(3, 4)),
             new MetadataChange.FinishStreaming(7, new UUID(3, 4), 0),

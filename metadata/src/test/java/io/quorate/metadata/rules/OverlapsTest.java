@@ -8,7 +8,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.codec.MetadataCodec;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
@@ -374,7 +374,7 @@ class OverlapsTest {
               NodeInfo young = node(nextNode++, one.datacenter(), one.rack());
               yield MetadataChange.BeginTransition.of(
                   List.of(
-                      new Newcomer(young.movedTo(one.rack(), one.tokens()), one.hostId(), true)));
+                      new JoiningNode(young.movedTo(one.rack(), one.tokens()), one.hostId(), true)));
             }
           };
       if (obeysTheRule) {
@@ -405,7 +405,7 @@ class OverlapsTest {
           new Topology(
               topology.nodes(),
               transitions,
-              topology.newcomers(),
+              topology.joiningNodes(),
               topology.missed(),
               epoch,
               topology.removed());

@@ -157,7 +157,7 @@ class RestoreRulesTest {
   }
 
   @Test
-  void aFormerDriverHasNoEffectEvenIfItDrivesAgain() {
+  void aFormerCoordinatorHasNoEffectEvenIfItIsChosenAgain() {
     apply(begin(false));
     goOnTo(Step.ALTERING);
     List<RestoreChange> late = List.of(truncation(A), report(A));

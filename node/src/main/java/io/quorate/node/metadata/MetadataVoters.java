@@ -3,7 +3,7 @@ package io.quorate.node.metadata;
 import static io.quorate.environment.Procedure.steps;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.node.config.VoterPolicy;
@@ -132,12 +132,12 @@ public final class MetadataVoters implements NodeService {
   }
 
   /**
-   * Returns whether a newcomer replaces a voter. It gets the vote before the rows, which take long.
+   * Returns whether a joining node replaces a voter. It gets the vote before the rows, which take long.
    */
   private static boolean takesAVote(ClusterMetadata metadata, NodeInfo node, Set<PeerId> voters) {
-    Newcomer newcomer = metadata.newcomers().get(node.hostId());
+    JoiningNode joiningNode = metadata.joiningNodes().get(node.hostId());
     NodeInfo replaced =
-        newcomer == null || newcomer.replaced() == null ? null : metadata.node(newcomer.replaced());
+        joiningNode == null || joiningNode.replaced() == null ? null : metadata.node(joiningNode.replaced());
     return replaced != null
         && metadata.transitionOf(node.hostId()) != null
         && (voters.contains(RaftMetadataRing.peer(replaced))

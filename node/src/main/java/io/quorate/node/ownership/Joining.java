@@ -11,7 +11,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeLookup;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.TokenAllocation;
 import io.quorate.metadata.ring.Transition;
@@ -64,7 +64,7 @@ public final class Joining {
   /** True while this node checks the report that it was removed. */
   private boolean isDisowned;
 
-  /** True once this node was a newcomer. If the metadata lose it, its join was cancelled. */
+  /** True once this node was a joining node. If the metadata lose it, its join was cancelled. */
   private boolean isBegun;
 
   /** The last line that was logged about the progress, and the time at which it was checked. */
@@ -133,7 +133,7 @@ public final class Joining {
   private void join() {
     ClusterMetadata metadata = ring.metadata();
     NodeInfo registered = metadata.node(self.hostId());
-    Newcomer newcomer = metadata.newcomers().get(self.hostId());
+    JoiningNode joiningNode = metadata.joiningNodes().get(self.hostId());
 
     // 1. The cluster accepts this node, and has a version at which this build can serve.
     if (!isAccepted(metadata)) {
@@ -146,15 +146,15 @@ public final class Joining {
       return;
     }
 
-    // 2. A new node asks for tokens. If there are tables, it becomes a newcomer.
-    if (registered == null && newcomer == null) {
+    // 2. A new node asks for tokens. If there are tables, it becomes a joining node.
+    if (registered == null && joiningNode == null) {
       askForTokens(metadata);
       return;
     }
 
     // 3. The leader begins a change of ownership, and Transitions fetches the rows.
     if (registered == null) {
-      waitForRows(metadata, Objects.requireNonNull(newcomer));
+      waitForRows(metadata, Objects.requireNonNull(joiningNode));
       return;
     }
 
@@ -289,8 +289,8 @@ public final class Joining {
       replace(metadata, predecessor);
     } else if (isWitness()) {
       change(new MetadataChange.RegisterNode(withTokens(List.of())));
-    } else if (metadata.hasTables() || metadata.isChanging() || !metadata.newcomers().isEmpty()) {
-      add(metadata, new Newcomer(withTokens(chooseTokens(metadata)), null, false));
+    } else if (metadata.hasTables() || metadata.isChanging() || !metadata.joiningNodes().isEmpty()) {
+      add(metadata, new JoiningNode(withTokens(chooseTokens(metadata)), null, false));
     } else {
       change(new MetadataChange.RegisterNode(withTokens(chooseTokens(metadata))));
     }
@@ -308,7 +308,7 @@ public final class Joining {
 
   /**
    * Returns the node whose place this node takes; null if there is none. That is an earlier
-   * newcomer for the same place, the node that {@code replace_node} names, or the node with the
+   * joining node for the same place, the node that {@code replace_node} names, or the node with the
    * same name.
    *
    * @throws IllegalArgumentException if {@code replace_node} names no node
@@ -318,7 +318,7 @@ public final class Joining {
         replacedNode != null
             ? NodeLookup.find(metadata, replacedNode)
             : metadata.members().stream().filter(this::hasOwnName).findFirst().orElse(null);
-    for (Newcomer earlier : metadata.newcomers().values()) {
+    for (JoiningNode earlier : metadata.joiningNodes().values()) {
       if ((earlier.node().internode().equals(self.internode()) && !core.isAlive(earlier.hostId()))
           || hasOwnName(earlier.node())
           || (named != null && named.hostId().equals(earlier.replaced()))) {
@@ -332,8 +332,8 @@ public final class Joining {
     return !self.name().isEmpty() && self.name().equals(other.name());
   }
 
-  private void add(ClusterMetadata metadata, Newcomer newcomer) {
-    change(new MetadataChange.AddNewcomer(newcomer, metadata.members().size()));
+  private void add(ClusterMetadata metadata, JoiningNode joiningNode) {
+    change(new MetadataChange.AddJoiningNode(joiningNode, metadata.members().size()));
   }
 
   private NodeInfo withTokens(List<Long> tokens) {
@@ -367,8 +367,8 @@ public final class Joining {
         report("waits for the end of " + node + ", which has its node_name; stop one of the two");
         retry();
       }
-    } else if (metadata.newcomers().containsKey(dead.hostId())) {
-      change(new MetadataChange.DropNewcomer(dead.hostId()));
+    } else if (metadata.joiningNodes().containsKey(dead.hostId())) {
+      change(new MetadataChange.DropJoiningNode(dead.hostId()));
     } else if (isWitness() || dead.isWitness()) {
       refuse(
           node
@@ -377,7 +377,7 @@ public final class Joining {
       refuse(
           node + " is in data centre " + dead.datacenter() + "; only a node there can replace it");
     } else {
-      add(metadata, new Newcomer(withTokens(dead.tokens()), dead.hostId(), acceptsLoss()));
+      add(metadata, new JoiningNode(withTokens(dead.tokens()), dead.hostId(), acceptsLoss()));
     }
   }
 
@@ -406,7 +406,7 @@ public final class Joining {
 
   /** Returns whether a change will be refused even after the current changes of ownership. */
   private boolean isPermanentlyInvalid(MetadataChange change) {
-    return !(change instanceof MetadataChange.DropNewcomer
+    return !(change instanceof MetadataChange.DropJoiningNode
             || change instanceof MetadataChange.RaiseVersion)
         && MetadataRules.apply(ring.metadata().settled(), change) instanceof ChangeOutcome.Invalid;
   }
@@ -414,30 +414,30 @@ public final class Joining {
   // ---------------------------------------------------------------------------------------------
   // Steps 3 to 6
 
-  private void waitForRows(ClusterMetadata metadata, Newcomer newcomer) {
+  private void waitForRows(ClusterMetadata metadata, JoiningNode joiningNode) {
     boolean isOutdated =
-        (newcomer.replaced() != null && newcomer.acceptsLoss() != acceptsLoss())
-            || newcomer.node().clusterVersion() < metadata.version();
+        (joiningNode.replaced() != null && joiningNode.acceptsLoss() != acceptsLoss())
+            || joiningNode.node().clusterVersion() < metadata.version();
     if (isOutdated && !isBegun && metadata.transitionOf(self.hostId()) == null) {
-      change(new MetadataChange.DropNewcomer(self.hostId())); // and ask again as configured now
+      change(new MetadataChange.DropJoiningNode(self.hostId())); // and ask again as configured now
       return;
     }
     long now = core.clock().nanos();
     if (!isBegun || now - progressNanos >= HEAR_NANOS) {
       progressNanos = now;
-      report(describe(metadata, newcomer));
+      report(describe(metadata, joiningNode));
     }
     isBegun = true;
     retry();
   }
 
-  private String describe(ClusterMetadata metadata, Newcomer newcomer) {
+  private String describe(ClusterMetadata metadata, JoiningNode joiningNode) {
     String waits =
-        NextChange.whyWaiting(metadata, newcomer, node -> NextChange.countsAsDown(core, node));
+        NextChange.whyWaiting(metadata, joiningNode, node -> NextChange.countsAsDown(core, node));
     if (waits != null) {
       return waits;
     }
-    NodeInfo replaced = newcomer.replaced() == null ? null : metadata.node(newcomer.replaced());
+    NodeInfo replaced = joiningNode.replaced() == null ? null : metadata.node(joiningNode.replaced());
     if (replaced != null) {
       return "takes the place of %s: fetching its rows. Note that %s"
           .formatted(replaced.internode(), Transition.LOST_WITH_THE_DEAD);

@@ -5,9 +5,9 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.MetadataChange.CancelTransition;
-import io.quorate.metadata.MetadataChange.DropNewcomer;
+import io.quorate.metadata.MetadataChange.DropJoiningNode;
 import io.quorate.metadata.MetadataChange.LeaveOutOfTransition;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.ring.Transition.Kind;
@@ -37,12 +37,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A running change leaves out a node that is down.
- *   <li>A newcomer that has died is dropped or left out, and a catch-up that cannot go on is
+ *   <li>A joining node that has died is dropped or left out, and a catch-up that cannot go on is
  *       cancelled.
- *   <li>Newcomers replace dead nodes.
+ *   <li>Joining nodes replace dead nodes.
  *   <li>Nodes that have been dead for long are removed, if the policy says so.
  *   <li>A node that is behind catches up. A join that has been held up for long gives way to it.
- *   <li>Newcomers join.
+ *   <li>Joining nodes join.
  * </ol>
  *
  * <p>A change begins only if it can go on without the nodes that are down. Does no I/O.
@@ -81,7 +81,7 @@ public final class NextChange {
 
   /** Returns whether a node is down, or cannot store what changes of ownership ask of it. */
   public static boolean countsAsDown(NodeCore node, UUID hostId) {
-    if (node.metadata().newcomers().values().stream()
+    if (node.metadata().joiningNodes().values().stream()
         .anyMatch(each -> hostId.equals(each.replaced()))) {
       return !node.isAlive(hostId); // its replacement waits for its end
     }
@@ -101,22 +101,22 @@ public final class NextChange {
   /**
    * Returns the change that is due.
    *
-   * @param expectsNewcomers whether further new nodes are about to ask for a place
+   * @param expectsJoiningNodes whether further new nodes are about to ask for a place
    * @param mayRemove whether few nodes have been down at once, for the time of the policy
    * @param isYoung whether a change, by its number, has begun so recently that it may begin again
    */
   Optional<MetadataChange> find(
-      boolean expectsNewcomers, boolean mayRemove, LongPredicate isYoung) {
+      boolean expectsJoiningNodes, boolean mayRemove, LongPredicate isYoung) {
     return leaveOut()
         .or(this::giveUp)
-        .or(() -> expectsNewcomers ? Optional.empty() : replace())
+        .or(() -> expectsJoiningNodes ? Optional.empty() : replace())
         .or(() -> mayRemove ? remove() : Optional.empty())
         .or(() -> {
           BeginTransition catchUp = dueCatchUp();
           if (catchUp != null) {
             return Optional.<MetadataChange>of(catchUp).filter(this::canBegin).or(this::giveWay);
           }
-          return expectsNewcomers ? Optional.empty() : join(isYoung);
+          return expectsJoiningNodes ? Optional.empty() : join(isYoung);
         });
   }
 
@@ -150,7 +150,7 @@ public final class NextChange {
         metadata.schemaVersion(),
         policy,
         passedLimits,
-        metadata.newcomers().keySet().stream().filter(this::isOverdue).toList());
+        metadata.joiningNodes().keySet().stream().filter(this::isOverdue).toList());
   }
 
   private boolean isDown(UUID hostId) {
@@ -183,47 +183,47 @@ public final class NextChange {
     return Optional.empty();
   }
 
-  /** Returns for how long the change of a newcomer had run when the node went down. */
-  private long workedMillis(UUID newcomer) {
-    Transition joining = metadata.transitionOf(newcomer);
+  /** Returns for how long the change of a joining node had run when the node went down. */
+  private long workedMillis(UUID joiningNode) {
+    Transition joining = metadata.transitionOf(joiningNode);
     return joining == null
         ? 0
-        : ageMillis.applyAsLong(joining.number()) - downMillis.applyAsLong(newcomer);
+        : ageMillis.applyAsLong(joining.number()) - downMillis.applyAsLong(joiningNode);
   }
 
-  /** It pays to wait for a newcomer for as long as a new start would take. */
-  private boolean isOverdue(UUID newcomer) {
-    return isDown(newcomer)
-        && downMillis.applyAsLong(newcomer)
-            >= Math.max(LONG_GRACE_FACTOR * policy.leaveOutMillis(), workedMillis(newcomer));
+  /** It pays to wait for a joining node for as long as a new start would take. */
+  private boolean isOverdue(UUID joiningNode) {
+    return isDown(joiningNode)
+        && downMillis.applyAsLong(joiningNode)
+            >= Math.max(LONG_GRACE_FACTOR * policy.leaveOutMillis(), workedMillis(joiningNode));
   }
 
   /**
-   * Decides about a newcomer that is down. To drop it cancels its change, so that all other
-   * newcomers fetch again. That happens early only if writes fail, which need a quorum of the new
+   * Decides about a joining node that is down. To drop it cancels its change, so that all other
+   * joining nodes fetch again. That happens early only if writes fail, which need a quorum of the new
    * replicas too. A long join rather ends without the node, at the price of a dead member.
    */
-  private Optional<MetadataChange> giveUp(UUID newcomer) {
-    Optional<MetadataChange> drop = Optional.of(new DropNewcomer(newcomer));
-    Transition joining = metadata.transitionOf(newcomer);
+  private Optional<MetadataChange> giveUp(UUID joiningNode) {
+    Optional<MetadataChange> drop = Optional.of(new DropJoiningNode(joiningNode));
+    Transition joining = metadata.transitionOf(joiningNode);
     if (joining == null
-        || !TransitionAdvice.takesWrites(metadata, joining, newcomer, this::isLongDown)) {
+        || !TransitionAdvice.takesWrites(metadata, joining, joiningNode, this::isLongDown)) {
       return drop;
     }
-    if (!isOverdue(newcomer) || !joining.takesPart(newcomer)) {
+    if (!isOverdue(joiningNode) || !joining.takesPart(joiningNode)) {
       return Optional.empty();
     }
-    if (workedMillis(newcomer) < LONG_GRACE_FACTOR * policy.leaveOutMillis()) {
+    if (workedMillis(joiningNode) < LONG_GRACE_FACTOR * policy.leaveOutMillis()) {
       return drop;
     }
-    MetadataChange leaveOut = new LeaveOutOfTransition(joining.number(), newcomer);
-    return TransitionAdvice.needed(metadata, joining).contains(newcomer)
+    MetadataChange leaveOut = new LeaveOutOfTransition(joining.number(), joiningNode);
+    return TransitionAdvice.needed(metadata, joining).contains(joiningNode)
         ? Optional.of(leaveOut).filter(this::applies).or(() -> drop)
         : Optional.empty();
   }
 
   private Optional<MetadataChange> giveUp() {
-    for (UUID hostId : metadata.newcomers().keySet()) {
+    for (UUID hostId : metadata.joiningNodes().keySet()) {
       Optional<MetadataChange> change =
           isLongDown(hostId) ? giveUp(hostId).filter(this::applies) : Optional.empty();
       if (change.isPresent()) {
@@ -239,8 +239,8 @@ public final class NextChange {
 
   private Optional<MetadataChange> replace() {
     long graceMillis = Math.min(DEAD_MILLIS, policy.leaveOutMillis());
-    List<Newcomer> ready =
-        metadata.newcomers().values().stream()
+    List<JoiningNode> ready =
+        metadata.joiningNodes().values().stream()
             .filter(each -> each.replaced() != null && deadMillis.applyAsLong(each.replaced()) >= 0)
             .filter(each -> !isDown(each.hostId()) && !makesProgress(each))
             .toList();
@@ -253,8 +253,8 @@ public final class NextChange {
     return areDead ? begin(ready) : Optional.empty();
   }
 
-  private boolean makesProgress(Newcomer newcomer) {
-    Transition joining = metadata.transitionOf(newcomer.hostId());
+  private boolean makesProgress(JoiningNode joiningNode) {
+    Transition joining = metadata.transitionOf(joiningNode.hostId());
     return joining != null && TransitionAdvice.obstacle(metadata, joining, this::isDown) == null;
   }
 
@@ -264,7 +264,7 @@ public final class NextChange {
     }
     Set<UUID> taken = new HashSet<>();
     metadata.transitions().forEach(transition -> taken.addAll(transition.dead()));
-    metadata.newcomers().values().forEach(newcomer -> taken.add(newcomer.replaced()));
+    metadata.joiningNodes().values().forEach(joiningNode -> taken.add(joiningNode.replaced()));
     List<NodeInfo> dead =
         metadata.nodes().stream()
             .filter(node -> deadMillis.applyAsLong(node.hostId()) >= policy.removeMillis())
@@ -309,9 +309,9 @@ public final class NextChange {
         .map(stuck -> new CancelTransition(stuck.number(), true));
   }
 
-  /** A join that has only just begun is cancelled, so that all newcomers can join together. */
+  /** A join that has only just begun is cancelled, so that all joining nodes can join together. */
   private Optional<MetadataChange> join(LongPredicate isYoung) {
-    List<Newcomer> ready = waiting().stream().filter(each -> each.replaced() == null).toList();
+    List<JoiningNode> ready = waiting().stream().filter(each -> each.replaced() == null).toList();
     if (ready.isEmpty() || TransitionAdvice.waitsFor(metadata, BeginTransition.of(ready)) == null) {
       return begin(ready);
     }
@@ -327,19 +327,19 @@ public final class NextChange {
   }
 
   private boolean joinsAll() {
-    List<Newcomer> all = waiting().stream().filter(each -> each.replaced() == null).toList();
+    List<JoiningNode> all = waiting().stream().filter(each -> each.replaced() == null).toList();
     return !all.isEmpty() && canBegin(BeginTransition.of(all));
   }
 
-  /** Returns the live newcomers whose change has not begun. */
-  private List<Newcomer> waiting() {
-    return metadata.newcomers().values().stream()
+  /** Returns the live joining nodes whose change has not begun. */
+  private List<JoiningNode> waiting() {
+    return metadata.joiningNodes().values().stream()
         .filter(each -> metadata.transitionOf(each.hostId()) == null && !isDown(each.hostId()))
         .toList();
   }
 
-  /** Begins one change for all newcomers. If that is impossible, one of them goes first. */
-  private Optional<MetadataChange> begin(List<Newcomer> ready) {
+  /** Begins one change for all joining nodes. If that is impossible, one of them goes first. */
+  private Optional<MetadataChange> begin(List<JoiningNode> ready) {
     return Stream.concat(Stream.of(ready), ready.stream().map(List::of))
         .filter(some -> !some.isEmpty())
         .distinct()
@@ -356,29 +356,29 @@ public final class NextChange {
     return MetadataRules.apply(metadata, change) instanceof ChangeOutcome.Applied;
   }
 
-  /** Returns why a newcomer makes no progress; null if nothing holds it up. */
+  /** Returns why a joining node makes no progress; null if nothing holds it up. */
   public static @Nullable String whyWaiting(
-      ClusterMetadata metadata, Newcomer newcomer, Predicate<UUID> isDown) {
-    Transition joining = metadata.transitionOf(newcomer.hostId());
+      ClusterMetadata metadata, JoiningNode joiningNode, Predicate<UUID> isDown) {
+    Transition joining = metadata.transitionOf(joiningNode.hostId());
     if (joining != null) {
       return TransitionAdvice.obstacle(metadata, joining, isDown);
     }
-    NodeInfo replaced = newcomer.replaced() == null ? null : metadata.node(newcomer.replaced());
+    NodeInfo replaced = joiningNode.replaced() == null ? null : metadata.node(joiningNode.replaced());
     if (replaced != null && !isDown.test(replaced.hostId())) {
       return "waits for the end of " + replaced.internode() + ", which it replaces; stop that node";
     }
-    BeginTransition begin = BeginTransition.of(List.of(newcomer));
+    BeginTransition begin = BeginTransition.of(List.of(joiningNode));
     String running = TransitionAdvice.waitsFor(metadata, begin);
     if (running != null) {
       return "waits for " + running;
     }
     String obstacle = TransitionAdvice.obstacle(metadata, begin, isDown);
     // If the node that is needed is being replaced too, the reason is why both cannot be.
-    List<Newcomer> together =
-        metadata.newcomers().values().stream()
+    List<JoiningNode> together =
+        metadata.joiningNodes().values().stream()
             .filter(each -> each.replaced() != null && metadata.transitionOf(each.hostId()) == null)
             .toList();
-    boolean isTogether = obstacle != null && together.contains(newcomer);
+    boolean isTogether = obstacle != null && together.contains(joiningNode);
     BeginTransition due = isTogether ? BeginTransition.of(together) : begin;
     if (!(MetadataRules.apply(metadata, due) instanceof ChangeOutcome.Invalid invalid)) {
       return obstacle;

@@ -115,7 +115,7 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
     ClusterMetadata metadata = node.metadata();
     boolean hasWork =
         metadata.isChanging()
-            || !metadata.newcomers().isEmpty()
+            || !metadata.joiningNodes().isEmpty()
             || !metadata.missed().isEmpty()
             || node.config().ownershipPolicy().removeMillis() > 0;
     if (hasWork && proposals.isIdle() && node.ring().isLeader()) {
@@ -134,20 +134,20 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
                     : downtime.stalledMillis(id),
             downtime::deadMillis,
             this::ageMillis);
-    boolean expectsNewcomers = expectsNewcomers(metadata);
+    boolean expectsJoiningNodes = expectsJoiningNodes(metadata);
     boolean mayRemove =
         downtime.watchedMillis() - outageEndMillis
             >= node.config().ownershipPolicy().removeMillis();
     List<Long> young =
         begunNanos.keySet().stream().filter(number -> isRecent(begunNanos.get(number))).toList();
-    List<Object> situation = List.of(next.situation(), expectsNewcomers, mayRemove, young);
+    List<Object> situation = List.of(next.situation(), expectsJoiningNodes, mayRemove, young);
     if (!situation.equals(idleSituation)) {
-      next.find(expectsNewcomers, mayRemove, young::contains)
+      next.find(expectsJoiningNodes, mayRemove, young::contains)
           .ifPresentOrElse(change -> propose(metadata, change), () -> idleSituation = situation);
     }
   }
 
-  private boolean expectsNewcomers(ClusterMetadata metadata) {
+  private boolean expectsJoiningNodes(ClusterMetadata metadata) {
     strangerSinceNanos
         .entrySet()
         .removeIf(each -> !isRecent(each.getValue()) || metadata.member(each.getKey()) != null);
@@ -169,7 +169,7 @@ public final class OwnershipLeader implements NodeService, Membership.Listener {
           "change {} continues without {}, which is down or cannot store. The change needs no action. Start that node again, or check its disk",
           leave.transition(),
           address(metadata, leave.hostId()));
-    } else if (change instanceof MetadataChange.DropNewcomer drop) {
+    } else if (change instanceof MetadataChange.DropJoiningNode drop) {
       log.warn(
           "{} is down or cannot store; its join is cancelled", address(metadata, drop.hostId()));
     } else if (change instanceof MetadataChange.BeginTransition begin

@@ -7,13 +7,13 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.AcknowledgeStep;
-import io.quorate.metadata.MetadataChange.AddNewcomer;
+import io.quorate.metadata.MetadataChange.AddJoiningNode;
 import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.MetadataChange.CreateKeyspace;
 import io.quorate.metadata.MetadataChange.CreateTable;
 import io.quorate.metadata.MetadataChange.FinishStreaming;
 import io.quorate.metadata.MetadataChange.RegisterNode;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.rules.MetadataRules;
@@ -80,8 +80,8 @@ class NextChangeTest {
   /** Node 10 + n asks for the place of node n, which dies. */
   private void replace(int number) {
     down.add(id(number));
-    Newcomer newcomer = new Newcomer(node(10 + number, number * 1_000L), id(number), false);
-    change(new AddNewcomer(newcomer, metadata.members().size()));
+    JoiningNode joiningNode = new JoiningNode(node(10 + number, number * 1_000L), id(number), false);
+    change(new AddJoiningNode(joiningNode, metadata.members().size()));
   }
 
   private Optional<MetadataChange> ofLeader() {
@@ -168,7 +168,7 @@ class NextChangeTest {
     down.add(id(1));
     replace(2);
     runToTheEnd();
-    assertThat(NextChange.whyWaiting(metadata, metadata.newcomers().get(id(12)), down::contains))
+    assertThat(NextChange.whyWaiting(metadata, metadata.joiningNodes().get(id(12)), down::contains))
         .contains("10.0.0.1:7000", "replace all dead nodes");
 
     replace(1);
@@ -184,7 +184,7 @@ class NextChangeTest {
     down.add(id(4));
     change(BeginTransition.of(Transition.Kind.LEAVE, node(3, 3_000), false));
     runToTheEnd();
-    change(new AddNewcomer(new Newcomer(node(8, 1_500), null, false), 6));
+    change(new AddJoiningNode(new JoiningNode(node(8, 1_500), null, false), 6));
     change(ofLeader().orElseThrow());
 
     down.remove(id(4));
@@ -192,7 +192,7 @@ class NextChangeTest {
     runToTheEnd();
 
     assertThat(metadata.removed()).containsExactly(id(1), id(3));
-    assertThat(metadata.newcomers()).isEmpty();
+    assertThat(metadata.joiningNodes()).isEmpty();
     assertThat(metadata.missed().nodes()).isEmpty();
   }
 
@@ -216,7 +216,7 @@ class NextChangeTest {
     assertThat(situation(29_000)).isEqualTo(before);
     assertThat(List.of(situation(-1), situation(0), before, situation(30_000), situation(300_000)))
         .doesNotHaveDuplicates();
-    change(new AddNewcomer(new Newcomer(node(8, 1_500), null, false), 7));
+    change(new AddJoiningNode(new JoiningNode(node(8, 1_500), null, false), 7));
     assertThat(situation(29_000)).isNotEqualTo(before);
   }
 
@@ -228,13 +228,13 @@ class NextChangeTest {
   }
 
   @Test
-  void aNewcomerIsAwaitedForAsLongAsItsJoinHasRunUnlessWritesFail() {
+  void aJoiningNodeIsAwaitedForAsLongAsItsJoinHasRunUnlessWritesFail() {
     startSevenNodes(3);
-    change(new AddNewcomer(new Newcomer(node(8, 1_500), null, false), 7));
-    change(new AddNewcomer(new Newcomer(node(9, 5_500), null, false), 8));
+    change(new AddJoiningNode(new JoiningNode(node(8, 1_500), null, false), 7));
+    change(new AddJoiningNode(new JoiningNode(node(9, 5_500), null, false), 8));
     change(ofLeader().orElseThrow());
     down.add(id(8));
-    MetadataChange drop = new MetadataChange.DropNewcomer(id(8));
+    MetadataChange drop = new MetadataChange.DropJoiningNode(id(8));
 
     assertThat(afterMinutes(5, 4)).isEmpty();
     assertThat(afterMinutes(6, 5)).contains(drop);

@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  * the rows would come back. So such a snapshot is refused ({@link PurgedTombstones}).
  */
 public final class SnapshotImport {
-  /** The memory for the {@link LaterWrites} of each table, which an empty memtable half fills. */
+  /** The memory for the {@link WritesAfterSnapshot} of each table, which an empty memtable half fills. */
   private static final long BYTES_PER_TABLE = 16 << 10;
 
   /** This number of SSTables with later writes of a table is merged into one. */
@@ -103,7 +103,7 @@ public final class SnapshotImport {
       Targets targets,
       boolean onlyVerify,
       boolean skipDamaged,
-      @Nullable LaterWrites later) {
+      @Nullable WritesAfterSnapshot later) {
 
     /** Imports everything, or nothing when a file is damaged. */
     public Request(Exports exports, String name, Predicate<String> wanted, Targets targets) {
@@ -231,8 +231,8 @@ public final class SnapshotImport {
     return ids;
   }
 
-  private List<LaterWrites.Written> laterTables() throws IOException {
-    LaterWrites later = request.later();
+  private List<WritesAfterSnapshot.Written> laterTables() throws IOException {
+    WritesAfterSnapshot later = request.later();
     return later == null ? List.of() : later.tables();
   }
 
@@ -273,9 +273,9 @@ public final class SnapshotImport {
     List<SnapshotManifest> sources = sources();
     Set<String> names = new TreeSet<>();
     List<ImportedFile> pieces = pieces(sources, names);
-    LaterWrites later = request.later();
+    WritesAfterSnapshot later = request.later();
     Map<UUID, Replayed> replayed = new TreeMap<>();
-    for (LaterWrites.Written table : laterTables()) {
+    for (WritesAfterSnapshot.Written table : laterTables()) {
       names.add(table.name());
       replayed.put(table.sourceId(), new Replayed(sources.getFirst().origin(), table));
     }
@@ -476,7 +476,7 @@ public final class SnapshotImport {
   }
 
   /** Writes the later writes of the owned tokens to new SSTables. Counts the damaged objects. */
-  private int replay(LaterWrites later, Map<UUID, Replayed> replayed, StorageTask task)
+  private int replay(WritesAfterSnapshot later, Map<UUID, Replayed> replayed, StorageTask task)
       throws IOException {
     long limitBytes = sharedBytes + BYTES_PER_TABLE * replayed.size();
     int damaged =
@@ -519,7 +519,7 @@ public final class SnapshotImport {
     private long ownedBytes;
     private long oldestMicros = Long.MAX_VALUE;
 
-    Replayed(SnapshotManifest.Origin origin, LaterWrites.Written written) throws IOException {
+    Replayed(SnapshotManifest.Origin origin, WritesAfterSnapshot.Written written) throws IOException {
       this.target = written.target();
       this.table = tableOf(target, written.name());
       boolean isEmpty = isEmpty(table);

@@ -7,7 +7,7 @@
  *   <li>{@link AutoSnapshots}: keeps the SSTables of truncated and dropped tables for a while.
  *       {@link RemovedWrites} tells which writes belong to them.
  *   <li>{@link SnapshotExport} and {@link SnapshotImport}: copy a snapshot to and from {@link
- *       Exports}, with {@code CheckedCopy}. An import can add {@link LaterWrites}. {@code
+ *       Exports}, with {@code CheckedCopy}. An import can add {@link WritesAfterSnapshot}. {@code
  *       ImportMerge} makes one copy of the {@code ImportedFile}s of all replicas.
  * </ul>
  *

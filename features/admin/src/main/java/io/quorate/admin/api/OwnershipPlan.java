@@ -5,7 +5,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.TokenAllocation;
 import io.quorate.metadata.ring.TokenRing;
@@ -105,7 +105,7 @@ public final class OwnershipPlan {
   public static OwnershipPlan replace(ClusterMetadata now, NodeInfo dead) {
     NodeInfo added = newNode(now, dead, dead.tokens());
     return of(
-        now, MetadataChange.BeginTransition.of(List.of(new Newcomer(added, dead.hostId(), true))));
+        now, MetadataChange.BeginTransition.of(List.of(new JoiningNode(added, dead.hostId(), true))));
   }
 
   /** Returns the nodes that must be dead for this change. */

@@ -18,7 +18,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.NodeLookup;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.rules.TransitionAdvice;
@@ -102,12 +102,12 @@ final class OwnershipApi {
         metadata.transitions().stream()
             .map(each -> describe(metadata, each, fetching.get(each.number())))
             .toList(),
-        metadata.newcomers().values().stream()
-            .filter(newcomer -> metadata.transitionOf(newcomer.hostId()) == null)
-            .map(newcomer ->
+        metadata.joiningNodes().values().stream()
+            .filter(joiningNode -> metadata.transitionOf(joiningNode.hostId()) == null)
+            .map(joiningNode ->
                 new Waiting(
-                    describe(newcomer.node()),
-                    NextChange.whyWaiting(metadata, newcomer, this::isDown)))
+                    describe(joiningNode.node()),
+                    NextChange.whyWaiting(metadata, joiningNode, this::isDown)))
             .toList(),
         describe(metadata, metadata.missed().nodes()),
         all != null ? all : rebuild.progress());
@@ -310,15 +310,15 @@ final class OwnershipApi {
   private void cancel(Request request, Consumer<Reply> reply) {
     ClusterMetadata metadata = node.metadata();
     String name = request.parameter("change");
-    List<Newcomer> waiting =
-        metadata.newcomers().values().stream()
+    List<JoiningNode> waiting =
+        metadata.joiningNodes().values().stream()
             .filter(each -> metadata.transitionOf(each.hostId()) == null)
             .filter(each ->
                 name == null ? !metadata.isChanging() : NodeLookup.isNamed(each.node(), name))
             .toList();
     change(
         waiting.size() == 1
-            ? new MetadataChange.DropNewcomer(waiting.getFirst().hostId())
+            ? new MetadataChange.DropJoiningNode(waiting.getFirst().hostId())
             : new MetadataChange.CancelTransition(
                 named(metadata, metadata.transitions(), name).number(), false),
         this::transition,

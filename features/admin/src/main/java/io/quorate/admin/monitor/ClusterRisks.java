@@ -1,7 +1,7 @@
 package io.quorate.admin.monitor;
 
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.rules.TransitionAdvice;
@@ -93,8 +93,8 @@ final class ClusterRisks {
       }
     }
     lastProgress = progress;
-    if (metadata.transitions().isEmpty() && !metadata.newcomers().isEmpty()) {
-      Newcomer first = metadata.newcomers().values().iterator().next(); // the check is expensive
+    if (metadata.transitions().isEmpty() && !metadata.joiningNodes().isEmpty()) {
+      JoiningNode first = metadata.joiningNodes().values().iterator().next(); // the check is expensive
       String why = NextChange.whyWaiting(metadata, first, isDown);
       if (why != null) {
         waiting.add("the new node " + first.node().internode().brief() + " " + why);

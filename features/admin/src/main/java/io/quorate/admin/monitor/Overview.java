@@ -296,7 +296,7 @@ public record Overview(NodeCore node, CollectedAnswers<ReportedMetrics> heard) {
   public static String ownershipState(ClusterMetadata metadata, UUID hostId, String otherwise) {
     Transition transition = metadata.transitionOf(hostId);
     return transition == null
-        ? (metadata.newcomers().containsKey(hostId) ? "JOINING" : otherwise)
+        ? (metadata.joiningNodes().containsKey(hostId) ? "JOINING" : otherwise)
         : switch (transition.kind()) {
           case JOIN, REPLACE -> "JOINING";
           case LEAVE, REMOVE -> "LEAVING";

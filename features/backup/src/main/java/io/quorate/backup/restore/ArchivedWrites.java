@@ -10,7 +10,7 @@ import io.quorate.paxos.lock.Intent;
 import io.quorate.sstable.commitlog.ArchivePart;
 import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.snapshot.LaterWrites;
+import io.quorate.sstable.snapshot.WritesAfterSnapshot;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Used by the thread of an import.
  */
-final class ArchivedWrites implements LaterWrites {
+final class ArchivedWrites implements WritesAfterSnapshot {
   private static final Logger LOG = LoggerFactory.getLogger(ArchivedWrites.class);
 
   private final RestoreSource source;

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestoreLeader implements NodeService {
   /**
-   * The downtime after which another node becomes the driver. Only time in which gossip calls the
-   * driver down counts, so a slow disk or link does not use it up. A handover that comes too early
-   * is safe: the metadata ignore the proposals of the earlier driver.
+   * The downtime after which another node becomes the coordinator. Only time in which gossip calls the
+   * coordinator down counts, so a slow disk or link does not use it up. A handover that comes too early
+   * is safe: the metadata ignore the proposals of the earlier coordinator.
    */
-  private static final long DRIVER_MILLIS = 3_000;
+  private static final long COORDINATOR_MILLIS = 3_000;
 
   /** The time for which a restore waits for a node without which it fails. */
   private static final long NEEDED_NODE_MILLIS = 600_000;
@@ -64,9 +64,9 @@ final class RestoreLeader implements NodeService {
       return new RestoreChange.Fail(restore.turn(), host, "node " + host + " was removed");
     }
     long millis = downtime.millis(host);
-    if (restore.step().isOfDriver()) {
-      for (UUID successor : restore.possibleDrivers()) {
-        if (millis >= DRIVER_MILLIS && node.storesRows(successor)) {
+    if (restore.step().isOfCoordinator()) {
+      for (UUID successor : restore.possibleCoordinators()) {
+        if (millis >= COORDINATOR_MILLIS && node.storesRows(successor)) {
           return new RestoreChange.HandOver(restore.turn(), host, successor);
         }
       }

@@ -62,14 +62,14 @@ import org.slf4j.LoggerFactory;
 /**
  * One {@linkplain Restore.Step step} of a restore at this node, up to its report in the metadata.
  * Each step reads the backup anew, and keeps nothing in memory. So a node that starts again, or the
- * successor of a driver, just takes the step again.
+ * successor of a coordinator, just takes the step again.
  *
  * <p>Owned by the first shard.
  */
 final class RestoreTurn {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreTurn.class);
 
-  /** The number of plans without progress after which the driver gives up. */
+  /** The number of plans without progress after which the coordinator gives up. */
   private static final int MAX_STALLS = 10;
 
   private static final int MAX_REPAIRS = 3;
@@ -374,7 +374,7 @@ final class RestoreTurn {
     }
   }
 
-  // ---- the steps of the driver ----
+  // ---- the steps of the coordinator ----
 
   private Procedure create(RestoreSource source) {
     return read(_ -> plan(source), this::found).then(() -> changeSchema(source, Stage.CREATE));

@@ -3,8 +3,8 @@
  * io.quorate.metadata.backup.Restore}), and the classes here do it.
  *
  * <p>A restore is a fixed series of steps. Either all nodes take a step, or only one, the
- * <i>driver</i>. Each reports to the metadata, and the last report begins the next step. A
- * <i>turn</i> is one step with one driver. An <i>export</i> is the part of a backup from one node.
+ * <i>coordinator</i>. Each reports to the metadata, and the last report begins the next step. A
+ * <i>turn</i> is one step with one coordinator. An <i>export</i> is the part of a backup from one node.
  *
  * <ul>
  *   <li>{@code RestoreParts}: builds the parts of this package.

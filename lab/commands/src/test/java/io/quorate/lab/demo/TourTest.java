@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** If this breaks, the tour prints a Java record where a newcomer expects a sentence. */
+/** If this breaks, the tour prints a Java record where a joining node expects a sentence. */
 class TourTest {
   @Test
   void theOutcomeOfARequestIsPrintedAsItsText() {

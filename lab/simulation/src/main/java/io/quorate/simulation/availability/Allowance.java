@@ -456,7 +456,7 @@ final class Allowance {
         all.nodes().keySet(),
         all.ownershipEpoch(),
         all.transitions(),
-        all.newcomers(),
+        all.joiningNodes(),
         all.missed(),
         all.removed());
   }

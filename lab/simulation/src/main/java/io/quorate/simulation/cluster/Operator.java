@@ -8,7 +8,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.ring.Newcomer;
+import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.TokenAllocation;
 import io.quorate.metadata.ring.Transition;
@@ -225,7 +225,7 @@ public final class Operator {
         && via != null
         && resting.isEmpty()
         && !cluster.metadata(via).isChanging()
-        && cluster.metadata(via).newcomers().isEmpty()
+        && cluster.metadata(via).joiningNodes().isEmpty()
         && cluster.metadata(via).missed().isEmpty();
   }
 
@@ -543,8 +543,8 @@ public final class Operator {
    */
   private void replaceAllIfHeldUp(ClusterMetadata metadata) {
     Plan removal = removal();
-    List<Newcomer> replacing =
-        metadata.newcomers().values().stream().filter(each -> each.replaced() != null).toList();
+    List<JoiningNode> replacing =
+        metadata.joiningNodes().values().stream().filter(each -> each.replaced() != null).toList();
     if (removal == null || replacing.isEmpty()) {
       return;
     }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * If this breaks, the playground tells a newcomer something that the cluster does not do, or
+ * If this breaks, the playground tells a joining node something that the cluster does not do, or
  * another web site can press its buttons.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** If this breaks, a newcomer copies code from the guide that does not compile or work. */
+/** If this breaks, a joining node copies code from the guide that does not compile or work. */
 @Tag("ci")
 class JavaDriverGuideTest {
   private static final Path PAGE = Path.of("../../docs/guide/java-driver.md");

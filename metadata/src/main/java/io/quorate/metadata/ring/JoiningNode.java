@@ -5,14 +5,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A new node that has asked for a place in a cluster with rows. It waits until a change of
- * ownership begins for it, and stays a newcomer until that change is complete. So several newcomers
- * can join in one change, and a newcomer keeps its turn if a more urgent change comes first.
+ * ownership begins for it, and stays a joining node until that change is complete. So several joining nodes
+ * can join in one change, and a joining node keeps its turn if a more urgent change comes first.
  *
  * @param node the new node with its future tokens
  * @param replaced the dead node whose place it takes; null if it adds a place
  * @param acceptsLoss whether rows may be lost whose only replica was the dead node
  */
-public record Newcomer(NodeInfo node, @Nullable UUID replaced, boolean acceptsLoss) {
+public record JoiningNode(NodeInfo node, @Nullable UUID replaced, boolean acceptsLoss) {
   public UUID hostId() {
     return node.hostId();
   }

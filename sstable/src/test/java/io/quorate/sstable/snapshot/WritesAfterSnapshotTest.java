@@ -23,15 +23,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** If this breaks, a restore from long logs loses writes, or runs out of memory or open files. */
-class LaterWritesTest {
+class WritesAfterSnapshotTest {
   private final EngineFixture fixture = new EngineFixture(EngineFixture.SMALL, 1);
   private final List<UUID> tables = new ArrayList<>();
   private int reads;
 
-  LaterWritesTest() throws IOException {}
+  WritesAfterSnapshotTest() throws IOException {}
 
   /** A log that writes all keys, to the tables in turn, and then overwrites them. */
-  private final class Log implements LaterWrites {
+  private final class Log implements WritesAfterSnapshot {
     private final int keys;
 
     Log(int keys) {

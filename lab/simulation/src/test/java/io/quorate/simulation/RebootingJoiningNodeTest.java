@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** If this breaks, the reboot of one new node makes all other new nodes fetch their rows again. */
-class RebootingNewcomerTest {
+class RebootingJoiningNodeTest {
   private static final int ROWS = 40;
 
   private StalledFetches fetches;

@@ -11,7 +11,7 @@ import java.util.UUID;
  * together with the snapshot, so a table never has a row without the tombstone that deletes it.
  * Called on a background thread.
  */
-public interface LaterWrites {
+public interface WritesAfterSnapshot {
   /**
    * A table that gets later writes. The snapshot need not have it.
    *
