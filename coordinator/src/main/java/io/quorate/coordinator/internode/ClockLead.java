@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * its sender has heard most of the clocks that it should hear. A sender whose own wall clock is
  * right keeps any lead that is no leap, so its checked clock is followed that far.
  *
+ * <p>A lead of more than a minute over the wall clocks is put to the vote if the nodes differ in it.
+ * The others follow it if a majority has it. Otherwise its holders give it up.
+ *
  * <p>An even number of clocks has two in the middle. The earlier one is the median, unless only the
  * later one is <i>steady</i>: it still shows the time on which most clocks have last agreed. So the
  * clocks of one data centre do not outvote those of another one of the same size.
@@ -55,6 +58,9 @@ final class ClockLead {
 
   /** If the clocks leap further than this, and then return, the cluster clock returns too. */
   static final long LEAP_MICROS = 60_000_000;
+
+  /** All nodes see the end of a leap within this time. A slower one only delays the vote. */
+  private static final long UNDO_MICROS = 2_000_000;
 
   private static final long NO_LEAP = Long.MAX_VALUE / 2;
 
@@ -125,6 +131,10 @@ final class ClockLead {
       return clocks.isSample && delay != null;
     }
 
+    long mostDelayMicros() {
+      return delay == null ? 0 : delay.mostMicros();
+    }
+
     long clusterLead() {
       return clocks.clusterMicros - atMicros;
     }
@@ -156,6 +166,9 @@ final class ClockLead {
   private long lead;
   private long leadBeforeLeap = NO_LEAP;
   private long tickMicros;
+
+  /** The monotonic time at which this node has last returned from a leap. */
+  private long undoneMicros = Long.MIN_VALUE / 2;
 
   /** The monotonic time at which the cluster clock had {@link #lead}. */
   private long atMicros;
@@ -217,6 +230,9 @@ final class ClockLead {
     // When the median falls, all nodes exceed the new limit at once. They have to stay together.
     if (isWithinLimit(reading) || reading.clusterLead() <= lead + FOLLOWED_MICROS) {
       follow(presentLead(reading));
+    } else if (isElected(reading)) {
+      lead = Math.max(lead, presentLead(reading));
+      leadBeforeLeap = NO_LEAP;
     }
     update();
     offer();
@@ -284,6 +300,7 @@ final class ClockLead {
         && ((wallLead > limit && !haveOthersGoneBack()) || isLeapUndone || isOutvoted())) {
       // This node has followed a wrong clock: its own until it heard of the others, or most clocks
       // until they were corrected. Start over.
+      undoneMicros = isLeapUndone ? atMicros : undoneMicros;
       leadBeforeLeap = NO_LEAP;
       lead = Long.MIN_VALUE;
       for (Reading reading : others.values()) {
@@ -298,14 +315,31 @@ final class ClockLead {
     }
   }
 
-  /** Returns whether most nodes have another cluster clock, and will never follow this node's. */
+  /** Returns whether a peer lacks this node's lead of over a minute, and no majority has it. */
   private boolean isOutvoted() {
-    long farthest = highMedian + LEAP_MICROS;
-    return lead > farthest
-        && others.values().stream()
-                .filter(other -> other.isSample() && other.clusterLead() <= farthest)
-                .count()
-            > clockCount / 2;
+    if (lead <= highMedian + LEAP_MICROS) {
+      return false;
+    }
+    long holders = holdersOf(lead);
+    return holders < samples && holders + 1 <= clockCount / 2;
+  }
+
+  /** Returns whether to follow a lead beyond the limit: that of this node, or of a majority. */
+  private boolean isElected(Reading reading) {
+    long other = reading.clusterLead();
+    return reading.wallLead() <= limit()
+        && other > highMedian + LEAP_MICROS
+        && atMicros - undoneMicros > UNDO_MICROS
+        && (areNear(other, lead) || holdersOf(other) > clockCount / 2);
+  }
+
+  /** Returns the number of other nodes in the median whose cluster clocks may have some lead. */
+  private long holdersOf(long someLead) {
+    return others.values().stream()
+        .filter(other ->
+            other.isSample()
+                && other.clusterLead() + other.mostDelayMicros() >= someLead - MAX_AHEAD_MICROS)
+        .count();
   }
 
   private void follow(long otherLead) {

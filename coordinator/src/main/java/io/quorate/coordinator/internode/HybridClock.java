@@ -66,10 +66,12 @@ public final class HybridClock {
 
   /** Sets the lead; null stops this node from giving timestamps. */
   void follow(@Nullable ClockPace next) {
+    ClockPace before = pace;
     pace = next;
     if (next != null) {
       long now = nowMicros(next);
-      lastMicros.updateAndGet(last -> last - now > ClockLead.LEAP_MICROS ? now : last);
+      boolean hasGoneBack = before != null && nowMicros(before) - now > ClockLead.MAX_AHEAD_MICROS;
+      lastMicros.updateAndGet(last -> hasGoneBack || last - now > ClockLead.LEAP_MICROS ? now : last);
     }
   }
 }

@@ -207,6 +207,7 @@ class ClockLeadTest {
   /** A node that hears 15 wall clocks that agree with its own. */
   private static ClockLead withFullSample() {
     ClockLead lead = new ClockLead(0, EPOCH);
+    lead.setMemberCount(ClockPeers.FAN_OUT);
     for (int i = 1; i < ClockPeers.FAN_OUT; i++) {
       lead.record(node(i), new Clocks(EPOCH, EPOCH, true, false, true, 0), NO_DELAY, 0);
     }

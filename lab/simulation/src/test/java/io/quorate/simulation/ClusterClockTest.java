@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.admin.AdminFeature;
@@ -221,11 +222,45 @@ class ClusterClockTest {
     run.seconds(5);
     smaller.forEach(host -> host.jumpClock(-aheadSeconds * SECOND_MICROS));
     run.seconds(1);
+    smaller.forEach(host -> run.cluster.node(host).coordinator().nextTimestampMicros());
+    run.seconds(3);
     run.world.links().heal();
     run.seconds(5);
 
     assertThat(run.rewrite(100).lost).isZero();
     assertThat(run.refused).isZero();
+  }
+
+  /** The nodes that have started ahead remember no earlier time. */
+  @ParameterizedTest
+  @CsvSource({"3, 2, false", "3, 3, true", "2, 2, true", "4, 4, true"})
+  @Tag("ci")
+  void nodesThatHaveStartedFarAheadFindOneClockWithTheRest(int nodes, int ahead, boolean restarts) {
+    long[] errors = new long[nodes];
+    Arrays.fill(errors, 0, ahead, 300 * SECOND_MICROS);
+    Run run = new Run(5, Flaw.NONE, errors);
+    run.cluster.hosts().subList(0, ahead).forEach(host -> host.jumpClock(-300 * SECOND_MICROS));
+    run.seconds(5);
+    List<SimulatedHost> restarted = run.cluster.hosts().subList(0, restarts ? nodes / 2 : 0);
+    restarted.forEach(SimulatedHost::crash);
+    restarted.forEach(run.cluster::start);
+    run.seconds(5);
+
+    assertThat(run.rewrite(100).lost).isZero();
+    assertThat(run.refused).isZero();
+  }
+
+  /** The majority keeps its lead, so that its earlier writes can be overwritten. */
+  @Test
+  void aNodeThatRestartsFollowsAMajorityThatIsFarAhead() {
+    long ahead = 300 * SECOND_MICROS;
+    Run run = new Run(5, Flaw.NONE, ahead, ahead, ahead).rewrite(5);
+    run.cluster.hosts().forEach(host -> host.jumpClock(-ahead));
+    run.seconds(5);
+    startNanos(run, run.host(0));
+
+    assertThat(run.write(run.host(0))).isEqualTo(Outcome.OK);
+    assertThat(run.read(run.host(1))).isEqualTo(run.value);
   }
 
   /** The event comes at each stage of a period. A clock that stays ahead limits the fall. */
