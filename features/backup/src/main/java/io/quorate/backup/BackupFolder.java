@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * &lt;name&gt;@&lt;number&gt;.json     the manifest of a backup; written last, and deleted first
  * heartbeats/              tell a cluster from its clones; see {@link FolderHeartbeat}
  * readers/                 the leases of the restores in other clusters
- * expired/                 the backups that a sweep may be deleting, or whose logs it may
+ * expired/&lt;folder id&gt;/     the backups that a sweep may be deleting, or whose logs it may
  * &lt;host id&gt;/backups/       the exports of a node; see {@link Exports}
  * </pre>
  *
@@ -159,7 +159,7 @@ public final class BackupFolder {
   public boolean isAboutToLose(String name, BackupState state) throws IOException {
     BackupId id = find(name);
     return id != null
-        && (store.exists(expiredKey(id.toString()))
+        && (isMarked(id.toString())
             || (isOwnAndReadable(state)
                 && state.kept().stream().noneMatch(each -> each.number() == id.number())));
   }
@@ -168,37 +168,48 @@ public final class BackupFolder {
   public boolean isAboutToLoseLogs(String name, BackupState state) throws IOException {
     KeptBackup backup = state.named(name);
     BackupId id = find(name);
-    return (id != null && store.exists(expiredKey(id + OF_LOGS)))
+    return (id != null && isMarked(id + OF_LOGS))
         || (backup != null && !state.keepsLogsOf(backup) && isOwnAndReadable(state));
   }
 
   /**
    * Tells the readers in other clusters what a sweep will delete. A sweep stores these marks before
    * it looks for leases, and a reader stores its lease before it looks for marks. So one of them
-   * sees the other, however long either pauses.
+   * sees the other, however long the sweep pauses.
    */
-  void markExpired(List<BackupId> backups, List<BackupId> withoutLogs) throws IOException {
+  void markExpired(UUID folderId, List<BackupId> backups, List<BackupId> withoutLogs)
+      throws IOException {
     Set<String> marks = new TreeSet<>();
     backups.forEach(id -> marks.add(id.toString()));
     withoutLogs.forEach(id -> marks.add(id + OF_LOGS));
-    store.children(exports.key(EXPIRED)).forEach(marks::remove);
+    store.children(marksOf(folderId)).forEach(marks::remove);
     for (String mark : marks) {
-      store.unencrypted().put(expiredKey(mark), new byte[0]);
+      store.unencrypted().put(marksOf(folderId) + "/" + mark, new byte[0]);
     }
   }
 
-  /** Deletes the marks of some backups. */
+  /** Deletes the marks of some backups, also those of earlier owners. */
   void unmark(Predicate<BackupId> which) throws IOException {
-    for (String mark : store.children(exports.key(EXPIRED))) {
-      BackupId id = BackupId.parse(mark.replaceFirst(Pattern.quote(OF_LOGS) + "$", ""));
+    for (ObjectStore.Entry mark : store.list(exports.key(EXPIRED))) {
+      BackupId id = BackupId.parse(mark.key().replaceAll(".*/|" + Pattern.quote(OF_LOGS) + "$", ""));
       if (id != null && which.test(id)) {
-        store.delete(expiredKey(mark));
+        store.delete(mark.key());
       }
     }
   }
 
-  private String expiredKey(String mark) {
-    return exports.key(EXPIRED + "/" + mark);
+  /** The marks of an earlier owner do not count: the present one may keep their backups. */
+  private boolean isMarked(String mark) throws IOException {
+    try {
+      Owner owner = read(exports.key(OWNER), Owner.class);
+      return owner != null && store.exists(marksOf(owner.folderId()) + "/" + mark);
+    } catch (CorruptFileException | ColdObjectException _) {
+      return false; // no sweep can check the owner either
+    }
+  }
+
+  private String marksOf(UUID folderId) {
+    return exports.key(EXPIRED + "/" + folderId);
   }
 
   /** As {@link #isOwnedBy}, but false if the object with the owner cannot be read. */
@@ -240,7 +251,8 @@ public final class BackupFolder {
               + this
               + " belongs to the original: choose another folder."
               + " If the original is gone, then at this node "
-              + TAKE_OVER);
+              + TAKE_OVER
+              + ". A node that has only got a new address goes on 75 s after its start");
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.backup;
 
+import io.quorate.environment.FileFailure;
 import io.quorate.environment.ColdObjectException;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.IoTask;
@@ -72,8 +73,10 @@ public final class BackupSweep {
    *
    * @param isUploading tells whether a node takes part in a backup now
    * @param checkReaders fails while another cluster reads the folder
+   * @param mayBeFull true if earlier sweeps have failed. A store that takes no mark must still be
+   *     freed, and it takes no new lease either
    */
-  public void run(Predicate<UUID> isUploading, IoTask checkReaders) throws IOException {
+  public void run(Predicate<UUID> isUploading, IoTask checkReaders, boolean mayBeFull) throws IOException {
     if (needed.isEmpty() && !folder.isOwnedBy(state)) {
       return; // this cluster has written nothing here
     }
@@ -89,12 +92,19 @@ public final class BackupSweep {
             .filter(state::keepsLogsOf)
             .mapToLong(KeptBackup::createdMillis)
             .min();
-    folder.markExpired(
-        garbage,
+    List<BackupId> withoutLogs =
         needed.values().stream()
             .filter(each -> each.createdMillis() < logsMillis.orElse(Long.MIN_VALUE))
             .map(BackupId::of)
-            .toList());
+            .toList();
+    try {
+      folder.markExpired(Objects.requireNonNull(state.folderId()), garbage, withoutLogs);
+    } catch (IOException e) {
+      if (!mayBeFull) {
+        throw e;
+      }
+      BackupMember.LOG.warn("deleting old backups without a mark: {}", FileFailure.describe(e));
+    }
     checkReaders.run();
     for (BackupId id : garbage) {
       store.delete(folder.manifestKey(id));

@@ -118,13 +118,14 @@ public final class BackupSweeper implements NodeService {
   private Procedure sweep() {
     BackupState state = node.metadata().backups();
     BackupSweep sweep = new BackupSweep(folder, state);
+    boolean mayBeFull = failures > 1;
     Set<UUID> hosts = new TreeSet<>(node.metadata().removed());
     node.metadata().members().forEach(member -> hosts.add(member.hostId()));
     return steps()
         .on(
             thread,
             () -> {
-              sweep.run(this::isUploading, this::checkReaders);
+              sweep.run(this::isUploading, this::checkReaders, mayBeFull);
               sweep.abortAbandonedUploads(hosts, node::isAlive);
             })
         .run(() -> {

@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A node that finds a greater counter in the folder.
  *   <li>A node whose disk has another {@link Origin} than at its last beat. If a process that it
  *       knows from gossip has a heartbeat, the node has only moved within the owning cluster.
+ *   <li>For 75 s after its start, also a node whose last heartbeat is from another address. If its
+ *       original is running, the counter rises meanwhile.
  *   <li>A node without a beat in this folder, if the heartbeats of its peers are all from processes
  *       that it does not know. It has joined a clone.
  * </ul>
@@ -63,7 +65,11 @@ final class FolderHeartbeat implements NodeService {
   private static final int INTERVAL_SECONDS = 60;
   private static final int RETRY_SECONDS = 5;
 
+  /** A later beat of the original, whose store is slow, finds that the copy has the folder. */
+  private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS + 15);
+
   private final NodeCore node;
+  private final long startNanos;
   private final ObjectStore store;
   private final FileSystem files;
   private final Path file;
@@ -95,6 +101,7 @@ final class FolderHeartbeat implements NodeService {
 
   FolderHeartbeat(NodeCore node, ObjectStore store) {
     this.node = node;
+    this.startNanos = node.clock().nanos();
     this.store = store.unencrypted();
     this.files = node.environment().files().unencrypted();
     this.file = node.config().dataDirectory().resolve("HEARTBEAT");
@@ -193,7 +200,7 @@ final class FolderHeartbeat implements NodeService {
 
   private boolean isOfClone(Beat last, UUID folderId) throws IOException {
     boolean isOfFolder = last.folderId().equals(folderId.toString());
-    if (isOfFolder && !last.origin().differsFrom(origin())) {
+    if (isOfFolder && !last.origin().differsFrom(origin()) && !hasJustMoved(folderId)) {
       return false;
     }
     boolean isSuspect = isOfFolder;
@@ -206,6 +213,15 @@ final class FolderHeartbeat implements NodeService {
       isSuspect |= !process.isEmpty();
     }
     return isSuspect;
+  }
+
+  private boolean hasJustMoved(UUID folderId) throws IOException {
+    if (node.clock().nanos() - startNanos > WATCH_NANOS) {
+      return false;
+    }
+    String last = processOf(node.hostId(), folderId);
+    String own = processes.getOrDefault(node.hostId(), " ");
+    return !last.isEmpty() && !last.endsWith(own.substring(own.indexOf(' ')));
   }
 
   /** Returns the process that has written the last heartbeat of a node; empty if it is unknown. */

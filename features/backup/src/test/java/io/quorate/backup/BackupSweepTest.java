@@ -94,7 +94,7 @@ class BackupSweepTest {
 
   /** Sweeps by the state of the time when the last of the kept backups had ended. */
   private void sweep(KeptBackup... kept) throws IOException {
-    new BackupSweep(folder, state(0, kept)).run(_ -> false, () -> {});
+    new BackupSweep(folder, state(0, kept)).run(_ -> false, () -> {}, false);
   }
 
   private static BackupState state(long oldestWithLogs, KeptBackup... kept) {
@@ -139,7 +139,7 @@ class BackupSweepTest {
     KeptBackup second = backUp(20, A, "", file(2, 10));
     List<String> atCheck = new ArrayList<>();
     new BackupSweep(folder, state(20, first, second))
-        .run(_ -> false, () -> atCheck.addAll(fixture.keys()));
+        .run(_ -> false, () -> atCheck.addAll(fixture.keys()), false);
     assertThat(atCheck).filteredOn(key -> key.contains("expired")).hasSize(1);
     assertThat(folder.isAboutToLoseLogs("daily", BackupState.NONE)).isFalse();
 
@@ -148,6 +148,13 @@ class BackupSweepTest {
     assertThat(folder.isAboutToLose("daily", BackupState.NONE)).isFalse();
     sweep(backUp(30, A, ""));
     assertThat(fixture.keys()).noneMatch(key -> key.contains("expired"));
+  }
+
+  @Test
+  void aLateMarkOfTheEarlierOwnerDoesNotCount() throws IOException {
+    folder.seize(new UUID(8, 8), "heir");
+    folder.markExpired(FOLDER_ID, List.of(BackupId.of(first)), List.of());
+    assertThat(folder.isAboutToLose("daily", BackupState.NONE)).isFalse();
   }
 
   @Test

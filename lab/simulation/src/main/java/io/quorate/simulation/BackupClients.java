@@ -216,7 +216,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
     states.add(state());
     BackupState old = states.get(Math.max(0, states.size() - 1 - world.random().nextInt(20)));
     try {
-      new BackupSweep(new BackupFolder(store(), ""), old).run(host -> true, () -> {});
+      new BackupSweep(new BackupFolder(store(), ""), old).run(host -> true, () -> {}, false);
     } catch (IOException e) {
       // The store fails, or a backup of the old state is gone. A sweep may end anywhere.
     }
@@ -253,7 +253,8 @@ final class BackupClients extends SimulatedBackups implements Actor {
       for (KeptBackup backup : state().kept()) {
         rest.removeAll(objectsOf(backup.name()));
         if (!state().keepsLogsOf(backup)) {
-          rest.remove("expired/%s@%d.logs".formatted(backup.name(), backup.number()));
+          String mark = "/%s@%d.logs".formatted(backup.name(), backup.number());
+          rest.removeIf(key -> key.startsWith("expired/") && key.endsWith(mark));
         }
       }
       for (SimulatedHost host : cluster.dataHosts()) {

@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -175,6 +176,31 @@ class BackupFolderTest {
     assertThat(backups.backUp(first(backups), "two")).isEmpty();
   }
 
+  /** The disk seems the same, but the last heartbeat is from another address. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aNodeAtAnotherAddressWaitsForABeatOfItsOriginal(boolean isClone) throws IOException {
+    BackupCluster backups = withBackup(1);
+    pass(backups, 10);
+    first(backups).kill();
+    String beat =
+        backups.bucket.keys().stream().filter(key -> key.startsWith("heartbeats/")).findAny().get();
+    byte[] original = "1 original:7000".getBytes(StandardCharsets.UTF_8);
+    backups.store().put(beat, original);
+    List<String> objects = backups.bucket.keys();
+    backups.cluster.startAll();
+    pass(backups, 58);
+    assertThat(backups.bucket.keys()).isEqualTo(objects);
+
+    if (isClone) {
+      int slash = beat.lastIndexOf('/') + 1;
+      long next = Long.parseLong(beat.substring(slash)) + 1;
+      backups.store().put(beat.substring(0, slash) + next, original);
+    }
+    pass(backups, 30);
+    assertThat(backups.backUp(first(backups), "two").contains("a copy")).isEqualTo(isClone);
+  }
+
   @Test
   @Tag("soak")
   void aNodeThatJoinsACloneWaitsForTheTakeOverToo() {
@@ -270,6 +296,21 @@ class BackupFolderTest {
     mirror(owner, reader);
     assertThatThrownBy(() -> SimulatedRestore.run(reader.cluster, restoreOfOne(false)))
         .hasMessageContainingAll("SEARCHING", "the backup was deleted");
+  }
+
+  @Test
+  void aStoreThatTakesNoMarkIsFreed() throws IOException {
+    BackupCluster owner = withBackup(1);
+    owner.bucket.observe((request, _) -> {
+      if (request == SimulatedBucket.Request.PUT) {
+        throw new IOException("the quota is exceeded");
+      }
+    });
+    assertThat(
+            owner.command(first(owner), (control, answer) -> control.delete("one", true, answer)))
+        .isEmpty();
+    pass(owner, 30);
+    assertThat(owner.bucket.keys()).allMatch(key -> key.matches("OWNER|heartbeats/.*"));
   }
 
   @Test
