@@ -344,9 +344,9 @@ final class PageCoordination implements NamedRows.Listener {
     if (nameOldDeletion(parts)) {
       failed(
           FeedService.invalidCursor(
-              "a replica has only now reported a deletion from before the GRANT to this consumer,"
-                  + " which may not see its key. The same can happen to a new cursor until two"
-                  + " minutes after all replicas have caught up"));
+              "it would name a row that was deleted before the GRANT to this consumer. A replica"
+                  + " has reported the deletion late, or a client has written the row with an older"
+                  + " timestamp. A new cursor is safe from this two minutes later"));
       return;
     }
     int pace = Math.clamp(fittingNames.orElse(2 * cursor.pace()), 1, ChangeRead.MAX_ROWS);
@@ -358,17 +358,13 @@ final class PageCoordination implements NamedRows.Listener {
     scan(from, Math.max(1, read.limits().liveRows() - rows), parts, pace);
   }
 
-  /** The parts are those of the first partitions of the entries. */
   private boolean nameOldDeletion(List<ChangePage.Part> parts) {
     long seconds = cursor.permittedSeconds();
-    List<PageEntries.Named> named = entries.partitions();
-    for (int i = 0; seconds != 0 && i < parts.size(); i++) {
-      long oldestMicros = named.get(i).oldestMicros;
-      if (OldDeletions.areIn(parts.get(i), oldestMicros, seconds, read.limits().nowSeconds())) {
-        return true;
-      }
-    }
-    return false;
+    return seconds != 0
+        && parts.stream()
+            .anyMatch(part ->
+                OldDeletions.areIn(
+                    part, entries.oldestMicros(part.rows().key()), seconds, read.limits().nowSeconds()));
   }
 
   private void scan(RangePosition from, int wanted, List<ChangePage.Part> parts, int pace) {

@@ -38,8 +38,7 @@ final class PageEntries {
     /** The nodes whose entries have these names. */
     final List<UUID> namers = new ArrayList<>(3);
 
-    /** The least {@link FeedEntry#micros} of the entries. */
-    long oldestMicros = Long.MAX_VALUE;
+    private long oldestMicros = Long.MAX_VALUE;
 
     /** The page has the rows below this bound. */
     byte[] deliveredBelow = RowKeys.LOWEST;
@@ -121,6 +120,11 @@ final class PageEntries {
   /** Returns the partitions, beginning with that of the oldest entry. */
   List<Named> partitions() {
     return List.copyOf(partitions.values());
+  }
+
+  /** Returns the least {@link FeedEntry#micros} of the entries that name a partition. */
+  long oldestMicros(byte[] key) {
+    return Objects.requireNonNull(partitions.get(ByteBuffer.wrap(key))).oldestMicros;
   }
 
   /** Returns the position of a node after the rows that were delivered. */

@@ -338,7 +338,7 @@ class HiddenValuesTest {
     }
     nodes.start(nodes.c);
     nodes.run(30_000);
-    assertThat(nodes.pages(nodes.a)).contains("deletion from before the GRANT", "Begin again");
+    assertThat(nodes.pages(nodes.a)).contains("deleted before the GRANT", "Begin again");
     assertThat(nodes.changes).containsExactly("[row, 1, 1, 1]");
 
     nodes.run(121_000);

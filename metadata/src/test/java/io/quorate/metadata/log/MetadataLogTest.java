@@ -1,5 +1,9 @@
 package io.quorate.metadata.log;
 
+import java.util.Set;
+import io.quorate.metadata.roles.GrantTimes;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Endpoint;
@@ -106,6 +110,28 @@ class MetadataLogTest {
   }
 
   /** The ring skips a proposal that it may have applied long ago. */
+  @Test
+  void theTimeOfAGrantIsStoredUntilItsRoleIsDropped() {
+    RandomProposals changes = new RandomProposals(1);
+    while (metadata.seal() == null) {
+      commit(changes.next(metadata, ClusterVersion.LATEST));
+    }
+    Role anna =
+        Role.named(new UUID(1, 2), "reader")
+            .withPermissionsOn(Resource.keyspace("shop"), Set.of(Permission.SELECT));
+    long granted = metadata.epoch(); // the epoch stands for the time
+    commit(new MetadataChange.ChangeRoles(granted, List.of(anna), new TreeSet<>()));
+    Role changed = anna.withStatus(true, false);
+    commit(new MetadataChange.ChangeRoles(granted + 1, List.of(changed), new TreeSet<>()));
+
+    GrantTimes stored = MetadataCodec.decode(MetadataCodec.encode(metadata)).grantTimes();
+    assertThat(stored.lastSeconds(metadata.roles(), changed, Resource.table("shop", "t")))
+        .isEqualTo(granted);
+    assertThat(stored.lastSeconds(metadata.roles(), changed, Resource.table("other", "t"))).isZero();
+    commit(new MetadataChange.ChangeRoles(granted + 2, List.of(), new TreeSet<>(Set.of("reader"))));
+    assertThat(metadata.grantTimes().secondsByRole()).doesNotContainKey(anna.id());
+  }
+
   @Test
   void anEntryAfterASkippedOneIsAConflict() {
     commit(new MetadataChange.RegisterNode(node(1, ClusterVersion.LATEST)));
