@@ -1,8 +1,8 @@
 package io.quorate.coordinator;
 
+import io.quorate.coordinator.clock.ClusterClock;
 import io.quorate.coordinator.counter.CounterService;
 import io.quorate.coordinator.index.IndexCondition;
-import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.quorum.CausalRequest;
 import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replanning;

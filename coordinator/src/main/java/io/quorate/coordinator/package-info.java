@@ -14,7 +14,9 @@
  * coordinator.write       writes, logged batches, the delivery of hints
  * coordinator.quorum      the replicas of a request, and the counting of their answers
  * coordinator.replica     this node as a replica
- * coordinator.internode   messages between nodes, timeouts, the cluster clock
+ * coordinator.clock       the cluster clock
+ * coordinator.internode   messages between nodes, and their timeouts
+ * coordinator.health      the distance, the speed and the health of other nodes
  * coordinator.request     the interface to the query language
  * coordinator.index       the terms of secondary indexes
  * coordinator.tracing     traces of single requests

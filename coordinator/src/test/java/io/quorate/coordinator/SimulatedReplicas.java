@@ -3,12 +3,13 @@ package io.quorate.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.coordinator.clock.CheckedClock;
+import io.quorate.coordinator.clock.ClusterClock;
+import io.quorate.coordinator.clock.TrustedClock;
 import io.quorate.coordinator.counter.CounterService;
-import io.quorate.coordinator.internode.CheckedClock;
-import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.health.LinkWatch;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.internode.TrustedClock;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.HintedMutation;
 import io.quorate.coordinator.quorum.Hints;
@@ -270,7 +271,7 @@ public class SimulatedReplicas {
               ring,
               info.hostId(),
               node -> true,
-              () -> new ClusterClock.Disk(0, false));
+              () -> new LinkWatch.Disk(0, false));
       replicas =
           new Replicas(
               info.hostId(),

@@ -8,8 +8,8 @@ public final class NodeLookup {
   private NodeLookup() {}
 
   /**
-   * Finds a node by its host ID, its name, its address, or address and port. A joining node may have
-   * the name or address of the node that it replaces; then that node is meant.
+   * Finds a node by its host ID, its name, its address, or address and port. A joining node may
+   * have the name or address of the node that it replaces; then that node is meant.
    *
    * @throws IllegalArgumentException if there is none, or more than one
    */

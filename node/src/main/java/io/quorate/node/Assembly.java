@@ -1,6 +1,6 @@
 package io.quorate.node;
 
-import io.quorate.coordinator.internode.CheckedClock;
+import io.quorate.coordinator.clock.CheckedClock;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.environment.Environment;
 import io.quorate.metadata.ClusterMetadata;

@@ -2,7 +2,7 @@ package io.quorate.node;
 
 import static io.quorate.environment.Procedure.steps;
 
-import io.quorate.coordinator.internode.CheckedClock;
+import io.quorate.coordinator.clock.CheckedClock;
 import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.cql.Warmup;
 import io.quorate.environment.Endpoint;

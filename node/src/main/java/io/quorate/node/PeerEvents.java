@@ -1,7 +1,7 @@
 package io.quorate.node;
 
-import io.quorate.coordinator.internode.ClusterClock;
-import io.quorate.coordinator.internode.Peers;
+import io.quorate.coordinator.clock.ClusterClock;
+import io.quorate.coordinator.health.Peers;
 import io.quorate.gossip.Member;
 import io.quorate.gossip.Membership;
 import io.quorate.node.clients.Clients;

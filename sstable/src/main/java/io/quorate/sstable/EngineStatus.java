@@ -1,8 +1,8 @@
 package io.quorate.sstable;
 
 import io.quorate.sstable.commitlog.CommitLog;
-import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.compaction.Compaction;
+import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.Outlier;
 import io.quorate.sstable.row.SizeEstimate;
 import io.quorate.sstable.row.TokenRange;

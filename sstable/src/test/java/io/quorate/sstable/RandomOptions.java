@@ -2,10 +2,10 @@ package io.quorate.sstable;
 
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
-import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.compaction.CompactionOptions;
 import io.quorate.sstable.compaction.StrongCompression;
 import io.quorate.sstable.row.RowSizes;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.table.TableSettings;
 import java.util.List;
 import java.util.Map;

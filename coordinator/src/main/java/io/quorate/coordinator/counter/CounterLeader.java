@@ -1,6 +1,6 @@
 package io.quorate.coordinator.counter;
 
-import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.clock.ClusterClock;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.request.RequestFailure;

@@ -1,7 +1,7 @@
 package io.quorate.coordinator.counter;
 
+import io.quorate.coordinator.clock.ClusterClock;
 import io.quorate.coordinator.counter.ForwardedIncrement.Answerer;
-import io.quorate.coordinator.internode.ClusterClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;

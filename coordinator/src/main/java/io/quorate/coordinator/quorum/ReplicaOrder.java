@@ -1,7 +1,7 @@
 package io.quorate.coordinator.quorum;
 
-import io.quorate.coordinator.internode.Peers;
-import io.quorate.coordinator.internode.SlowReplicas;
+import io.quorate.coordinator.health.Peers;
+import io.quorate.coordinator.health.SlowReplicas;
 import io.quorate.metadata.ring.NodeInfo;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.quorate.coordinator.quorum;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.internode.CheckedClock;
-import io.quorate.coordinator.internode.HybridClock;
+import io.quorate.coordinator.clock.CheckedClock;
+import io.quorate.coordinator.clock.HybridClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;

@@ -1,7 +1,7 @@
 package io.quorate.coordinator.read;
 
+import io.quorate.coordinator.health.SlowReplicas;
 import io.quorate.coordinator.internode.ReplicaRefusal;
-import io.quorate.coordinator.internode.SlowReplicas;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.ReplicaOrder;

@@ -1,6 +1,6 @@
 package io.quorate.coordinator.replica;
 
-import io.quorate.coordinator.internode.CheckedClock;
+import io.quorate.coordinator.clock.CheckedClock;
 import io.quorate.metadata.repair.RepairRounds;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;

@@ -1,17 +1,17 @@
 package io.quorate.coordinator.replica;
 
-import io.quorate.coordinator.internode.CheckedClock;
+import io.quorate.coordinator.clock.CheckedClock;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.snapshot.SnapshotManifest;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.TableSettings;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.coordinator.stream;
 
-import io.quorate.coordinator.internode.CheckedClock;
+import io.quorate.coordinator.clock.CheckedClock;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;

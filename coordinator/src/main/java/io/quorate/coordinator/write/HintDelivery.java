@@ -2,8 +2,8 @@ package io.quorate.coordinator.write;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.quorate.coordinator.health.Peers;
 import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.internode.Wire;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.quorate.coordinator.health.Peers;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Endpoint;

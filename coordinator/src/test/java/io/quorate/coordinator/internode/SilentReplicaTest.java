@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordinator.SimulatedReplicas;
 import io.quorate.coordinator.SimulatedReplicas.Peer;
+import io.quorate.coordinator.health.ResponseTimes;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.simulated.RecordingCallback;

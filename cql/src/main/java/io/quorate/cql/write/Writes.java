@@ -1,6 +1,6 @@
 package io.quorate.cql.write;
 
-import io.quorate.coordinator.internode.HybridClock;
+import io.quorate.coordinator.clock.HybridClock;
 import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.request.ExecutionContext;

@@ -191,7 +191,8 @@ public final class BackupFolder {
   /** Deletes the marks of some backups, also those of earlier owners. */
   void unmark(Predicate<BackupId> which) throws IOException {
     for (ObjectStore.Entry mark : store.list(exports.key(EXPIRED))) {
-      BackupId id = BackupId.parse(mark.key().replaceAll(".*/|" + Pattern.quote(OF_LOGS) + "$", ""));
+      BackupId id =
+          BackupId.parse(mark.key().replaceAll(".*/|" + Pattern.quote(OF_LOGS) + "$", ""));
       if (id != null && which.test(id)) {
         store.delete(mark.key());
       }

@@ -1,8 +1,8 @@
 package io.quorate.backup;
 
-import io.quorate.environment.FileFailure;
 import io.quorate.environment.ColdObjectException;
 import io.quorate.environment.CorruptFileException;
+import io.quorate.environment.FileFailure;
 import io.quorate.environment.IoTask;
 import io.quorate.environment.MissingKeyException;
 import io.quorate.environment.ObjectStore;
@@ -76,7 +76,8 @@ public final class BackupSweep {
    * @param mayBeFull true if earlier sweeps have failed. A store that takes no mark must still be
    *     freed, and it takes no new lease either
    */
-  public void run(Predicate<UUID> isUploading, IoTask checkReaders, boolean mayBeFull) throws IOException {
+  public void run(Predicate<UUID> isUploading, IoTask checkReaders, boolean mayBeFull)
+      throws IOException {
     if (needed.isEmpty() && !folder.isOwnedBy(state)) {
       return; // this cluster has written nothing here
     }

@@ -1,6 +1,6 @@
 package io.quorate.feed;
 
-import io.quorate.coordinator.internode.CheckedClock;
+import io.quorate.coordinator.clock.CheckedClock;
 import io.quorate.coordinator.request.ChangePage;
 import io.quorate.coordinator.request.ChangeRead;
 import io.quorate.coordinator.request.RequestContext;

@@ -364,7 +364,10 @@ final class PageCoordination implements NamedRows.Listener {
         && parts.stream()
             .anyMatch(part ->
                 OldDeletions.areIn(
-                    part, entries.oldestMicros(part.rows().key()), seconds, read.limits().nowSeconds()));
+                    part,
+                    entries.oldestMicros(part.rows().key()),
+                    seconds,
+                    read.limits().nowSeconds()));
   }
 
   private void scan(RangePosition from, int wanted, List<ChangePage.Part> parts, int pace) {

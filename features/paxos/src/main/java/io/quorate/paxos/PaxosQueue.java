@@ -1,6 +1,6 @@
 package io.quorate.paxos;
 
-import io.quorate.coordinator.internode.HybridClock;
+import io.quorate.coordinator.clock.HybridClock;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.MemoryHold;

@@ -1,7 +1,7 @@
 package io.quorate.paxos;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.clock.ClusterClock;
 import io.quorate.coordinator.internode.Internode.Reply;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;

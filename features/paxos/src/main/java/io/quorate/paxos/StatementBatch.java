@@ -1,6 +1,6 @@
 package io.quorate.paxos;
 
-import io.quorate.coordinator.internode.HybridClock;
+import io.quorate.coordinator.clock.HybridClock;
 import io.quorate.coordinator.replica.Reconciliation;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;

@@ -1,6 +1,5 @@
 package io.quorate.simulation;
 
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +22,7 @@ import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

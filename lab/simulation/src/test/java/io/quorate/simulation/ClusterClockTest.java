@@ -1,6 +1,5 @@
 package io.quorate.simulation;
 
-import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.admin.AdminFeature;
@@ -13,6 +12,7 @@ import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Outcome;
+import java.util.Arrays;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;

@@ -71,8 +71,8 @@ final class RegionMistakes {
           mistake(
               "A_CLOCK_READING_HAS_NO_DELAY",
               () -> new CongestedLinkTest().aLongDelayMakesNoClockSeemWrong(),
-              new Edit("coordinator.internode.ClockLead", "delay.leastMicros()", "0"),
-              new Edit("coordinator.internode.ClockLead", "delay.mostMicros()", "0")),
+              new Edit("coordinator.clock.ClockLead", "delay.leastMicros()", "0"),
+              new Edit("coordinator.clock.ClockLead", "delay.mostMicros()", "0")),
           mistake(
               "ONLY_THE_LEADER_SPREADS_METADATA",
               () -> new MinorityTest().aNodeGetsMissedMetadataWithoutALeader(10_000, "t"),
@@ -84,7 +84,7 @@ final class RegionMistakes {
                   new SickReplicaTest()
                       .hardlyAnyRequestIsSlowAfterTenSeconds(SickReplicaTest.Sickness.SLOW_NETWORK),
               new Edit(
-                  "coordinator.internode.Peers",
+                  "coordinator.health.Peers",
                   "public boolean isSick(NodeInfo node) {",
                   "$ if (ON) { return false; }")));
 

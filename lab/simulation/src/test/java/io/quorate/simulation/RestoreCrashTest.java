@@ -140,7 +140,9 @@ class RestoreCrashTest {
     backups.await(() -> restore().step().compareTo(step) >= 0 || !restore().isRunning());
   }
 
-  /** Crashes a node when a step begins. The asked node is the coordinator, and needs a successor. */
+  /**
+   * Crashes a node when a step begins. The asked node is the coordinator, and needs a successor.
+   */
   private void crash(SimulatedHost victim, Step step) {
     begin(false);
     awaitStep(step);

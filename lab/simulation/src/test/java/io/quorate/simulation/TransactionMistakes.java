@@ -280,7 +280,7 @@ final class TransactionMistakes {
 
   /** Lets each node trust its own clock, as a node of release 0.2.0 does during an upgrade. */
   private static PlantedMistake withUncheckedClocks(PlantedMistake mistake) {
-    Edit trust = new Edit("coordinator.internode.CheckedClock", "if (isAlone)", "if (true)");
+    Edit trust = new Edit("coordinator.clock.CheckedClock", "if (isAlone)", "if (true)");
     return new PlantedMistake(
         mistake.name(), mistake.trial().withLimits(List.of(trust)), mistake.edits());
   }

@@ -55,7 +55,7 @@ class WrongClockTest {
         mistake(
             "WRITES_BY_ITS_OWN_CLOCK",
             test::aClockThatIsBehindShortensNoLifetime,
-            new Edit("coordinator.internode.CheckedClock", "expectedMicros(now, wall)", "wall")),
+            new Edit("coordinator.clock.CheckedClock", "expectedMicros(now, wall)", "wall")),
         mistake(
             "REPAIRS_FROM_THE_FUTURE",
             () -> test.aReadInTheFutureRepairsNoExpiry(""),
@@ -71,14 +71,12 @@ class WrongClockTest {
             "FOLLOWS_ITS_CLOCK_BACK",
             () -> test.aNodeThatHearsNoClockShortensNoLifetime("cut off"),
             new Edit(
-                "coordinator.internode.CheckedClock",
-                "own.nanos() / 1_000 + leastLeadMicros",
-                "0")),
+                "coordinator.clock.CheckedClock", "own.nanos() / 1_000 + leastLeadMicros", "0")),
         mistake(
             "FORGETS_THE_LAST_ROUND",
             () -> test.aNodeThatHearsNoClockShortensNoLifetime("before its start"),
             new Edit(
-                "coordinator.internode.ClusterClock",
+                "coordinator.clock.ClusterClock",
                 "ring.metadata().repairRounds().equalSeconds()",
                 "0")),
         mistake(
@@ -99,7 +97,7 @@ class WrongClockTest {
         mistake(
             "KEEPS_A_SURPLUS",
             test::theLeadOfACorrectedClockEndsSoon,
-            new Edit("coordinator.internode.ClockLead", "own - DRIFT_MICROS", "0")),
+            new Edit("coordinator.clock.ClockLead", "own - DRIFT_MICROS", "0")),
         mistake(
             "ENDS_LEASES_BY_ITS_OWN_CLOCK",
             test::aWrongClockNeitherDatesABackupNorEndsItsLease,
@@ -122,7 +120,7 @@ class WrongClockTest {
             "A_PAUSE_IS_A_LEAD",
             test::aPauseDoesNotAdvanceTheClusterClock,
             new Edit(
-                "coordinator.internode.ClusterClock",
+                "coordinator.clock.ClusterClock",
                 "monotonicMicros + clock.wallLeadMicros()",
                 "clock.wallMicros()")));
   }

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  * have the {@linkplain Finding findings} that later steps need. Immutable.
  *
  * @param number the epoch at which it began
- * @param turn the epoch at which its step began, or got another coordinator. A change of a node names
- *     its turn, and has no effect in another one
+ * @param turn the epoch at which its step began, or got another coordinator. A change of a node
+ *     names its turn, and has no effect in another one
  * @param coordinator the node that takes the steps of one node
  * @param nodes the nodes that take part
  * @param awaited the nodes that have not completed the step; empty when the restore has ended
@@ -55,11 +55,15 @@ public record Restore(
     RESOLVING,
     /** Each node looks for the backup in its directory ({@link Found}). */
     SEARCHING,
-    /** The coordinator makes the {@link Plan}, and creates the missing keyspaces, types and tables. */
+    /**
+     * The coordinator makes the {@link Plan}, and creates the missing keyspaces, types and tables.
+     */
     CREATING,
     /** Each node verifies the files that it needs. No rows have changed so far. */
     VERIFYING,
-    /** The coordinator brings back columns and indexes, and truncates the tables that are replaced. */
+    /**
+     * The coordinator brings back columns and indexes, and truncates the tables that are replaced.
+     */
     ALTERING,
     /** Each node imports the rows that it owns ({@link Losses}). */
     IMPORTING,

@@ -116,7 +116,8 @@ public final class OldCommands {
     return switch (change) {
       case MetadataChange.RegisterNode it ->
           admit(List.of(it.node()), nodes.register(it.node(), metadata.hasTables()));
-      case MetadataChange.AddJoiningNode it -> admit(List.of(it.joiningNode().node()), nodes.add(it));
+      case MetadataChange.AddJoiningNode it ->
+          admit(List.of(it.joiningNode().node()), nodes.add(it));
       case MetadataChange.DropJoiningNode it -> withTopology(nodes.drop(it.hostId()));
       case MetadataChange.BeginTransition it ->
           admit(

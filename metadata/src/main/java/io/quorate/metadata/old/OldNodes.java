@@ -70,7 +70,8 @@ record OldNodes(Topology topology, long epoch) {
             || members.containsKey(joiningNode.hostId())
             || rejects(joiningNode.node(), replaced == null ? Set.of() : Set.of(replaced))
         ? null
-        : topology.with(Persistent.map(topology.joiningNodes()).plus(joiningNode.hostId(), joiningNode));
+        : topology.with(
+            Persistent.map(topology.joiningNodes()).plus(joiningNode.hostId(), joiningNode));
   }
 
   @Nullable Topology drop(UUID hostId) {

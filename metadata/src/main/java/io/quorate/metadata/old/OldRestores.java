@@ -140,7 +140,8 @@ final class OldRestores {
         yield complete(host);
       }
       case RestoreChange.HandOver over
-          when step.isOfCoordinator() && before.possibleCoordinators().contains(over.successor()) -> {
+          when step.isOfCoordinator()
+              && before.possibleCoordinators().contains(over.successor()) -> {
         coordinator = over.successor();
         enter(step);
         yield outcome(metadata);

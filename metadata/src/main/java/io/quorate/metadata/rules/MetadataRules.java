@@ -101,7 +101,8 @@ public final class MetadataRules {
     return switch (change) {
       case MetadataChange.RegisterNode register ->
           admit(List.of(register.node()), nodes.register(register.node(), metadata.hasTables()));
-      case MetadataChange.AddJoiningNode add -> admit(List.of(add.joiningNode().node()), nodes.add(add));
+      case MetadataChange.AddJoiningNode add ->
+          admit(List.of(add.joiningNode().node()), nodes.add(add));
       case MetadataChange.DropJoiningNode drop -> withTopology(nodes.drop(drop.hostId()));
       case MetadataChange.BeginTransition begin ->
           admit(

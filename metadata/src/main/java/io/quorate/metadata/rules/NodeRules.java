@@ -146,7 +146,10 @@ final class NodeRules {
     return new RingOutcome.Changed(topology.with(more));
   }
 
-  /** Removes a joining node. If its change has begun, the other joining nodes of that change wait again. */
+  /**
+   * Removes a joining node. If its change has begun, the other joining nodes of that change wait
+   * again.
+   */
   RingOutcome drop(UUID hostId) {
     if (!joiningNodes.containsKey(hostId)) {
       return new RingOutcome.Unchanged();

@@ -59,8 +59,7 @@ public final class TransitionAdvice {
   }
 
   /**
-   * Returns false if the join of a node makes writes at a quorum fail while some nodes are
-   * down.
+   * Returns false if the join of a node makes writes at a quorum fail while some nodes are down.
    */
   public static boolean takesWrites(
       ClusterMetadata metadata, Transition joining, UUID joiningNode, Predicate<UUID> isDown) {

@@ -398,8 +398,7 @@ final class TransitionRules {
   }
 
   /**
-   * Returns false if the join of a node makes writes at a quorum fail while some nodes are
-   * down.
+   * Returns false if the join of a node makes writes at a quorum fail while some nodes are down.
    */
   boolean takesWrites(Transition joining, UUID joiningNode, Predicate<UUID> isDown) {
     return moving(joining).stream().allMatch(range -> range.takesWrites(joiningNode, isDown));

@@ -1,9 +1,5 @@
 package io.quorate.metadata.log;
 
-import java.util.Set;
-import io.quorate.metadata.roles.GrantTimes;
-import io.quorate.metadata.roles.Permission;
-import io.quorate.metadata.roles.Resource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.environment.Endpoint;
@@ -13,6 +9,9 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.repair.RepairRound;
 import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.roles.GrantTimes;
+import io.quorate.metadata.roles.Permission;
+import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.rules.MetadataRules;
 import io.quorate.metadata.rules.SealRules;
@@ -29,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -127,7 +127,8 @@ class MetadataLogTest {
     GrantTimes stored = MetadataCodec.decode(MetadataCodec.encode(metadata)).grantTimes();
     assertThat(stored.lastSeconds(metadata.roles(), changed, Resource.table("shop", "t")))
         .isEqualTo(granted);
-    assertThat(stored.lastSeconds(metadata.roles(), changed, Resource.table("other", "t"))).isZero();
+    assertThat(stored.lastSeconds(metadata.roles(), changed, Resource.table("other", "t")))
+        .isZero();
     commit(new MetadataChange.ChangeRoles(granted + 2, List.of(), new TreeSet<>(Set.of("reader"))));
     assertThat(metadata.grantTimes().secondsByRole()).doesNotContainKey(anna.id());
   }

@@ -399,9 +399,11 @@ final class RandomProposals {
               new JoiningNode(newNode(), null, false), metadata.members().size());
       case 4 ->
           new MetadataChange.AddJoiningNode(
-              new JoiningNode(newNode().movedTo(node.rack(), node.tokens()), node.hostId(), rarely()),
+              new JoiningNode(
+                  newNode().movedTo(node.rack(), node.tokens()), node.hostId(), rarely()),
               0);
-      case 5, 6 -> MetadataChange.BeginTransition.of(List.of(one(metadata.joiningNodes().values())));
+      case 5, 6 ->
+          MetadataChange.BeginTransition.of(List.of(one(metadata.joiningNodes().values())));
       case 7 -> joinOfAll();
       case 8 ->
           MetadataChange.BeginTransition.of(Kind.MOVE, node.movedTo(one(NAMES), tokens()), false);

@@ -96,7 +96,8 @@ class ClusterMetadataTest {
                 List.of(node(1, "dc1", "r1", 5), node(2, "dc1", "r1", 6)), false, true),
             new MetadataChange.AddJoiningNode(
                 new JoiningNode(node(1, "dc1", "r1", 5), new UUID(3, 4), true), 3),
-            new MetadataChange.AddJoiningNode(new JoiningNode(node(1, "dc1", "r1", 5), null, false), 3),
+            new MetadataChange.AddJoiningNode(
+                new JoiningNode(node(1, "dc1", "r1", 5), null, false), 3),
             new MetadataChange.DropJoiningNode(new UUID(3, 4)),
             new MetadataChange.LeaveOutOfTransition(7, new UUID(3, 4)),
             new MetadataChange.AcknowledgeStep(7, Transition.Step.READ_NEW, new UUID(3, 4)),

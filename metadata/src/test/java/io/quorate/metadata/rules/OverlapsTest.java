@@ -374,7 +374,8 @@ class OverlapsTest {
               NodeInfo young = node(nextNode++, one.datacenter(), one.rack());
               yield MetadataChange.BeginTransition.of(
                   List.of(
-                      new JoiningNode(young.movedTo(one.rack(), one.tokens()), one.hostId(), true)));
+                      new JoiningNode(
+                          young.movedTo(one.rack(), one.tokens()), one.hostId(), true)));
             }
           };
       if (obeysTheRule) {

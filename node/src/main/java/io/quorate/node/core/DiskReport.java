@@ -1,6 +1,6 @@
 package io.quorate.node.core;
 
-import io.quorate.coordinator.internode.Peers;
+import io.quorate.coordinator.health.Peers;
 import io.quorate.gossip.Member.Storage;
 import io.quorate.metadata.SchemaDiff;
 import io.quorate.node.state.NodeService;

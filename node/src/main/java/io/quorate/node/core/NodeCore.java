@@ -3,9 +3,9 @@ package io.quorate.node.core;
 import static io.quorate.environment.Procedure.steps;
 
 import io.netty.buffer.ByteBufUtil;
-import io.quorate.coordinator.internode.CheckedClock;
+import io.quorate.coordinator.clock.CheckedClock;
+import io.quorate.coordinator.health.Peers;
 import io.quorate.coordinator.internode.Internode;
-import io.quorate.coordinator.internode.Peers;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Backoff;

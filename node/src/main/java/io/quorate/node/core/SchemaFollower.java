@@ -1,8 +1,8 @@
 package io.quorate.node.core;
 
+import io.quorate.coordinator.clock.CheckedClock;
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.index.ViewIndex;
-import io.quorate.coordinator.internode.CheckedClock;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Countdown;
@@ -19,9 +19,9 @@ import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.sstable.StorageEngine;
-import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.index.SecondaryIndex;
 import io.quorate.sstable.snapshot.AutoSnapshots;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.table.CompressionSettings;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;

@@ -1,8 +1,9 @@
 package io.quorate.node.data;
 
 import io.quorate.coordinator.RingCoordinator;
+import io.quorate.coordinator.clock.ClusterClock;
 import io.quorate.coordinator.counter.CounterService;
-import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.health.LinkWatch;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.GainGuard;
 import io.quorate.coordinator.replica.LocalReplica;
@@ -111,7 +112,7 @@ public record DataParts(
             node.hostId(),
             node.membership()::isAlive,
             () ->
-                new ClusterClock.Disk(
+                new LinkWatch.Disk(
                     node.engine().status().recentSyncNanos(),
                     node.engine().writePacer().isFarBehind()));
     clock.onOwnTrouble(trouble ->

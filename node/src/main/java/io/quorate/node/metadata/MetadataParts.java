@@ -1,7 +1,7 @@
 package io.quorate.node.metadata;
 
 import io.netty.buffer.ByteBufUtil;
-import io.quorate.coordinator.internode.Peers;
+import io.quorate.coordinator.health.Peers;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.Environment;
 import io.quorate.environment.NodeAddress;

@@ -132,12 +132,15 @@ public final class MetadataVoters implements NodeService {
   }
 
   /**
-   * Returns whether a joining node replaces a voter. It gets the vote before the rows, which take long.
+   * Returns whether a joining node replaces a voter. It gets the vote before the rows, which take
+   * long.
    */
   private static boolean takesAVote(ClusterMetadata metadata, NodeInfo node, Set<PeerId> voters) {
     JoiningNode joiningNode = metadata.joiningNodes().get(node.hostId());
     NodeInfo replaced =
-        joiningNode == null || joiningNode.replaced() == null ? null : metadata.node(joiningNode.replaced());
+        joiningNode == null || joiningNode.replaced() == null
+            ? null
+            : metadata.node(joiningNode.replaced());
     return replaced != null
         && metadata.transitionOf(node.hostId()) != null
         && (voters.contains(RaftMetadataRing.peer(replaced))

@@ -289,7 +289,9 @@ public final class Joining {
       replace(metadata, predecessor);
     } else if (isWitness()) {
       change(new MetadataChange.RegisterNode(withTokens(List.of())));
-    } else if (metadata.hasTables() || metadata.isChanging() || !metadata.joiningNodes().isEmpty()) {
+    } else if (metadata.hasTables()
+        || metadata.isChanging()
+        || !metadata.joiningNodes().isEmpty()) {
       add(metadata, new JoiningNode(withTokens(chooseTokens(metadata)), null, false));
     } else {
       change(new MetadataChange.RegisterNode(withTokens(chooseTokens(metadata))));
@@ -307,9 +309,9 @@ public final class Joining {
   }
 
   /**
-   * Returns the node whose place this node takes; null if there is none. That is an earlier
-   * joining node for the same place, the node that {@code replace_node} names, or the node with the
-   * same name.
+   * Returns the node whose place this node takes; null if there is none. That is an earlier joining
+   * node for the same place, the node that {@code replace_node} names, or the node with the same
+   * name.
    *
    * @throws IllegalArgumentException if {@code replace_node} names no node
    */
@@ -437,7 +439,8 @@ public final class Joining {
     if (waits != null) {
       return waits;
     }
-    NodeInfo replaced = joiningNode.replaced() == null ? null : metadata.node(joiningNode.replaced());
+    NodeInfo replaced =
+        joiningNode.replaced() == null ? null : metadata.node(joiningNode.replaced());
     if (replaced != null) {
       return "takes the place of %s: fetching its rows. Note that %s"
           .formatted(replaced.internode(), Transition.LOST_WITH_THE_DEAD);

@@ -200,8 +200,8 @@ public final class NextChange {
 
   /**
    * Decides about a joining node that is down. To drop it cancels its change, so that all other
-   * joining nodes fetch again. That happens early only if writes fail, which need a quorum of the new
-   * replicas too. A long join rather ends without the node, at the price of a dead member.
+   * joining nodes fetch again. That happens early only if writes fail, which need a quorum of the
+   * new replicas too. A long join rather ends without the node, at the price of a dead member.
    */
   private Optional<MetadataChange> giveUp(UUID joiningNode) {
     Optional<MetadataChange> drop = Optional.of(new DropJoiningNode(joiningNode));
@@ -363,7 +363,8 @@ public final class NextChange {
     if (joining != null) {
       return TransitionAdvice.obstacle(metadata, joining, isDown);
     }
-    NodeInfo replaced = joiningNode.replaced() == null ? null : metadata.node(joiningNode.replaced());
+    NodeInfo replaced =
+        joiningNode.replaced() == null ? null : metadata.node(joiningNode.replaced());
     if (replaced != null && !isDown.test(replaced.hostId())) {
       return "waits for the end of " + replaced.internode() + ", which it replaces; stop that node";
     }

@@ -1,6 +1,6 @@
 package io.quorate.node.ownership;
 
-import io.quorate.coordinator.internode.Peers;
+import io.quorate.coordinator.health.Peers;
 import io.quorate.coordinator.stream.FileFetch;
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Callback;

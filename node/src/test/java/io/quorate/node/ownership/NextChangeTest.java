@@ -80,7 +80,8 @@ class NextChangeTest {
   /** Node 10 + n asks for the place of node n, which dies. */
   private void replace(int number) {
     down.add(id(number));
-    JoiningNode joiningNode = new JoiningNode(node(10 + number, number * 1_000L), id(number), false);
+    JoiningNode joiningNode =
+        new JoiningNode(node(10 + number, number * 1_000L), id(number), false);
     change(new AddJoiningNode(joiningNode, metadata.members().size()));
   }
 

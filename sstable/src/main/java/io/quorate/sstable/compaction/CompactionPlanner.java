@@ -1,13 +1,13 @@
 package io.quorate.sstable.compaction;
 
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.strategy.CompactionCandidate;
 import io.quorate.sstable.strategy.CompactionPlan;
 import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.strategy.CompactionStrategy;
 import io.quorate.sstable.strategy.DiskSpace;
 import io.quorate.sstable.strategy.TombstoneRule;
-import io.quorate.sstable.file.SSTable;
-import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.table.Backlog;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.StorageTask;

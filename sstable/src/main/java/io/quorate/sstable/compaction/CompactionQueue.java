@@ -2,12 +2,12 @@ package io.quorate.sstable.compaction;
 
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Randomness;
-import io.quorate.sstable.strategy.CompactionCandidate;
-import io.quorate.sstable.strategy.DiskSpace;
-import io.quorate.sstable.strategy.TombstoneRule;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.Purge;
+import io.quorate.sstable.strategy.CompactionCandidate;
+import io.quorate.sstable.strategy.DiskSpace;
+import io.quorate.sstable.strategy.TombstoneRule;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.quorate.sstable.compaction;
 
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
-import io.quorate.sstable.strategy.CompactionStrategy;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.strategy.CompactionStrategy;
 import io.quorate.sstable.table.CrashLoopGuard;
 import io.quorate.sstable.table.Quarantine;
 import io.quorate.sstable.table.StorageEvents;

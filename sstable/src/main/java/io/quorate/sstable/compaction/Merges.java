@@ -1,10 +1,10 @@
 package io.quorate.sstable.compaction;
 
 import io.quorate.environment.CorruptFileException;
+import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.strategy.CompactionCandidate;
 import io.quorate.sstable.strategy.CompactionPlan;
 import io.quorate.sstable.strategy.DiskSpace;
-import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.table.SetAsideWork;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.StorageTask;

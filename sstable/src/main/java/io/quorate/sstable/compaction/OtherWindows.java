@@ -2,7 +2,6 @@ package io.quorate.sstable.compaction;
 
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.block.BlockBuffers;
-import io.quorate.sstable.strategy.CompactionStrategy;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.ByteWriter;
@@ -10,6 +9,7 @@ import io.quorate.sstable.row.OutsideRows;
 import io.quorate.sstable.row.PartitionCursor;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
+import io.quorate.sstable.strategy.CompactionStrategy;
 import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.Table;
 import java.io.IOException;

@@ -2,8 +2,6 @@ package io.quorate.sstable.compaction;
 
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.block.CompressionDictionary;
-import io.quorate.sstable.strategy.CompactionPlan;
-import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.memtable.OldestWrites;
@@ -13,6 +11,8 @@ import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.Slice;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.strategy.CompactionPlan;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.PurgeLimit;
 import io.quorate.sstable.table.PurgeRule;

@@ -1,14 +1,14 @@
 package io.quorate.sstable.compaction;
 
+import io.quorate.sstable.compaction.CompactionPlanner.Due;
+import io.quorate.sstable.file.DropTimes;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.file.SSTableStatistics;
+import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.strategy.CompactionCandidate;
 import io.quorate.sstable.strategy.CompactionPlan;
 import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.strategy.TombstoneRule;
-import io.quorate.sstable.file.DropTimes;
-import io.quorate.sstable.file.SSTable;
-import io.quorate.sstable.file.SSTableStatistics;
-import io.quorate.sstable.compaction.CompactionPlanner.Due;
-import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.table.StorageTask;
 import java.util.HashMap;
 import java.util.List;

@@ -16,8 +16,8 @@
  *       SSTables, a {@code CleanupJob} removes the rows of other nodes, a {@code VerifyJob} checks
  *       one, and a {@code ScrubJob} recovers the rows of a damaged one. A {@code RestoreWritesJob}
  *       brings back writes that a flush has set aside.
- *   <li>{@link io.quorate.sstable.compaction.StrongCompression}: decides which new SSTables get
- *       it, and finds their dictionary.
+ *   <li>{@link io.quorate.sstable.compaction.StrongCompression}: decides which new SSTables get it,
+ *       and finds their dictionary.
  *   <li>{@code Merges}: fits the merges of a table to the disk. The {@code GarbageRule} makes them
  *       due when a {@code GarbageSample} finds too many overwritten rows. A large merge takes
  *       effect one {@code MergeStage} after the other.

@@ -2,8 +2,6 @@ package io.quorate.sstable.snapshot;
 
 import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.block.CompressionDictionary;
-import io.quorate.sstable.strategy.CompactionSettings;
-import io.quorate.sstable.strategy.DiskSpace;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.ColumnMapping;
@@ -11,6 +9,8 @@ import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.TokenRange;
+import io.quorate.sstable.strategy.CompactionSettings;
+import io.quorate.sstable.strategy.DiskSpace;
 import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.SSTableSeries;
 import io.quorate.sstable.table.StorageTask;

@@ -6,9 +6,9 @@ import io.quorate.environment.FileSystem;
 import io.quorate.environment.IoTask;
 import io.quorate.environment.ObjectStore;
 import io.quorate.sstable.commitlog.CommitLogArchive;
+import io.quorate.sstable.compaction.Compaction;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
-import io.quorate.sstable.compaction.Compaction;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ColumnMapping;
 import io.quorate.sstable.row.EntryCursor;
@@ -59,7 +59,10 @@ import org.jspecify.annotations.Nullable;
  * the rows would come back. So such a snapshot is refused ({@link PurgedTombstones}).
  */
 public final class SnapshotImport {
-  /** The memory for the {@link WritesAfterSnapshot} of each table, which an empty memtable half fills. */
+  /**
+   * The memory for the {@link WritesAfterSnapshot} of each table, which an empty memtable half
+   * fills.
+   */
   private static final long BYTES_PER_TABLE = 16 << 10;
 
   /** This number of SSTables with later writes of a table is merged into one. */
@@ -519,7 +522,8 @@ public final class SnapshotImport {
     private long ownedBytes;
     private long oldestMicros = Long.MAX_VALUE;
 
-    Replayed(SnapshotManifest.Origin origin, WritesAfterSnapshot.Written written) throws IOException {
+    Replayed(SnapshotManifest.Origin origin, WritesAfterSnapshot.Written written)
+        throws IOException {
       this.target = written.target();
       this.table = tableOf(target, written.name());
       boolean isEmpty = isEmpty(table);

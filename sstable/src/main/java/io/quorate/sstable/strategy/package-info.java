@@ -13,8 +13,8 @@
  *   <li>{@link io.quorate.sstable.strategy.DiskSpace}: the garbage that a table may have, and the
  *       size of fragments, on a disk that is more or less full.
  *   <li>{@code Overlap}: groups of SSTables whose token ranges overlap.
- *   <li>{@link io.quorate.sstable.strategy.TombstoneRule}: decides whether an SSTable is
- *       rewritten alone, for the tombstones in it that can be purged.
+ *   <li>{@link io.quorate.sstable.strategy.TombstoneRule}: decides whether an SSTable is rewritten
+ *       alone, for the tombstones in it that can be purged.
  * </ul>
  *
  * <p>Invariants:

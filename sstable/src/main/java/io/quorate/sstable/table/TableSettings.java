@@ -2,8 +2,8 @@ package io.quorate.sstable.table;
 
 import io.quorate.sstable.block.BlockCompression;
 import io.quorate.sstable.commitlog.SyncMode;
-import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.file.SSTableSettings;
+import io.quorate.sstable.strategy.CompactionSettings;
 
 /**
  * The settings of a table that the engine uses.

@@ -7,13 +7,13 @@ import static io.quorate.sstable.EngineFixture.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sstable.EngineFixture;
-import io.quorate.sstable.strategy.CompactionSettings;
-import io.quorate.sstable.strategy.TombstoneRule;
 import io.quorate.sstable.file.SSTableParts;
 import io.quorate.sstable.row.ApplyOutcome;
 import io.quorate.sstable.row.FragmentWriter;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RandomFragments;
+import io.quorate.sstable.strategy.CompactionSettings;
+import io.quorate.sstable.strategy.TombstoneRule;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,13 +3,13 @@ package io.quorate.sstable.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sstable.EngineFixture;
-import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotExport.Exported;
 import io.quorate.sstable.snapshot.SnapshotImport.Imported;
 import io.quorate.sstable.snapshot.SnapshotImport.PurgedTombstones;
 import io.quorate.sstable.snapshot.SnapshotImport.Request;
 import io.quorate.sstable.snapshot.SnapshotImport.Target;
+import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.table.StorageTask;
 import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;

@@ -105,7 +105,8 @@ public final class OwnershipPlan {
   public static OwnershipPlan replace(ClusterMetadata now, NodeInfo dead) {
     NodeInfo added = newNode(now, dead, dead.tokens());
     return of(
-        now, MetadataChange.BeginTransition.of(List.of(new JoiningNode(added, dead.hostId(), true))));
+        now,
+        MetadataChange.BeginTransition.of(List.of(new JoiningNode(added, dead.hostId(), true))));
   }
 
   /** Returns the nodes that must be dead for this change. */

@@ -11,7 +11,7 @@ import io.quorate.admin.history.Period;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
 import io.quorate.admin.monitor.HistoryRecorder;
-import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.clock.ClusterClock;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ring.NodeInfo;
 import java.util.List;

@@ -94,7 +94,8 @@ final class ClusterRisks {
     }
     lastProgress = progress;
     if (metadata.transitions().isEmpty() && !metadata.joiningNodes().isEmpty()) {
-      JoiningNode first = metadata.joiningNodes().values().iterator().next(); // the check is expensive
+      JoiningNode first =
+          metadata.joiningNodes().values().iterator().next(); // the check is expensive
       String why = NextChange.whyWaiting(metadata, first, isDown);
       if (why != null) {
         waiting.add("the new node " + first.node().internode().brief() + " " + why);

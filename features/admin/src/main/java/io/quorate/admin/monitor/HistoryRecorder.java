@@ -8,7 +8,7 @@ import io.quorate.admin.history.EventKind;
 import io.quorate.admin.history.Metric;
 import io.quorate.admin.history.NodeHistory;
 import io.quorate.admin.history.Period;
-import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.clock.ClusterClock;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Endpoint;
 import io.quorate.gossip.Member;

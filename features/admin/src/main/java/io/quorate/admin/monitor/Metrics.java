@@ -8,7 +8,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.quorate.admin.canary.Canaries;
 import io.quorate.admin.canary.CanaryReport;
-import io.quorate.coordinator.internode.Peers;
+import io.quorate.coordinator.health.Peers;
 import io.quorate.environment.FileSystem.Operation;
 import io.quorate.gossip.Membership;
 import io.quorate.hintedhandoff.HintStats;

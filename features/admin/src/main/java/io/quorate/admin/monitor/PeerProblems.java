@@ -1,8 +1,8 @@
 package io.quorate.admin.monitor;
 
-import io.quorate.coordinator.internode.Peers;
-import io.quorate.coordinator.internode.Peers.Link;
-import io.quorate.coordinator.internode.Peers.Trouble;
+import io.quorate.coordinator.health.Peers;
+import io.quorate.coordinator.health.Peers.Link;
+import io.quorate.coordinator.health.Peers.Trouble;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.state.Alert;

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestoreLeader implements NodeService {
   /**
-   * The downtime after which another node becomes the coordinator. Only time in which gossip calls the
-   * coordinator down counts, so a slow disk or link does not use it up. A handover that comes too early
-   * is safe: the metadata ignore the proposals of the earlier coordinator.
+   * The downtime after which another node becomes the coordinator. Only time in which gossip calls
+   * the coordinator down counts, so a slow disk or link does not use it up. A handover that comes
+   * too early is safe: the metadata ignore the proposals of the earlier coordinator.
    */
   private static final long COORDINATOR_MILLIS = 3_000;
 

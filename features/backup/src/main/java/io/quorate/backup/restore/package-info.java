@@ -4,7 +4,8 @@
  *
  * <p>A restore is a fixed series of steps. Either all nodes take a step, or only one, the
  * <i>coordinator</i>. Each reports to the metadata, and the last report begins the next step. A
- * <i>turn</i> is one step with one coordinator. An <i>export</i> is the part of a backup from one node.
+ * <i>turn</i> is one step with one coordinator. An <i>export</i> is the part of a backup from one
+ * node.
  *
  * <ul>
  *   <li>{@code RestoreParts}: builds the parts of this package.

@@ -1,6 +1,6 @@
 package io.quorate.paxos.lock;
 
-import io.quorate.coordinator.internode.HybridClock;
+import io.quorate.coordinator.clock.HybridClock;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.FragmentOverlap;

@@ -1,6 +1,6 @@
 package io.quorate.paxos.transaction;
 
-import io.quorate.coordinator.internode.HybridClock;
+import io.quorate.coordinator.clock.HybridClock;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replicas;

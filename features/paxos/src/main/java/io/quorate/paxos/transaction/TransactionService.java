@@ -1,6 +1,6 @@
 package io.quorate.paxos.transaction;
 
-import io.quorate.coordinator.internode.ClusterClock;
+import io.quorate.coordinator.clock.ClusterClock;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.request.PartitionRead;

@@ -1,10 +1,10 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.quorate.coordinator.internode.LinkProbe.Delay;
-import io.quorate.coordinator.internode.LinkProbe.Stamp;
+import io.quorate.coordinator.health.LinkProbe.Delay;
+import io.quorate.coordinator.health.LinkProbe.Stamp;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 

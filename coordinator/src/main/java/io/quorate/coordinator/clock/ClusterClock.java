@@ -1,9 +1,15 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.clock;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.coordinator.internode.ClockLead.Clocks;
-import io.quorate.coordinator.internode.LinkProbe.Delay;
-import io.quorate.coordinator.internode.LinkWatch.Condition;
+import io.quorate.coordinator.clock.ClockLead.Clocks;
+import io.quorate.coordinator.health.LinkProbe;
+import io.quorate.coordinator.health.LinkProbe.Delay;
+import io.quorate.coordinator.health.LinkWatch;
+import io.quorate.coordinator.health.LinkWatch.Condition;
+import io.quorate.coordinator.health.LinkWatch.Disk;
+import io.quorate.coordinator.health.Peers;
+import io.quorate.coordinator.internode.Internode;
+import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.environment.Clock;
 import io.quorate.environment.NodeAddress;
@@ -77,14 +83,6 @@ public final class ClusterClock {
   private @Nullable Runnable waiting;
 
   private volatile long offsetMicros;
-
-  /**
-   * The state of this node's disk.
-   *
-   * @param syncNanos 0 while unknown
-   * @param isFarBehind whether compaction is far behind the writes of a table
-   */
-  public record Disk(long syncNanos, boolean isFarBehind) {}
 
   private record Message(
       Clocks clocks, boolean isOnlyEcho, LinkProbe.Stamp stamp, Condition condition) {

@@ -1,4 +1,4 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.health;
 
 import io.quorate.environment.NodeAddress;
 import io.quorate.metadata.ClusterMetadata;
@@ -87,17 +87,17 @@ public final class Peers {
   private volatile Predicate<UUID> alive = node -> true;
   private volatile Measures measures = new Measures(Map.of(), Map.of(), Map.of());
 
-  Peers(UUID hostId, Supplier<ClusterMetadata> metadata) {
+  public Peers(UUID hostId, Supplier<ClusterMetadata> metadata) {
     this.hostId = hostId;
     this.metadata = metadata;
   }
 
-  void useLiveness(Predicate<UUID> isAlive) {
+  public void useLiveness(Predicate<UUID> isAlive) {
     alive = isAlive;
   }
 
   /** Returns false if the messages to a node are lost, because it is down or its link is. */
-  boolean isReachable(NodeAddress address) {
+  public boolean isReachable(NodeAddress address) {
     NodeInfo node = metadata.get().memberAt(address);
     return node == null || (alive.test(node.hostId()) && !isCutOff(node));
   }
@@ -111,7 +111,7 @@ public final class Peers {
   /**
    * @param links this node is among them
    */
-  void publish(Map<UUID, Link> links) {
+  public void publish(Map<UUID, Link> links) {
     Map<String, Link> typical = new HashMap<>();
     Map<String, Long> leastNanos = new HashMap<>();
     for (Link link : links.values()) {

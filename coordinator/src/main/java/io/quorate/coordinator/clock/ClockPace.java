@@ -1,4 +1,4 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.clock;
 
 /**
  * The lead of the cluster clock as a function of the monotonic clock, in microseconds. The cluster

@@ -1,8 +1,9 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.coordinator.internode.ClockLead.Clocks;
+import io.quorate.coordinator.clock.ClockLead.Clocks;
+import io.quorate.coordinator.health.LinkProbe;
 import io.quorate.environment.simulated.Seeds;
 import java.util.Random;
 import java.util.UUID;

@@ -1,4 +1,4 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.health;
 
 import io.quorate.metadata.ring.NodeInfo;
 import java.util.HashMap;
@@ -88,7 +88,7 @@ public final class SlowReplicas {
   private final boolean isOfScans;
   private long intervalBeganNanos;
 
-  SlowReplicas(boolean isOfScans) {
+  public SlowReplicas(boolean isOfScans) {
     this.isOfScans = isOfScans;
   }
 

@@ -1,7 +1,7 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.health;
 
-import io.quorate.coordinator.internode.Peers.Link;
-import io.quorate.coordinator.internode.Peers.Trouble;
+import io.quorate.coordinator.health.Peers.Link;
+import io.quorate.coordinator.health.Peers.Trouble;
 import io.quorate.metadata.ring.NodeInfo;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All times are microseconds. Does no I/O and reads no clock. Not thread-safe.
  */
-final class LinkWatch {
+public final class LinkWatch {
   /** A slow link or node takes this many times as long as the others, and a margin more. */
   private static final int SLOW_FACTOR = 3;
 
@@ -35,7 +35,7 @@ final class LinkWatch {
   private static final long DISK_MARGIN_MICROS = 100_000;
 
   /** A node answers a message at once if the sender has had none for this long. */
-  static final long ECHO_MICROS = 2_000_000;
+  public static final long ECHO_MICROS = 2_000_000;
 
   /** A link is broken if no message is confirmed for this long, beyond its round trip. */
   private static final long BROKEN_MICROS = ECHO_MICROS + 1_000_000;
@@ -45,8 +45,11 @@ final class LinkWatch {
 
   private static final long FORGET_MICROS = 60_000_000;
 
+  /** The most nodes to which a node sends clock messages in one graph of peers. */
+  public static final int FAN_OUT = 16;
+
   /** Room for all nodes that this node sends clock messages to, or gets them from. */
-  private static final int MAX_LINKS = 8 * ClockPeers.FAN_OUT;
+  private static final int MAX_LINKS = 8 * FAN_OUT;
 
   /**
    * The figures that a node reports about itself; 0 while they are unknown.
@@ -54,10 +57,10 @@ final class LinkWatch {
    * @param syncMicros the time of a sync of its commit log
    * @param nearestMicros the round trip to the nearest node of its data centre
    */
-  record Condition(int syncMicros, int nearestMicros) {
+  public record Condition(int syncMicros, int nearestMicros) {
     static final Condition UNKNOWN = new Condition(0, 0);
 
-    Condition {
+    public Condition {
       if (syncMicros < 0 || nearestMicros < 0) {
         throw new IllegalArgumentException("a node reports negative times");
       }
@@ -117,7 +120,15 @@ final class LinkWatch {
   private Condition condition = Condition.UNKNOWN;
   private long tickMicros;
 
-  LinkWatch(long nowMicros) {
+  /**
+   * The state of this node's disk.
+   *
+   * @param syncNanos 0 while unknown
+   * @param isFarBehind whether compaction is far behind the writes of a table
+   */
+  public record Disk(long syncNanos, boolean isFarBehind) {}
+
+  public LinkWatch(long nowMicros) {
     this.begunMicros = nowMicros;
     this.tickMicros = nowMicros;
   }
@@ -136,17 +147,17 @@ final class LinkWatch {
   }
 
   /** Returns the stamp for a message to a node. */
-  LinkProbe.Stamp stamp(NodeInfo to, long nowMicros) {
+  public LinkProbe.Stamp stamp(NodeInfo to, long nowMicros) {
     return watch(to, nowMicros).probe.stamp(nowMicros);
   }
 
   /** Returns the figures that this node reports. */
-  Condition condition() {
+  public Condition condition() {
     return condition;
   }
 
   /** Records a message. Returns the time that it has taken; null before the first round trip. */
-  LinkProbe.@Nullable Delay received(
+  public LinkProbe.@Nullable Delay received(
       NodeInfo from, LinkProbe.Stamp stamp, Condition its, long nowMicros) {
     Watched link = watch(from, nowMicros);
     link.condition = its;
@@ -155,7 +166,7 @@ final class LinkWatch {
   }
 
   /** Drops the findings about a node that is down. */
-  void forget(UUID hostId) {
+  public void forget(UUID hostId) {
     Watched gone = watched.remove(hostId);
     if (gone != null) {
       watch(gone.node, tickMicros).wasDown = true;
@@ -169,10 +180,10 @@ final class LinkWatch {
    * @param isClockWrong whether this node gives no timestamps
    * @return the links with a round trip, and this node as a link without one
    */
-  Map<UUID, Link> tick(
+  public Map<UUID, Link> tick(
       NodeInfo self,
       Collection<NodeInfo> regular,
-      ClusterClock.Disk disk,
+      Disk disk,
       boolean isClockWrong,
       long nowMicros) {
     boolean wasPaused = nowMicros - tickMicros > BROKEN_MICROS - ECHO_MICROS;

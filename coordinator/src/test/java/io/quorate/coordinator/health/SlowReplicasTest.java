@@ -1,4 +1,4 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

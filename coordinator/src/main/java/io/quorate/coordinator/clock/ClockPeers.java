@@ -1,5 +1,6 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.clock;
 
+import io.quorate.coordinator.health.LinkWatch;
 import io.quorate.metadata.ring.NodeInfo;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  * @param ofDatacenter the further peers in the graph of this node's data centre
  */
 record ClockPeers(List<NodeInfo> ofCluster, List<NodeInfo> ofDatacenter) {
-  static final int FAN_OUT = 16;
+  static final int FAN_OUT = LinkWatch.FAN_OUT;
 
   static final ClockPeers NONE = new ClockPeers(List.of(), List.of());
 

@@ -1,4 +1,4 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.health;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All times are microseconds. Does no I/O and reads no clock. Not thread-safe.
  */
-final class LinkProbe {
+public final class LinkProbe {
   /** Two monotonic clocks drift apart by at most 1 ms a second. */
   private static final long DRIFT_DIVISOR = 1_000;
 
@@ -37,26 +37,26 @@ final class LinkProbe {
    * @param heldMicros the time since that message has arrived; negative if there was none
    * @param isNew true if the sender has had no round trip yet, and wants an answer at once
    */
-  record Stamp(long sentMicros, long echoMicros, long heldMicros, boolean isNew) {
-    static final int BYTES = 3 * Long.BYTES + 1;
+  public record Stamp(long sentMicros, long echoMicros, long heldMicros, boolean isNew) {
+    public static final int BYTES = 3 * Long.BYTES + 1;
 
     /** Keeps sums and differences of readings from overflowing. */
     private static final long LIMIT_MICROS = 1L << 54;
 
-    Stamp {
+    public Stamp {
       if (Math.min(Math.min(sentMicros, echoMicros), heldMicros) < -LIMIT_MICROS
           || Math.max(Math.max(sentMicros, echoMicros), heldMicros) > LIMIT_MICROS) {
         throw new IllegalArgumentException("invalid readings of a monotonic clock");
       }
     }
 
-    void write(ByteBuffer out) {
+    public void write(ByteBuffer out) {
       out.putLong(sentMicros).putLong(echoMicros).putLong(heldMicros).put((byte) (isNew ? 1 : 0));
     }
   }
 
   /** The least and the most time that a message can have taken. */
-  record Delay(long leastMicros, long mostMicros) {}
+  public record Delay(long leastMicros, long mostMicros) {}
 
   private final long begunMicros;
   private final long[] roundTrips = new long[SAMPLES];

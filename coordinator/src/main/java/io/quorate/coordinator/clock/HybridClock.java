@@ -1,4 +1,4 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.clock;
 
 import io.quorate.environment.Clock;
 import java.util.concurrent.atomic.AtomicLong;
@@ -71,7 +71,8 @@ public final class HybridClock {
     if (next != null) {
       long now = nowMicros(next);
       boolean hasGoneBack = before != null && nowMicros(before) - now > ClockLead.MAX_AHEAD_MICROS;
-      lastMicros.updateAndGet(last -> hasGoneBack || last - now > ClockLead.LEAP_MICROS ? now : last);
+      lastMicros.updateAndGet(
+          last -> hasGoneBack || last - now > ClockLead.LEAP_MICROS ? now : last);
     }
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.clock;
 
 import io.quorate.environment.Clock;
 

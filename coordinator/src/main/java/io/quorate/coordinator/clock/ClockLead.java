@@ -1,6 +1,7 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.clock;
 
-import io.quorate.coordinator.internode.LinkProbe.Delay;
+import io.quorate.coordinator.health.LinkProbe;
+import io.quorate.coordinator.health.LinkProbe.Delay;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * its sender has heard most of the clocks that it should hear. A sender whose own wall clock is
  * right keeps any lead that is no leap, so its checked clock is followed that far.
  *
- * <p>A lead of more than a minute over the wall clocks is put to the vote if the nodes differ in it.
- * The others follow it if a majority has it. Otherwise its holders give it up.
+ * <p>A lead of more than a minute over the wall clocks is put to the vote if the nodes differ in
+ * it. The others follow it if a majority has it. Otherwise its holders give it up.
  *
  * <p>An even number of clocks has two in the middle. The earlier one is the median, unless only the
  * later one is <i>steady</i>: it still shows the time on which most clocks have last agreed. So the

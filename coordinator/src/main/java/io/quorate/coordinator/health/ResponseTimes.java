@@ -1,4 +1,4 @@
-package io.quorate.coordinator.internode;
+package io.quorate.coordinator.health;
 
 import java.util.Arrays;
 
@@ -28,7 +28,7 @@ public final class ResponseTimes {
 
   private static final int ANSWERS_PER_PERMIT = 20;
 
-  static final int MAX_PERMITS = 128;
+  public static final int MAX_PERMITS = 128;
 
   private int[] thisWindow = new int[CLASSES];
   private int[] lastWindow = new int[CLASSES];
