@@ -1,8 +1,8 @@
 package io.quorate.node.state;
 
 /**
- * The problems that a node finds by itself. Each has the name, the severity and the advice of an
- * alert in {@code docs/monitoring/alerts.yml}, so that an operator reads the same text everywhere.
+ * The problems that a node finds by itself. {@code AlertFileTest} generates the severities and the
+ * advice in {@code docs/monitoring/alerts.yml} from them.
  */
 public enum Alert {
   REQUESTS_FAIL(

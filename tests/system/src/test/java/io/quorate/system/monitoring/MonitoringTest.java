@@ -8,8 +8,6 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.quorate.node.state.Alert;
-import io.quorate.node.state.Problem;
 import io.quorate.system.Subnet;
 import io.quorate.system.TestCluster;
 import java.io.IOException;
@@ -225,22 +223,6 @@ class MonitoringTest {
             new Load(LoadSettings.builder().build())
                 .loadFromString(Files.readString(DOCS.resolve("monitoring/alerts.yml")));
     return entries(file, "groups").stream().flatMap(g -> entries(g, "rules").stream()).toList();
-  }
-
-  /** An operator reads the same advice in the console and in an alert. */
-  @Test
-  void aProblemHasTheNameSeverityAndAdviceOfItsAlert() throws IOException {
-    Map<String, Map<?, ?>> alerts = new TreeMap<>();
-    alerts().forEach(alert -> alerts.put(String.valueOf(alert.get("alert")), alert));
-    for (Alert kind : Alert.values()) {
-      Problem problem = kind.because("something is wrong");
-      Map<?, ?> alert = alerts.get(problem.name());
-      assertThat(alert).as(problem.name()).isNotNull();
-      assertThat(alert.get("annotations")).extracting("description").isEqualTo(problem.next());
-      assertThat(alert.get("labels"))
-          .extracting("severity")
-          .isEqualTo(problem.isCritical() ? "critical" : "warning");
-    }
   }
 
   @Test
