@@ -1,6 +1,7 @@
 package io.quorate.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cql.schema.Descriptions;
 import io.quorate.environment.Endpoint;
@@ -126,6 +127,19 @@ class SchemaRestoreTest {
     assertThat(restored.present()).isEqualTo(restored.saved());
     assertThat(restored.omissions()).isEmpty();
     assertThat(restored.mapping()).as("the files can be copied").isNull();
+  }
+
+  @Test
+  void aDroppedColumnComesBackWithItsConstraints() {
+    run("ALTER TABLE t ADD price int CHECK price > 0");
+    backup = List.copyOf(metadata().keyspaces());
+    run("ALTER TABLE t DROP price");
+    RestoredTable restored = restore();
+
+    assertThat(restored.present().column("price")).isEqualTo(restored.saved().column("price"));
+    assertThat(plan().differences()).isEmpty();
+    assertThatThrownBy(() -> run("INSERT INTO t (k, c, price) VALUES (1, 1, -1)"))
+        .hasMessageContaining("price");
   }
 
   @Test

@@ -390,7 +390,8 @@ public final class SchemaRestore {
             && drop.column().kind() == column.kind()
             && RestoredTable.reads(column, drop.column());
     int id = drop != null && hasOldId ? drop.column().id() : table.nextColumnId();
-    return new ColumnMetadata(column.name(), column.type(), column.kind(), -1, false, id);
+    return new ColumnMetadata(column.name(), column.type(), column.kind(), -1, false, id)
+        .withConstraints(column.constraints());
   }
 
   /** Returns a table with those indexes of the backup that it lacks. */
