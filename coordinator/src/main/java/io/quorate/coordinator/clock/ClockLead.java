@@ -395,7 +395,7 @@ final class ClockLead {
   }
 
   private boolean hasSteadyClockAt(long someLead) {
-    return (isSteady() && areNear(wallLead, someLead))
+    return (isSteady(wallLead) && areNear(wallLead, someLead))
         || others.values().stream()
             .anyMatch(other -> other.clocks.isSteady && areNear(other.wallLead(), someLead));
   }
@@ -404,9 +404,9 @@ final class ClockLead {
     return Math.abs(oneLead - otherLead) <= MAX_AHEAD_MICROS;
   }
 
-  /** Returns whether this node's wall clock shows the time on which most clocks last agreed. */
-  boolean isSteady() {
-    return areNear(wallLead, agreedLead);
+  /** Returns whether a reading of this node's wall clock has the time that most last agreed on. */
+  boolean isSteady(long itsLead) {
+    return areNear(itsLead, agreedLead);
   }
 
   /**

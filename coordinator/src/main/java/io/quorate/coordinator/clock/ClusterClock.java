@@ -214,12 +214,13 @@ public final class ClusterClock {
   private void send(NodeInfo node, boolean isSample, boolean isOnlyEcho) {
     long nowMicros = timestamps.monotonicMicros();
     long clusterMicros = lead.clusterMicros(nowMicros);
+    long wallMicros = wallMicrosAt(nowMicros); // it may have jumped since the last tick
     boolean hasMore = lead.surplusMicros() > 0;
     ByteBuffer message =
         ByteBuffer.allocate(Message.BYTES + (hasMore ? 2 * Integer.BYTES : 0))
             .putLong(clusterMicros)
-            .putLong(wallMicrosAt(nowMicros))
-            .put((byte) (!isSample ? 0 : lead.isSteady() ? 2 : 1))
+            .putLong(wallMicros)
+            .put((byte) (!isSample ? 0 : lead.isSteady(wallMicros - nowMicros) ? 2 : 1))
             .put((byte) (lead.hasHeardMost() ? 1 : 0))
             .put((byte) (isOnlyEcho ? 1 : 0));
     links.stamp(node, nowMicros).write(message);

@@ -272,8 +272,9 @@ class ClockLeadTest {
     Clocks same = new Clocks(EPOCH, EPOCH, true, false, false, 0);
 
     lead.record(node(1), same, NO_DELAY, 0);
-    assertThat(lead.isSteady()).isFalse();
+    assertThat(lead.isSteady(EPOCH)).isFalse();
     lead.record(node(2), same, NO_DELAY, 0);
-    assertThat(lead.isSteady()).isTrue();
+    assertThat(lead.isSteady(EPOCH)).isTrue();
+    assertThat(lead.isSteady(EPOCH + 8_000 * SECOND)).as("a jump since the last tick").isFalse();
   }
 }

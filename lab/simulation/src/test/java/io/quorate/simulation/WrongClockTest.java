@@ -553,6 +553,14 @@ class WrongClockTest {
     ScenarioRuns.pass(Scenario.CLOCKS, 20, "clocks_hours_ahead");
   }
 
+  /** A node starts, and first hears a clock that has jumped since the last tick of its node. */
+  @Test
+  @Tag("ci")
+  void aClockThatHasJustJumpedIsNotSteady() {
+    assertThat(Simulation.run(Scenario.CLOCKS.recipe(1_799_542_270_000_015L)).violations())
+        .isEmpty();
+  }
+
   /** After a blackout, a node hears only a wrong clock, and is then cut off. */
   @Test
   @Tag("soak")
