@@ -4,6 +4,7 @@ import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.roles.Seal;
 import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
@@ -237,8 +238,10 @@ final class FeedConsumer {
     }
     // In a cursor, the position of a node follows its id. It is -1 until the node has answered.
     Set<UUID> unanswered = new HashSet<>();
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    for (int at = 2 * Long.BYTES; at + Long.BYTES <= bytes.length; at++) {
+    Seal seal = Seal.isSealed(bytes) ? clients.newest().seal() : null;
+    byte[] plain = seal == null ? bytes : Objects.requireNonNull(seal.open(new UUID(0, 0), bytes));
+    ByteBuffer in = ByteBuffer.wrap(plain);
+    for (int at = 2 * Long.BYTES; at + Long.BYTES <= plain.length; at++) {
       UUID node = in.getLong(at) == -1 ? new UUID(in.getLong(at - 16), in.getLong(at - 8)) : null;
       if (node != null
           && (clients.newest().member(node) != null || clients.newest().isRemoved(node))) {
