@@ -34,7 +34,8 @@ public final class CqlText {
    * prediction mode is sufficient for nearly every statement. If it fails, the full mode parses the
    * statement or reports the error.
    *
-   * @throws SyntaxException with the same message as in Cassandra, and perhaps advice after it
+   * @throws SyntaxException with the same message as in Cassandra, and perhaps advice after it; or
+   *     with the quote, comment or bracket that is not closed
    */
   public static Parsed parse(String text, ParserMemory memory) {
     Tokens tokens = new Tokens(text, memory);
@@ -131,7 +132,7 @@ public final class CqlText {
         throw SyntaxException.at(
             token, "EXPLAIN takes one SELECT; a trace shows the steps of a transaction or batch");
       }
-      throw SyntaxException.at(token, "no viable alternative at input " + tokens.describe(token));
+      throw tokens.errorAt(token);
     }
   }
 }

@@ -53,11 +53,19 @@ final class Tokens extends CommonTokenStream {
     }
   }
 
-  /**
-   * Returns a wrong token and the text before it for an error message, without passwords. A habit
-   * of SQL also gets its lesson.
-   */
-  String describe(Token wrong) {
+  /** Returns the error for a token that the parser has refused. A habit of SQL gets its lesson. */
+  SyntaxException errorAt(Token wrong) {
+    String lesson = SqlLessons.of(statement, wrong.getStartIndex());
+    SyntaxException unclosed = lesson == null ? UnclosedText.find(statement, wrong) : null;
+    if (unclosed != null) {
+      return unclosed;
+    }
+    String problem = "no viable alternative at input " + describe(wrong);
+    return SyntaxException.at(wrong, lesson == null ? problem : problem + ". " + lesson);
+  }
+
+  /** Returns a wrong token and the text before it, without passwords. */
+  private String describe(Token wrong) {
     String hidden = PasswordText.hidden(statement);
     int at = wrong.getTokenIndex();
     int from = Math.max(0, at - CONTEXT_TOKENS);
@@ -67,9 +75,7 @@ final class Tokens extends CommonTokenStream {
       text.append(shown(get(i), hidden)).append(' ');
     }
     text.append('[').append(shown(wrong, hidden)).append(']');
-    text.append(sync(at + 2) ? "...)" : ")");
-    String lesson = SqlLessons.of(statement, wrong.getStartIndex());
-    return lesson == null ? text.toString() : text + ". " + lesson;
+    return text.append(sync(at + 2) ? "...)" : ")").toString();
   }
 
   /** Returns the text of a token, or the beginning of a long one. */

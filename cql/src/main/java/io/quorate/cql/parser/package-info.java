@@ -9,7 +9,8 @@
  * {@link io.quorate.cql.parser.StatementTemplate} has markers in place of its literals. A {@link
  * io.quorate.cql.parser.StatementOutline} shortens a batch or transaction for logs. {@link
  * io.quorate.cql.parser.PasswordText} hides the passwords of invalid statements. {@link
- * io.quorate.cql.parser.SqlLessons} explains what CQL lacks of SQL.
+ * io.quorate.cql.parser.SqlLessons} explains what CQL lacks of SQL. {@code UnclosedText} names a
+ * quote, comment or bracket without an end.
  *
  * <p>A statement may have several megabytes. {@code Characters} and {@code Tokens} read it without
  * a copy, and {@code TreePruning} converts its parts as soon as they are parsed. {@link

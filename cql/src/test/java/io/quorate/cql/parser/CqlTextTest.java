@@ -78,8 +78,17 @@ class CqlTextTest {
         "SELEC * FROM t | line 1:0 no viable alternative at input 'SELEC' ([SELEC]...)",
         "SELECT * FORM t | line 1:9 no viable alternative at input 'FORM' (SELECT * [FORM]...)",
         "SELECT * FROM | line 1:13 no viable alternative at input '<EOF>' (SELECT * FROM [<EOF>])",
-        "INSERT INTO t (k) VALUES (1 | line 1:27 no viable alternative at input '<EOF>'"
-            + " (...INTO t ( k ) VALUES ( 1 [<EOF>])",
+        "INSERT INTO t (k) VALUES (1 | line 1:25 unclosed bracket: add the ) that ends it",
+        "INSERT INTO t (k VALUES (1); | line 1:14 unclosed bracket: add the ) that ends it",
+        "INSERT INTO t (k) VALUES ({1, [2}) | line 1:30 unclosed bracket: add the ] that ends it",
+        "USE a /* b | line 1:6 unclosed comment: end it with */",
+        "USE \"a | line 1:4 unclosed quote: a \" is missing, after this one or before it",
+        "UPDATE t SET v = 'a | line 1:17 unclosed quote: a ' is missing, after this one or before it",
+        "UPDATE t SET v = $$a | line 1:17 unclosed quote: a $$ is missing, after this one or before it",
+        "INSERT INTO t (k, v) VALUES ('a, 'b') | line 1:35 unclosed quote: a ' is missing, after this"
+            + " one or before it",
+        "USE 'a(' -- ' ( | line 1:4 no viable alternative at input ''a('' (USE ['a('])",
+        "USE ‘a' | line 1:4 no viable alternative at input '‘' (USE [‘]...)",
         "USE select | line 1:4 no viable alternative at input 'select' (USE [select])",
       })
   void syntaxErrorsNameTheirPosition(String text, String message) {

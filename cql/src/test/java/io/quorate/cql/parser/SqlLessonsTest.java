@@ -82,7 +82,7 @@ class SqlLessonsTest {
         "SELECT * FROM",
         "SELECT a,",
         "UPDATE a SET v =",
-        "INSERT INTO a (k) VALUES (1",
+        "INSERT INTO a (k) VALUES (1,)",
         "CREATE KEYSPACE x WITH",
         "CREATE TABLE a (k int PRIMARY KEY, v text CHECK NOT NULL,, w)",
         "",
