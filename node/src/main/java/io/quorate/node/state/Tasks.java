@@ -5,6 +5,7 @@ import io.quorate.sstable.table.StorageTask;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -86,9 +87,10 @@ public final class Tasks {
     return this.<@Nullable Task>locked(() -> tasks.get(id));
   }
 
-  /** Returns the entry of a task; null if it is unknown. */
-  public @Nullable Task of(StorageTask work) {
-    return this.<@Nullable Task>locked(() -> byWork.get(work));
+  /** Returns the IDs of those tasks that are known. */
+  public List<Long> ids(List<StorageTask> works) {
+    return locked(
+        () -> works.stream().map(byWork::get).filter(Objects::nonNull).map(Task::id).toList());
   }
 
   private <T extends @Nullable Object> T locked(Supplier<T> read) {

@@ -57,8 +57,7 @@ final class ClientsApi {
         "clients",
         this::list,
         ClientList.class,
-        (request, nodes) ->
-            new TopRows<>(request, nodes, ClientList::connections, ConnectedClient::requests));
+        TopRows.by(ClientList::connections, ConnectedClient::requests));
     cluster.get(
         "queries",
         (request, reply) ->
@@ -66,16 +65,12 @@ final class ClientsApi {
                 request.count(Integer.MAX_VALUE),
                 running -> reply.accept(Reply.json(describe(running, request)))),
         RunningQuery[].class,
-        (request, nodes) ->
-            new TopRows<RunningQuery[], RunningQuery>(
-                request, nodes, List::of, RunningQuery::runningMicros));
+        TopRows.<RunningQuery[], RunningQuery>by(List::of, RunningQuery::runningMicros));
     cluster.get(
         "blocked-clients",
         AdminServer.json(_ -> clients.blocks().all()),
         BlockedClients[].class,
-        (request, nodes) ->
-            new TopRows<BlockedClients[], BlockedClients>(
-                request, nodes, List::of, BlockedClients::remainingSeconds));
+        TopRows.<BlockedClients[], BlockedClients>by(List::of, BlockedClients::remainingSeconds));
     cluster.post("cancel-query", RunningQuery[].class, this::cancel);
     cluster.post("disconnect", Affected[].class, this::disconnect);
     cluster.post("unblock", Affected[].class, this::unblock);

@@ -26,9 +26,11 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,18 +76,16 @@ public final class ClusterRoutes {
   private final AdminServer server;
   private final NodeQuestions questions;
 
-  /** Combines the answers of nodes as they arrive. */
-  public interface Merge<T> {
-    /** Returns the parameters for the next node. */
-    Map<String, String> nextParameters();
-
-    /**
-     * @throws IllegalArgumentException if the answer is invalid
-     */
-    void add(NodeInfo from, T answer);
-
-    Object result();
-  }
+  /**
+   * Combines the answers of nodes as they arrive.
+   *
+   * @param nextParameters returns the parameters for the next node
+   * @param add throws an {@link IllegalArgumentException} if an answer is invalid
+   */
+  public record Merge<T>(
+      Supplier<Map<String, String>> nextParameters,
+      BiConsumer<NodeInfo, T> add,
+      Supplier<Object> result) {}
 
   ClusterRoutes(NodeCore node, Executor thread, AdminServer server, NodeQuestions questions) {
     this.thread = thread;
@@ -136,7 +136,7 @@ public final class ClusterRoutes {
                   new Topic<>(name, type),
                   request,
                   chosen(request.parameter("node")),
-                  new AllRows<R>(request, new ArrayList<>()),
+                  ClusterRoutes.<R>allRows(request),
                   Round::combined);
           thread.execute(() -> round.start(reply));
         });
@@ -147,19 +147,14 @@ public final class ClusterRoutes {
     void run(Consumer<List<R>> result);
   }
 
-  private record AllRows<R extends Record>(Request request, List<OnNode> result)
-      implements Merge<R[]> {
-    @Override
-    public Map<String, String> nextParameters() {
-      Map<String, String> parameters = new TreeMap<>();
-      request.parameters().keySet().forEach(name -> parameters.put(name, request.required(name)));
-      return parameters;
-    }
-
-    @Override
-    public void add(NodeInfo from, R[] rows) {
-      Stream.of(rows).forEach(row -> result.add(new OnNode(from.internode(), row)));
-    }
+  private static <R extends Record> Merge<R[]> allRows(Request request) {
+    Map<String, String> parameters = new TreeMap<>();
+    request.parameters().keySet().forEach(name -> parameters.put(name, request.required(name)));
+    List<OnNode> all = new ArrayList<>();
+    return new Merge<>(
+        () -> parameters,
+        (from, rows) -> Stream.of(rows).forEach(row -> all.add(new OnNode(from.internode(), row))),
+        () -> all);
   }
 
   /**
@@ -181,27 +176,18 @@ public final class ClusterRoutes {
         path,
         (request, reply) ->
             thread.execute(() -> {
-              ByHostId<T> all = new ByHostId<>(new TreeMap<>());
+              Map<UUID, T> answers = new TreeMap<>();
+              Merge<T> all =
+                  new Merge<>(
+                      Map::of, (from, one) -> answers.put(from.hostId(), one), () -> answers);
               Function<Round<T>, Object> ofRound =
                   round ->
                       result.apply(
-                          new CollectedAnswers<>(all.result(), round.refusals, topic.silent()),
+                          new CollectedAnswers<>(answers, round.refusals, topic.silent()),
                           request.viewer(node));
               topic.join(
                   request.role(), new Round<>(topic, request, chosen(null), all, ofRound), reply);
             }));
-  }
-
-  private record ByHostId<T>(Map<UUID, T> result) implements Merge<T> {
-    @Override
-    public Map<String, String> nextParameters() {
-      return Map.of();
-    }
-
-    @Override
-    public void add(NodeInfo from, T answer) {
-      result.put(from.hostId(), answer);
-    }
   }
 
   /** Returns all nodes with this one first, or the node with an address. */
@@ -303,7 +289,7 @@ public final class ClusterRoutes {
     }
 
     Combined combined() {
-      return new Combined(nodes, answered, missing, merge.result());
+      return new Combined(nodes, answered, missing, merge.result.get());
     }
 
     boolean isOld() {
@@ -340,7 +326,7 @@ public final class ClusterRoutes {
 
     private void await(NodeInfo next) {
       awaited.add(next.hostId());
-      Map<String, String> parameters = merge.nextParameters();
+      Map<String, String> parameters = merge.nextParameters.get();
       Callback<String, String> answer =
           Callback.of(
               body -> thread.execute(() -> heard(next, () -> add(next, body))),
@@ -374,7 +360,7 @@ public final class ClusterRoutes {
 
     private void add(NodeInfo from, String body) {
       try {
-        merge.add(from, NodeQuestions.parse(body, topic.type));
+        merge.add.accept(from, NodeQuestions.parse(body, topic.type));
         answered++;
       } catch (IllegalArgumentException e) {
         refused(from, "its answer is invalid: " + e.getMessage());

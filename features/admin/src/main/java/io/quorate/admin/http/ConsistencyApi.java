@@ -6,7 +6,6 @@ import io.quorate.admin.consistency.ReportedLevels;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
 import io.quorate.admin.http.ClusterRoutes.Merge;
-import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import java.util.Map;
@@ -63,21 +62,9 @@ final class ConsistencyApi {
     Map<String, String> parameters =
         table(request) == null ? Map.of() : Map.of("table", request.required("table"));
     ClusterConsistency all = new ClusterConsistency();
-    return new Merge<>() {
-      @Override
-      public Map<String, String> nextParameters() {
-        return parameters;
-      }
-
-      @Override
-      public void add(NodeInfo from, ReportedLevels answer) {
-        all.add(answer);
-      }
-
-      @Override
-      public Object result() {
-        return all.report(node.metadata(), own.sampleProbability());
-      }
-    };
+    return new Merge<>(
+        () -> parameters,
+        (_, answer) -> all.add(answer),
+        () -> all.report(node.metadata(), own.sampleProbability()));
   }
 }

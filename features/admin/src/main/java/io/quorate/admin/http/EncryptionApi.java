@@ -14,7 +14,6 @@ import io.quorate.node.keys.DataFiles.Area;
 import io.quorate.node.keys.Encryption;
 import io.quorate.node.keys.Encryption.Amount;
 import io.quorate.node.keys.Encryption.Group;
-import io.quorate.node.state.Tasks;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -135,7 +134,7 @@ final class EncryptionApi {
   private StartedTasks rotate() {
     StorageTask task = new StorageTask(StorageTask.Kind.KEY_ROTATION, "encryption keys");
     node.tasks().add(task);
-    StartedTasks begun = new StartedTasks(null, ids(List.of(task)));
+    StartedTasks begun = new StartedTasks(null, node.tasks().ids(List.of(task)));
     rotations.execute(() -> {
       try {
         Path backups = node.config().backups().directory();
@@ -157,14 +156,6 @@ final class EncryptionApi {
         node.engine().tableIds().stream()
             .map(id -> node.engine().maintenance().encrypt(id, Callback.ended(() -> {})))
             .toList();
-    return new StartedTasks(tasks.size(), ids(tasks));
-  }
-
-  private List<Long> ids(List<StorageTask> tasks) {
-    return tasks.stream()
-        .map(node.tasks()::of)
-        .filter(Objects::nonNull)
-        .map(Tasks.Task::id)
-        .toList();
+    return new StartedTasks(tasks.size(), node.tasks().ids(tasks));
   }
 }

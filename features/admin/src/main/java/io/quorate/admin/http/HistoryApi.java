@@ -10,13 +10,14 @@ import io.quorate.admin.history.NodeHistory;
 import io.quorate.admin.history.Period;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.ClusterRoutes.Merge;
 import io.quorate.admin.monitor.HistoryRecorder;
 import io.quorate.coordinator.clock.ClusterClock;
 import io.quorate.environment.Clock;
-import io.quorate.metadata.ring.NodeInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -52,8 +53,8 @@ final class HistoryApi {
   }
 
   void addTo(ClusterRoutes cluster) {
-    cluster.get("history", this::metrics, MetricSeries.class, (request, _) -> new Sum(request));
-    cluster.get("events", this::events, Event[].class, (request, _) -> new Union(filter(request)));
+    cluster.get("history", this::metrics, MetricSeries.class, (request, _) -> sum(request));
+    cluster.get("events", this::events, Event[].class, (request, _) -> union(filter(request)));
   }
 
   private void metrics(Request request, Consumer<Reply> reply) {
@@ -87,61 +88,28 @@ final class HistoryApi {
         Math.min(request.count(USUAL_EVENTS), MAX_EVENTS));
   }
 
-  private final class Sum implements ClusterRoutes.Merge<MetricSeries> {
-    private final Map<String, String> parameters;
-    private final MetricSum sum;
-
-    Sum(Request request) {
-      long untilMillis = untilMillis(request);
-      this.parameters = Map.of("period", period(request), "until", Long.toString(untilMillis));
-      this.sum = new MetricSum(Period.parse(period(request)), untilMillis);
-    }
-
-    @Override
-    public Map<String, String> nextParameters() {
-      return parameters;
-    }
-
-    @Override
-    public void add(NodeInfo from, MetricSeries answer) {
-      sum.add(answer);
-    }
-
-    @Override
-    public MetricSeries result() {
-      return sum.result();
-    }
+  private Merge<MetricSeries> sum(Request request) {
+    long untilMillis = untilMillis(request);
+    MetricSum sum = new MetricSum(Period.parse(period(request)), untilMillis);
+    return new Merge<>(
+        () -> Map.of("period", period(request), "until", Long.toString(untilMillis)),
+        (_, answer) -> sum.add(answer),
+        sum::result);
   }
 
-  private static final class Union implements ClusterRoutes.Merge<Event[]> {
-    private final EventFilter filter;
-    private final EventUnion union;
-    private int asked;
-
-    Union(EventFilter filter) {
-      this.filter = filter;
-      this.union = new EventUnion(filter.count());
-    }
-
-    @Override
-    public Map<String, String> nextParameters() {
-      EventKind kind = filter.kind();
-      return Map.of(
-          "kind", kind == null ? "" : kind.text(),
-          "text", filter.text(),
-          "since", Long.toString(Math.max(filter.sinceMillis(), union.sinceMillis())),
-          "own", Boolean.toString(++asked > OBSERVERS || filter.isOwnOnly()),
-          "count", Integer.toString(filter.count()));
-    }
-
-    @Override
-    public void add(NodeInfo from, Event[] answer) {
-      union.add(List.of(answer));
-    }
-
-    @Override
-    public List<Event> result() {
-      return union.result();
-    }
+  private static Merge<Event[]> union(EventFilter filter) {
+    EventUnion union = new EventUnion(filter.count());
+    EventKind kind = filter.kind();
+    AtomicInteger asked = new AtomicInteger();
+    return new Merge<>(
+        () ->
+            Map.of(
+                "kind", kind == null ? "" : kind.text(),
+                "text", filter.text(),
+                "since", Long.toString(Math.max(filter.sinceMillis(), union.sinceMillis())),
+                "own", Boolean.toString(asked.incrementAndGet() > OBSERVERS || filter.isOwnOnly()),
+                "count", Integer.toString(filter.count())),
+        (_, answer) -> union.add(List.of(answer)),
+        union::result);
   }
 }

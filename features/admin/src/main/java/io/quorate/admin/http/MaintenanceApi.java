@@ -77,9 +77,7 @@ final class MaintenanceApi {
         "compactionhistory",
         AdminServer.json(this::history),
         EndedCompaction[].class,
-        (request, nodes) ->
-            new TopRows<EndedCompaction[], EndedCompaction>(
-                request, nodes, List::of, EndedCompaction::endedMillis));
+        TopRows.<EndedCompaction[], EndedCompaction>by(List::of, EndedCompaction::endedMillis));
 
     server.post(
         "/v1/compact",
@@ -319,10 +317,7 @@ final class MaintenanceApi {
       for (TableMetadata table : tables) {
         StorageTask work = action.begin(table, oneEnded);
         begun.add(work);
-        Tasks.Task task = node.tasks().of(work);
-        if (task != null) {
-          ids.add(task.id());
-        }
+        ids.addAll(node.tasks().ids(List.of(work)));
       }
       if (!waits) {
         reply.accept(Reply.json(new StartedTasks(tables.size(), ids)));

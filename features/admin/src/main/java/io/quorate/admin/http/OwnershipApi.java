@@ -27,7 +27,6 @@ import io.quorate.node.ownership.NextChange;
 import io.quorate.node.ownership.Rebuild;
 import io.quorate.node.ownership.Streaming;
 import io.quorate.node.ownership.Transitions;
-import io.quorate.node.state.Tasks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -271,10 +270,7 @@ final class OwnershipApi {
     rebuild.start(
         source,
         request.parameter("keyspace"),
-        task -> {
-          Tasks.Task known = Objects.requireNonNull(node.tasks().of(task));
-          reply.accept(Reply.json(new StartedTasks(null, List.of(known.id()))));
-        },
+        task -> reply.accept(Reply.json(new StartedTasks(null, node.tasks().ids(List.of(task))))),
         why -> reply.accept(Reply.error(409, why)),
         () -> {});
   }

@@ -50,18 +50,12 @@ final class PartitionsApi {
         "toppartitions",
         this::partitions,
         TopPartitions.class,
-        (request, nodes) ->
-            new TopRows<>(
-                request,
-                nodes,
-                TopPartitions::partitions,
-                each -> each.shareOfReads() + each.shareOfWrites()));
+        TopRows.by(TopPartitions::partitions, each -> each.shareOfReads() + each.shareOfWrites()));
     cluster.get(
         "largest",
         AdminServer.json(this::largest),
         Largest[].class,
-        (request, nodes) ->
-            new TopRows<Largest[], Largest>(request, nodes, List::of, Largest::bytes));
+        TopRows.<Largest[], Largest>by(List::of, Largest::bytes));
   }
 
   private List<Largest> largest(Request request) {

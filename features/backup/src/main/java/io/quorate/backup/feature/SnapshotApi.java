@@ -24,7 +24,6 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.SavedSchema;
 import io.quorate.node.core.SnapshotContents;
-import io.quorate.node.state.Tasks;
 import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotExport;
@@ -249,8 +248,7 @@ final class SnapshotApi {
 
   /** Returns the reply with the ID of a task that has begun. */
   Reply started(StorageTask work) {
-    Tasks.Task task = node.tasks().of(work);
-    return Reply.json(new StartedTasks(null, task == null ? List.of() : List.of(task.id())));
+    return Reply.json(new StartedTasks(null, node.tasks().ids(List.of(work))));
   }
 
   private void verify(Request request, Consumer<Reply> reply) {

@@ -52,9 +52,8 @@ final class TransactionWatch implements NodeService {
         "transactions",
         this::transactions,
         TransactionLoad.class,
-        (request, nodes) ->
-            new TopRows<TransactionLoad, TransactionLoad>(
-                request, nodes, List::of, TransactionLoad::oldestIntentMicros));
+        TopRows.<TransactionLoad, TransactionLoad>by(
+            List::of, TransactionLoad::oldestIntentMicros));
   }
 
   private void transactions(Request request, Consumer<Reply> reply) {
