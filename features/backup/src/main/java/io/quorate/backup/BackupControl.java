@@ -7,8 +7,6 @@ import io.quorate.admin.api.SnapshotAnswers.FailedBackup;
 import io.quorate.admin.api.SnapshotAnswers.ListedBackup;
 import io.quorate.admin.api.SnapshotAnswers.ScheduleStatus;
 import io.quorate.environment.Callback;
-import io.quorate.environment.ColdObjectException;
-import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.IoTask;
@@ -32,9 +30,7 @@ import io.quorate.sstable.snapshot.Snapshots;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -150,50 +146,10 @@ public final class BackupControl {
 
   /** Lists the backups in a folder, oldest first. That of another cluster needs no metadata. */
   public void list(Exports place, Callback<List<ListedBackup>, String> answer) {
+    BackupFolder folder = new BackupFolder(place.store(), place.folder());
     inBackground(
         answer::failed,
-        () -> answer.succeeded(list(new BackupFolder(place.store(), place.folder()))));
-  }
-
-  private List<ListedBackup> list(BackupFolder folder) throws IOException {
-    BackupState state = node.metadata().backups();
-    boolean isOwn = folder.isOwnAndReadable(state);
-    Set<BackupId> sealed = new LinkedHashSet<>(folder.backups());
-    Set<BackupId> cold = folder.cold(List.copyOf(sealed), false);
-    List<ListedBackup> listed = new ArrayList<>();
-    if (isOwn) {
-      for (KeptBackup each : state.kept()) {
-        BackupId id = BackupId.of(each);
-        listed.add(listed(each, sealed.contains(id), cold.contains(id)));
-      }
-      return listed;
-    }
-    for (BackupId id : sealed) {
-      try {
-        BackupManifest manifest = folder.manifest(id);
-        listed.add(listed(kept(manifest), folder.hasExports(manifest), cold.contains(id)));
-      } catch (CorruptFileException | ColdObjectException | BackupFolder.Refusal unreadable) {
-        BackupMember.LOG.warn("cannot list backup {}: {}", id.name(), unreadable.getMessage());
-        listed.add(new ListedBackup(id.name(), "UNREADABLE", 0, false, "", "", 0, 0, 0, 0));
-      }
-    }
-    return listed;
-  }
-
-  private static ListedBackup listed(KeptBackup backup, boolean isThere, boolean isCold) {
-    BackupRequest request = backup.request();
-    String intact = isCold ? "COLD" : request.acceptsGaps() ? "PARTIAL" : "COMPLETE";
-    return new ListedBackup(
-        backup.name(),
-        backup.isDamaged() || !isThere ? "DAMAGED" : intact,
-        backup.createdMillis(),
-        request.isScheduled(),
-        request.keyspace(),
-        request.table(),
-        backup.nodes(),
-        backup.nodes() + backup.leftOut(),
-        backup.files(),
-        backup.bytes());
+        () -> answer.succeeded(BackupListing.of(folder, node.metadata().backups())));
   }
 
   public void manifest(Exports place, String name, Callback<BackupManifest, String> answer) {
@@ -337,7 +293,7 @@ public final class BackupControl {
                 schedule.keepMonths())
             : null,
         state.running() == null ? null : progress(metadata, state.running()),
-        newest == null ? null : listed(newest, true, sweeper.isCold(newest)),
+        newest == null ? null : BackupListing.listed(newest, true, sweeper.isCold(newest), null),
         failure == null
             ? null
             : new FailedBackup(

@@ -13,7 +13,8 @@
  *   <li>{@link io.quorate.backup.BackupSweeper}: starts a {@code BackupSweep}, which deletes the
  *       objects that no backup needs.
  *   <li>{@link io.quorate.backup.BackupControl} and {@link io.quorate.backup.BackupCommands}: the
- *       commands of an operator. {@code BackupCheck} verifies a backup.
+ *       commands of an operator. {@code BackupListing} lists the backups, and {@code BackupCheck}
+ *       verifies one.
  *   <li>{@link io.quorate.backup.BackupFolder}: the objects in the store, and their owner. {@code
  *       BackupId} names a backup there. {@code FolderHeartbeat} keeps a cloned cluster out.
  *   <li>{@link io.quorate.backup.LogArchiver}: uploads the commit log of this node. {@code

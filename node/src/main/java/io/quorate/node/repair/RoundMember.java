@@ -85,7 +85,7 @@ public final class RoundMember implements NodeService {
   /** The epoch of the present step, and the time when this node learned of it. */
   private long stepEpoch = -1;
 
-  private long stepSinceNanos;
+  private volatile long stepSinceNanos;
 
   /** Duration of the last comparison. */
   private long comparedNanos;
@@ -141,6 +141,23 @@ public final class RoundMember implements NodeService {
     return equalSeconds == 0
         ? TimeUnit.NANOSECONDS.toSeconds(clock.nanos() - tablesSinceNanos)
         : Math.max(0, clock.wallSeconds() - equalSeconds);
+  }
+
+  /**
+   * Returns the wall time of the next regular round; null during a round, and without tables. Safe
+   * for any thread.
+   */
+  public @Nullable Long nextRoundMillis() {
+    ClusterMetadata metadata = node.metadata();
+    if (!metadata.hasTables() || newestRound().step() != RepairRound.Step.DONE) {
+      return null;
+    }
+    long pauseNanos = services.intervalNanos();
+    if (metadata.repairRounds().compared() < 2) {
+      pauseNanos = Math.min(SHORT_PAUSE_NANOS, pauseNanos);
+    }
+    long leftNanos = Math.max(0, stepSinceNanos + pauseNanos - node.clock().nanos());
+    return node.clock().wallMillis() + TimeUnit.NANOSECONDS.toMillis(leftNanos);
   }
 
   /** Returns whether no round was completed for three intervals. Safe for any thread. */

@@ -319,7 +319,8 @@ public final class RestoreDrillCommand implements Callable<Integer> {
     Backups found = live.get("/v1/backups", Backups.class);
     ListedBackup chosen =
         found.backups().stream()
-            .filter(one -> one.state().equals("COMPLETE"))
+            // The backup of another cluster is chosen only by its name.
+            .filter(one -> one.state().matches(wanted == null ? "COMPLETE" : "COMPLETE|UNVERIFIED"))
             .filter(one -> wanted == null ? one.keyspace().isEmpty() : one.backup().equals(wanted))
             .max(Comparator.comparingLong(ListedBackup::createdMillis))
             .orElseThrow(() ->

@@ -8,13 +8,17 @@ import io.quorate.admin.api.SnapshotAnswers.FailedBackup;
 import io.quorate.admin.api.SnapshotAnswers.ListedBackup;
 import io.quorate.admin.api.SnapshotAnswers.ScheduleStatus;
 import io.quorate.admin.api.SnapshotAnswers.Verified;
+import io.quorate.environment.Printable;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;
 import io.quorate.tools.cli.TimeSpan;
 import java.time.LocalTime;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the answers of a node about the backups of the cluster. */
@@ -45,8 +49,33 @@ final class BackupReports {
     if (answer.backups().isEmpty()) {
       return "no backups in " + answer.directory() + "\n";
     }
+    StringBuilder out = new StringBuilder();
+    answer.backups().stream()
+        .collect(
+            Collectors.groupingBy(
+                one -> Optional.ofNullable(one.otherCluster()),
+                LinkedHashMap::new,
+                Collectors.toList()))
+        .forEach((cluster, backups) -> {
+          out.append(out.isEmpty() ? "" : "\n");
+          cluster.ifPresent(name -> out.append(heading(name)));
+          out.append(table(backups));
+        });
+    return out.toString();
+  }
+
+  private static String heading(String otherCluster) {
+    String name = otherCluster.isEmpty() ? "" : ", named '" + Printable.line(otherCluster) + "'";
+    return "These backups belong to another cluster" + name + ":\n";
+  }
+
+  private static TextTable table(List<ListedBackup> backups) {
     TextTable table = new TextTable("Name", "Created", "Of", "Nodes", "Size", "State");
-    for (ListedBackup one : answer.backups()) {
+    for (ListedBackup one : backups) {
+      if (one.state().equals("UNREADABLE")) {
+        table.row(one.backup(), "", "", "", "", "unreadable");
+        continue;
+      }
       String keyspace = one.keyspace().isEmpty() ? "all" : one.keyspace();
       table.row(
           one.backup(),
@@ -56,7 +85,7 @@ final class BackupReports {
           Amounts.bytes(one.bytes()),
           one.state().toLowerCase(Locale.ROOT));
     }
-    return table.toString();
+    return table;
   }
 
   static String status(BackupStatus status) {

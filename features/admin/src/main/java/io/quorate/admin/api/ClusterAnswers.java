@@ -54,6 +54,7 @@ public interface ClusterAnswers {
    * @param reason the event that the answering node waits for
    * @param held the token ranges that keep their tombstones for longer; null if there are none
    * @param waitsForHints whether the purge of all ranges waits for hints and logged batches
+   * @param nextRoundMillis an estimate; null during a round, and without tables
    */
   record Repair(
       @Nullable Long equalUntilMillis,
@@ -68,7 +69,8 @@ public interface ClusterAnswers {
       long differences,
       long unexpectedDifferences,
       long comparedBytes,
-      @Nullable Boolean waitsForHints) {}
+      @Nullable Boolean waitsForHints,
+      @Nullable Long nextRoundMillis) {}
 
   /**
    * The token ranges that wait for a comparison, mostly because they move or have moved.

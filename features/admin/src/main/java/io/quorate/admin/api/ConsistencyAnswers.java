@@ -88,7 +88,8 @@ public interface ConsistencyAnswers {
   /**
    * The cheapest levels with which the reads always see the writes.
    *
-   * @param writes null if the writes can stay as they are, like {@code reads}
+   * @param writes null if the writes can stay as they are, like {@code reads}. Both are null if the
+   *     clients have changed their levels already
    * @param replicasDown the changed requests work while so many replicas of a row are down
    */
   record LevelChange(

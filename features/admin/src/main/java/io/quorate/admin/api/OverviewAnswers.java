@@ -159,7 +159,8 @@ public interface OverviewAnswers {
       long memtableBytes,
       double readsPerSecond,
       double writesPerSecond,
-      @Nullable Boolean incomplete) {}
+      @Nullable Boolean incomplete,
+      @Nullable List<String> views) {}
 
   record NodeWork(Endpoint address, @Inline TaskAnswers.Work work) {}
 

@@ -63,10 +63,11 @@ public interface SnapshotAnswers {
       List<ListedBackup> backups) {}
 
   /**
-   * @param state {@code COMPLETE}, {@code PARTIAL}, {@code COLD}, {@code DAMAGED}, or {@code
-   *     UNREADABLE} with only a name
+   * @param state {@code COMPLETE}, {@code PARTIAL}, {@code COLD}, {@code DAMAGED}, {@code
+   *     UNVERIFIED} for a whole backup of another cluster, or {@code UNREADABLE} with only a name
    * @param keyspace empty for all keyspaces
    * @param table empty for all tables
+   * @param otherCluster the name of the cluster that has made it; null if this cluster keeps it
    */
   record ListedBackup(
       String backup,
@@ -78,7 +79,8 @@ public interface SnapshotAnswers {
       int nodes,
       int clusterNodes,
       long files,
-      long bytes) {}
+      long bytes,
+      @Nullable String otherCluster) {}
 
   /**
    * {@code /v1/backup/status}, and the answer to the commands for backups.

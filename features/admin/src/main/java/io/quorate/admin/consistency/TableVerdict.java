@@ -1,6 +1,7 @@
 package io.quorate.admin.consistency;
 
 import io.quorate.admin.api.ConsistencyAnswers.Guarantee;
+import io.quorate.admin.api.ConsistencyAnswers.LevelChange;
 import io.quorate.admin.api.ConsistencyAnswers.TableConsistency;
 import io.quorate.admin.api.ConsistencyAnswers.WeakestPair;
 import io.quorate.metadata.schema.TableMetadata;
@@ -8,6 +9,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the reads of a table see its writes, from all pairs of their levels. A level at
@@ -20,6 +22,9 @@ final class TableVerdict {
       return write.at().datacenter().equals(read.at().datacenter());
     }
   }
+
+  /** A level counts as given up when another one has been in use for so much longer. */
+  private static final long REPLACED_SECONDS = 30;
 
   private final KeyspaceReplicas replicas;
   private final List<LevelTotals> writes;
@@ -82,6 +87,33 @@ final class TableVerdict {
     };
   }
 
+  /** The verdict counts each level of the last hour, but the advice only those in use now. */
+  private @Nullable LevelChange change() {
+    List<Pair> present =
+        pairs.stream()
+            .filter(it -> !isReplaced(it.write, writes) && !isReplaced(it.read, reads))
+            .toList();
+    if (present.stream().anyMatch(it -> it.overlap.hasGap())) {
+      return CheapestChange.of(replicas, present);
+    }
+    LevelChange earlier = CheapestChange.of(replicas, pairs);
+    return earlier == null || present.isEmpty()
+        ? earlier
+        : new LevelChange(
+            null,
+            null,
+            earlier.replicasDown(),
+            "None, unless a client returns to its earlier level. The levels that are in use now"
+                + " have no gap. The verdict forgets a level after 30 to 60 minutes.");
+  }
+
+  private static boolean isReplaced(LevelTotals level, List<LevelTotals> all) {
+    return all.stream()
+        .filter(other ->
+            other.hasSucceeded() && other.at().datacenter().equals(level.at().datacenter()))
+        .anyMatch(other -> level.idleSeconds() - other.idleSeconds() >= REPLACED_SECONDS);
+  }
+
   TableConsistency describe(TableMetadata table, StaleCounts stale, StaleCounts staleNow) {
     Pair weakest = pairs.isEmpty() ? null : pairs.getFirst();
     return new TableConsistency(
@@ -99,7 +131,7 @@ final class TableVerdict {
                 writes.indexOf(weakest.write),
                 reads.indexOf(weakest.read),
                 weakest.overlap.roles()),
-        CheapestChange.of(replicas, pairs),
+        change(),
         stale.estimate(),
         staleNow.estimate());
   }

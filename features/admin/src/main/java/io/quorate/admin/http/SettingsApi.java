@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The {@link NodeSettings} that can change at run time.
  *
  * <pre>
- *   GET  /v1/settings
+ *   GET  /v1/settings?all=                      with all=true also those that need a restart
  *   POST /v1/settings/set?name=&amp;value=&amp;local=   with local=true for this node only
  *   POST /v1/settings/reset?name=&amp;local=
  *   GET  /v1/loglevels                          all loggers with a level, whatever its origin
@@ -46,7 +46,10 @@ final class SettingsApi {
   }
 
   void addTo(AdminServer server) {
-    server.get("/v1/settings", AdminServer.json(request -> node.settings().all()));
+    server.get(
+        "/v1/settings",
+        AdminServer.json(
+            request -> request.isTrue("all") ? node.settings().allKeys() : node.settings().all()));
     server.post(
         "/v1/settings/set", (request, reply) -> change(request, request.required("value"), reply));
     server.post("/v1/settings/reset", (request, reply) -> change(request, null, reply));

@@ -23,10 +23,6 @@ import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.protocol.Murmur3;
-import io.quorate.protocol.types.CompositeKey;
-import io.quorate.protocol.types.CqlType.Scalar;
-import io.quorate.protocol.types.InvalidValueException;
-import io.quorate.protocol.types.Literals;
 import io.quorate.sstable.table.TableHistograms;
 import io.quorate.sstable.table.TableStats;
 import io.quorate.sstable.table.TableUse;
@@ -154,7 +150,7 @@ final class TablesApi {
   private Endpoints endpoints(Request request) {
     ClusterMetadata metadata = node.metadata();
     TableMetadata table = table(metadata, request);
-    byte[] key = partitionKey(table, request.required("key"));
+    byte[] key = TypedKey.parse(table.partitionKey(), request.required("key"));
     long token = Murmur3.token(key);
     return new Endpoints(
         Long.toString(token),
@@ -179,7 +175,7 @@ final class TablesApi {
     long token =
         Murmur3.token(
             hex == null
-                ? partitionKey(table, request.required("key"))
+                ? TypedKey.parse(table.partitionKey(), request.required("key"))
                 : HexFormat.of().parseHex(hex));
     node.engine()
         .status()
@@ -207,29 +203,6 @@ final class TablesApi {
         keyspace.with(new TreeMap<>(Map.of(table.name(), table)), keyspace.types());
     return new TableDefinition(
         Base64.getEncoder().encodeToString(MetadataCodec.encodeSchema(List.of(alone))));
-  }
-
-  /** Parses a partition key as in {@code nodetool getendpoints}: components separated by colons. */
-  private static byte[] partitionKey(TableMetadata table, String text) {
-    List<byte[]> components = new ArrayList<>();
-    int count = table.partitionKey().size();
-    String[] texts = count == 1 ? new String[] {text} : text.split(":", count);
-    if (texts.length != count) {
-      throw new IllegalArgumentException(
-          "the partition key has " + count + " components, separated by ':'");
-    }
-    for (int i = 0; i < count; i++) {
-      if (!(table.partitionKey().get(i).type() instanceof Scalar scalar)) {
-        throw new IllegalArgumentException(
-            "keys of type " + table.partitionKey().get(i).type() + " cannot be given as text");
-      }
-      try {
-        components.add(Literals.parse(scalar, texts[i]));
-      } catch (InvalidValueException e) {
-        throw new IllegalArgumentException(e.getMessage(), e);
-      }
-    }
-    return CompositeKey.encode(components);
   }
 
   private void flush(Request request, Consumer<Reply> reply) {
@@ -287,8 +260,11 @@ final class TablesApi {
     String name = request.parameter("table");
     TableMetadata table = name == null ? null : keyspace.table(name);
     if (table == null) {
+      TableMetadata view = name == null ? null : keyspace.view(name);
       throw new IllegalArgumentException(
-          "table '" + keyspace.name() + "." + name + "' does not exist");
+          view == null
+              ? "table '" + keyspace.name() + "." + name + "' does not exist"
+              : view + " is a view, which is stored with its table: name " + view.stored());
     }
     return table;
   }

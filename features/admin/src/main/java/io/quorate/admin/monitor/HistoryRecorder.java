@@ -230,6 +230,10 @@ public final class HistoryRecorder {
   private void compareProblems() {
     Set<String> now = new TreeSet<>();
     problems.all().stream().map(Problem::name).forEach(now::add);
+    lastProblems.stream()
+        .filter(name -> Overview.mayBeHidden(name, now))
+        .toList()
+        .forEach(now::add);
     now.remove(Alert.NODE_DOWN.alert()); // it has an event that names the node
     for (String name : now) {
       if (!lastProblems.contains(name)) {

@@ -42,6 +42,19 @@ import org.jspecify.annotations.Nullable;
 public record Overview(NodeCore node, CollectedAnswers<ReportedMetrics> heard) {
   private static final int MAX_TABLES = 50;
 
+  private static final Map<Alert, List<Alert>> HIDDEN_BY =
+      Map.of(
+          Alert.NODE_DOWN,
+          List.of(
+              Alert.QUORUM_AT_RISK,
+              Alert.NODE_SICK,
+              Alert.LINK_SLOW,
+              Alert.LINK_BROKEN,
+              Alert.REPLICA_LAGS,
+              Alert.METADATA_LAG),
+          Alert.DISK_HANGING,
+          List.of(Alert.DISK_SLOW));
+
   public ClusterOverview describe(AvailabilityWatch availability) {
     ClusterMetadata metadata = node.metadata();
     Map<UUID, Double> owned = metadata.ring().shares();
@@ -223,7 +236,8 @@ public record Overview(NodeCore node, CollectedAnswers<ReportedMetrics> heard) {
               sum.memtableBytes(),
               sum.reads(),
               sum.writes(),
-              isComplete ? null : true);
+              isComplete ? null : true,
+              table.views().stream().map(TableMetadata::name).toList());
         })
         .toList();
   }
@@ -302,6 +316,17 @@ public record Overview(NodeCore node, CollectedAnswers<ReportedMetrics> heard) {
           case LEAVE, REMOVE -> "LEAVING";
           case MOVE, REPLICATION, CATCH_UP -> "MOVING";
         };
+  }
+
+  /**
+   * Returns whether a problem may have ended only because a worse one has taken its place. Example:
+   * a quorum that is lost is no longer at risk, and a node that is down is no longer slow.
+   */
+  static boolean mayBeHidden(String name, Set<String> present) {
+    return HIDDEN_BY.entrySet().stream()
+        .filter(worse -> present.contains(worse.getKey().alert()))
+        .flatMap(worse -> worse.getValue().stream())
+        .anyMatch(hidden -> hidden.alert().equals(name));
   }
 
   /** Returns the problems that a problem causes, and that usually end with it. */

@@ -54,7 +54,8 @@ public final class RepairStatus {
         counters.differences(),
         counters.unexpectedDifferences(),
         counters.comparedBytes(),
-        rounds.waitsForHints());
+        rounds.waitsForHints(),
+        member.nextRoundMillis());
   }
 
   private static @Nullable Held held(RepairRounds rounds) {

@@ -239,6 +239,30 @@ class TableVerdictTest {
   }
 
   @Test
+  void aChangeThatWasMadeIsNotAdvisedAgain() {
+    start(new Factors(3, 0));
+    LevelTotals written = writes(at(QUORUM, "a"));
+    LevelTotals weak = reads(at(ONE, "a"));
+    LevelTotals strong = reads(at(QUORUM, "a"));
+    TableConsistency changed = verdict(written, idle(weak), strong);
+    assertThat(changed.verdict()).as("of the last hour").isEqualTo(Guarantee.NOT_ALWAYS);
+    assertThat(changed.change()).extracting("writes", "reads").containsOnlyNulls();
+
+    assertThat(verdict(idle(writes(at(ONE, "a"))), written, weak).change())
+        .as("half of the change")
+        .extracting("writes", "reads")
+        .containsExactly(null, QUORUM);
+    for (TableConsistency unchanged :
+        List.of(verdict(written, idle(weak)), verdict(written, weak, idle(strong)))) {
+      assertThat(unchanged.change()).extracting("reads").isEqualTo(QUORUM);
+    }
+  }
+
+  private static LevelTotals idle(LevelTotals level) {
+    return new LevelTotals(level.usage(), level.requests(), 0, 60, List.of(), List.of(), List.of());
+  }
+
+  @Test
   void localQuorumsOverlapOnlyWithinTheirDataCentre() {
     start(new Factors(3, 3));
     LevelTotals written = writes(at(LOCAL_QUORUM, "a"));
