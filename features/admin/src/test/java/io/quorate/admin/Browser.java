@@ -15,6 +15,7 @@ import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,7 +34,9 @@ public final class Browser implements AutoCloseable {
   private final HttpClient http = HttpClient.newHttpClient();
   private final BlockingQueue<Map<String, Object>> answers = new LinkedBlockingQueue<>();
   private final List<String> errors = new CopyOnWriteArrayList<>();
+  private final List<String> dialogs = new CopyOnWriteArrayList<>();
   private @Nullable WebSocket socket;
+  private volatile boolean acceptsDialogs;
 
   /** Starts the browser. Skips the test if Chromium is not installed. */
   public Browser(Path profile, String... options) throws Exception {
@@ -110,8 +113,11 @@ public final class Browser implements AutoCloseable {
     private void received(String json) {
       try {
         Map<String, Object> message = JSON.std.mapFrom(json);
-        if (message.containsKey("id")) {
+        if (Objects.equals(message.get("id"), 1)) {
           answers.add(message);
+        } else if (acceptsDialogs && "Page.javascriptDialogOpening".equals(message.get("method"))) {
+          dialogs.add(String.valueOf(((Map<?, ?>) message.get("params")).get("type")));
+          transmit(2, "Page.handleJavaScriptDialog", Map.of("accept", true));
         } else if ("Runtime.exceptionThrown".equals(message.get("method"))
             || json.contains("\"source\":\"security\"")) {
           errors.add(json);
@@ -122,10 +128,16 @@ public final class Browser implements AutoCloseable {
     }
   }
 
-  private Map<?, ?> send(String method, Map<String, Object> parameters) throws Exception {
+  /** Only the answers to commands with the ID 1 are kept. */
+  private synchronized void transmit(int id, String method, Map<String, Object> parameters)
+      throws IOException {
     Objects.requireNonNull(socket)
-        .sendText(JSON.std.asString(Map.of("id", 1, "method", method, "params", parameters)), true)
-        .get();
+        .sendText(JSON.std.asString(Map.of("id", id, "method", method, "params", parameters)), true)
+        .join();
+  }
+
+  private Map<?, ?> send(String method, Map<String, Object> parameters) throws Exception {
+    transmit(1, method, parameters);
     Map<String, Object> answer = answers.poll(TestTimeout.LIMIT.toSeconds(), TimeUnit.SECONDS);
     assertThat(answer).as(method).containsKey("result");
     return (Map<?, ?>) answer.get("result");
@@ -162,6 +174,73 @@ public final class Browser implements AutoCloseable {
               "modifiers",
               withControl ? 2 : 0));
     }
+  }
+
+  /**
+   * Presses Enter, so that it also submits a form or presses a button.
+   *
+   * @param isRepeat true for a further event of a key that is held down
+   */
+  public void pressEnter(boolean withControl, boolean isRepeat) throws Exception {
+    Map<String, Object> event =
+        new HashMap<>(Map.of("key", "Enter", "windowsVirtualKeyCode", 13, "autoRepeat", isRepeat));
+    event.putAll(withControl ? Map.of("modifiers", 2) : Map.of("text", "\r"));
+    for (String type : List.of("keyDown", "keyUp")) {
+      event.put("type", type);
+      send("Input.dispatchKeyEvent", event);
+    }
+  }
+
+  /** Presses Tab until an element that matches a CSS selector has the focus. */
+  public void tabTo(String selector) throws Exception {
+    String hasFocus = "document.activeElement.matches(`" + selector + "`)";
+    for (int presses = 0; !Boolean.TRUE.equals(evaluate(hasFocus)); presses++) {
+      assertThat(presses).as("presses of Tab to reach " + selector).isLessThan(200);
+      press("Tab", 9, false);
+    }
+  }
+
+  /**
+   * Clicks an element with the mouse.
+   *
+   * @param number 1 for a single click, and 2 for the second half of a double click
+   */
+  public void clickWithMouse(String selector, int number) throws Exception {
+    String box = "document.querySelector(`" + selector + "`).getBoundingClientRect()";
+    Object x = Objects.requireNonNull(evaluate(box + ".x + 5"));
+    Object y = Objects.requireNonNull(evaluate(box + ".y + 5"));
+    for (String type : List.of("mousePressed", "mouseReleased")) {
+      send(
+          "Input.dispatchMouseEvent",
+          Map.of("type", type, "x", x, "y", y, "button", "left", "clickCount", number));
+    }
+  }
+
+  /** Accepts all dialogs from now on. Returns their types so far, such as {@code beforeunload}. */
+  public List<String> acceptDialogs() throws Exception {
+    acceptsDialogs = true;
+    send("Page.enable", Map.of());
+    return List.copyOf(dialogs);
+  }
+
+  /** Reloads the page, and waits until the old one is gone. */
+  public void reload() throws Exception {
+    evaluate("window.isOld = true; setTimeout(() => location.reload())");
+    await(() -> assertThat(evaluate("window.isOld ?? document.readyState")).isEqualTo("complete"));
+  }
+
+  /** Returns the cookies of the page, each with its attributes. */
+  public List<?> cookies() throws Exception {
+    return (List<?>) Objects.requireNonNull(send("Network.getCookies", Map.of()).get("cookies"));
+  }
+
+  /** Fills in the login form of the console with the keyboard, and sends it. */
+  public void logIn(String role, String password) throws Exception {
+    await(() -> assertThat(evaluate("document.activeElement?.name")).isEqualTo("role"));
+    type(role);
+    press("Tab", 9, false);
+    type(password);
+    pressEnter(false, false);
   }
 
   /** Runs JavaScript in the page, and returns its value; or its exception as text. */

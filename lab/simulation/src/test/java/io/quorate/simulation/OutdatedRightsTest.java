@@ -205,7 +205,11 @@ class OutdatedRightsTest {
 
     for (String route : routes()) {
       boolean isProbe = route.startsWith("GET /health/");
-      assertThat(admin("op", route.equals("POST /v1/query") ? route : route + PARAMETERS))
+      if (route.matches("GET /(|console/.*|webjars/.*)")) {
+        continue; // the files of the console need no login
+      }
+      boolean takesParameters = !route.matches(".* /v1/(query|session|login|logout)");
+      assertThat(admin("op", takesParameters ? route + PARAMETERS : route))
           .as(route)
           .matches(isProbe ? "(?s)(200|503).*" : "(?s)403.*role op was dropped\n");
     }

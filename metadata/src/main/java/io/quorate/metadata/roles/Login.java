@@ -36,6 +36,11 @@ public record Login(
     return null;
   }
 
+  /** Returns this login for a request from another address. */
+  public Login from(InetAddress other) {
+    return new Login(role, identity, other, datacenter, usage);
+  }
+
   /** Returns the permissions of a login for which there is no {@link #refusal}. */
   public Access access(Roles roles) {
     return roles.access(Objects.requireNonNull(roles.named(role.name())));

@@ -73,6 +73,9 @@ final class ClientLogin implements Admission {
   @Override
   public Response start(Runnable endConnection) {
     end = endConnection;
+    if (connection instanceof LoggedInConnection inside && inside.login() instanceof Login proved) {
+      return admit(proved, new Response.Ready());
+    }
     TlsSession tls = connection.tls();
     LoginVerdict verdict = authenticator.byCertificate(tls, from);
     if (tls == null || verdict == null) {

@@ -1,5 +1,7 @@
 package io.quorate.admin.http;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Network.Connection;
@@ -18,7 +20,6 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>a password: {@code Authorization: Basic …} (RFC 7617);
  *   <li>a token: {@code Authorization: Bearer …} (RFC 6750), over TLS or from this machine;
- *   <li>a client certificate.
+ *   <li>a client certificate;
+ *   <li>one of the {@link ConsoleSessions}.
  * </ul>
  *
  * <p>The entrypoint of a container also gives its node a <em>local token</em>, which only the
@@ -45,31 +47,44 @@ final class AdminAccess {
 
   private final AuditLog audit;
   private final NewerRoles newerRoles;
+  private final ConsoleSessions sessions;
 
   /** Empty if the node has none. */
   private final String localToken;
 
-  /** The proof in a header {@code Authorization: Basic …}. */
-  record Password(String role, String password) {
-    /** Returns null if the header has another scheme, or is malformed. */
-    static @Nullable Password in(String authorization) {
-      String[] words = authorization.strip().split(" +", 2);
-      boolean isBasic = words.length == 2 && words[0].equalsIgnoreCase("basic");
-      String[] parts = (isBasic ? decoded(words[1]) : "").split(":", 2);
-      return parts.length == 2 ? new Password(parts[0], parts[1]) : null;
-    }
+  /** The kind of proof with which a request claims its role. */
+  enum Proof {
+    SESSION,
+    PASSWORD,
+    TOKEN,
+    CERTIFICATE,
+    UNKNOWN;
 
-    private static String decoded(String base64) {
-      try {
-        return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
-      } catch (IllegalArgumentException e) {
-        return ""; // refused like any other malformed header
+    /** A session comes first, because a browser may add a password that it has stored. */
+    static Proof of(HttpHeaders headers) {
+      String authorization = headers.get(HttpHeaderNames.AUTHORIZATION);
+      if (!headers.get(ConsoleSessions.KEY_HEADER, "").isEmpty()) {
+        return SESSION;
+      } else if (authorization == null) {
+        return CERTIFICATE;
       }
+      return switch (authorization.strip().split(" ", 2)[0].toLowerCase(Locale.ROOT)) {
+        case "basic" -> PASSWORD;
+        case "bearer" -> TOKEN;
+        default -> UNKNOWN;
+      };
     }
+  }
 
-    @Override
-    public String toString() {
-      return "the password of " + role;
+  /**
+   * The sender of a request that is permitted.
+   *
+   * @param login null if the request needs none
+   */
+  record Caller(
+      Connection connection, HttpHeaders headers, Requester requester, @Nullable Login login) {
+    Proof proof() {
+      return Proof.of(headers);
     }
   }
 
@@ -77,7 +92,9 @@ final class AdminAccess {
       @Nullable Authenticator authenticator,
       AuditLog audit,
       NewerRoles newerRoles,
+      ConsoleSessions sessions,
       String localToken) {
+    this.sessions = sessions;
     this.newerRoles = newerRoles;
     this.authenticator = authenticator;
     this.audit = audit;
@@ -85,7 +102,8 @@ final class AdminAccess {
   }
 
   /** Returns whether a request comes from this machine, and has the local token. */
-  boolean isLocal(Connection connection, @Nullable String authorization) {
+  boolean isLocal(Connection connection, HttpHeaders headers) {
+    String authorization = headers.get(HttpHeaderNames.AUTHORIZATION);
     return !localToken.isEmpty()
         && authorization != null
         && connection.remote().getAddress().isLoopbackAddress()
@@ -97,87 +115,106 @@ final class AdminAccess {
   /**
    * Checks a request.
    *
-   * @param authorization the header of this name; null if there is none
-   * @param needed the permission on {@link Resource#ALL_NODES}
+   * @param needed the permission on {@link Resource#ALL_NODES}; null if any role is permitted
    * @param action the method and the URL, for the audit log
-   * @param permitted receives the role, on the shard of the connection
-   * @param refused receives the reply instead, if the request is refused
+   * @param answer gets the caller, or the reply that refuses it, on the shard of the connection
    */
   void check(
       Connection connection,
-      @Nullable String authorization,
-      Permission needed,
+      HttpHeaders headers,
+      @Nullable Permission needed,
       String action,
-      Consumer<Requester> permitted,
-      Consumer<Reply> refused) {
-    Callback<Requester, Reply> answer = Callback.of(permitted, refused);
-    if (authenticator == null) {
-      answer.succeeded(Requester.NODE);
+      Callback<Caller, Reply> answer) {
+    boolean isLocal = isLocal(connection, headers);
+    if (authenticator == null || (isLocal && action.startsWith("GET "))) {
+      answer.succeeded(new Caller(connection, headers, Requester.NODE, null));
       return;
     }
-    if (isLocal(connection, authorization)) {
-      if (action.startsWith("GET ")) {
-        answer.succeeded(Requester.NODE);
-      } else {
-        answer.failed(unauthenticated("this command needs a login: " + HOW));
-      }
-      return;
-    }
-    InetSocketAddress from = connection.remote();
-    authenticate(
-        authenticator,
-        connection,
-        authorization,
+    Consumer<LoginVerdict> judge =
         verdict -> {
           switch (verdict) {
-            case LoginVerdict.Accepted accepted ->
-                authorize(accepted.login(), authenticator.roles(), needed, from, action, answer);
-            case LoginVerdict.Refused no -> answer.failed(unauthenticated(no.message()));
+            case LoginVerdict.Accepted(Login login) ->
+                authorize(
+                    login,
+                    authenticator.roles(),
+                    needed,
+                    connection.remote(),
+                    action,
+                    answer.onSuccess(
+                        by -> answer.succeeded(new Caller(connection, headers, by, login))));
+            case LoginVerdict.Refused no -> answer.failed(unauthenticated(no.message(), headers));
             case LoginVerdict.Busy busy -> answer.failed(Reply.error(429, busy.message()));
           }
-        });
+        };
+    if (isLocal) {
+      judge.accept(new LoginVerdict.Refused("this command needs a login: " + HOW));
+    } else {
+      authenticate(authenticator, connection, headers, judge);
+    }
   }
 
-  private static void authenticate(
+  private void authenticate(
       Authenticator authenticator,
       Connection connection,
-      @Nullable String authorization,
+      HttpHeaders headers,
       Consumer<LoginVerdict> answer) {
     InetSocketAddress from = connection.remote();
-    if (authorization == null) {
-      LoginVerdict verdict = authenticator.byCertificate(connection.tls(), from);
-      answer.accept(
-          verdict != null ? verdict : new LoginVerdict.Refused("this node needs a login: " + HOW));
-      return;
-    }
-    String[] words = authorization.strip().split(" +", 2);
-    String scheme = words.length == 2 ? words[0].toLowerCase(Locale.ROOT) : "";
-    Password proof = Password.in(authorization);
-    if (proof != null) {
-      authenticator.byPassword(proof.role(), proof.password(), from, answer);
-    } else if (!scheme.equals("bearer")) {
-      answer.accept(
-          new LoginVerdict.Refused("the Authorization header is neither Basic nor Bearer"));
-    } else if (connection.tls() == null && !from.getAddress().isLoopbackAddress()) {
-      answer.accept(new LoginVerdict.Refused("a token is accepted only over TLS"));
-    } else {
-      answer.accept(authenticator.byToken(words[1], from));
+    Consumer<String> refuse = why -> answer.accept(new LoginVerdict.Refused(why));
+    String secret =
+        headers.get(HttpHeaderNames.AUTHORIZATION, "").strip().replaceFirst("\\S* *", "");
+    switch (Proof.of(headers)) {
+      case SESSION -> {
+        Login login = sessions.find(headers, authenticator.roles());
+        answer.accept(
+            login == null
+                ? new LoginVerdict.Refused("the session has ended: log in again")
+                : new LoginVerdict.Accepted(login.from(from.getAddress())));
+      }
+      case PASSWORD -> {
+        String[] parts = decoded(secret).split(":", 2);
+        if (parts.length == 2) {
+          authenticator.byPassword(parts[0], parts[1], from, answer);
+        } else {
+          refuse.accept("the Authorization header lacks ROLE:PASSWORD in Base64");
+        }
+      }
+      case TOKEN -> {
+        if (connection.tls() != null || from.getAddress().isLoopbackAddress()) {
+          answer.accept(authenticator.byToken(secret, from));
+        } else {
+          refuse.accept("a token is accepted only over TLS");
+        }
+      }
+      case CERTIFICATE -> {
+        LoginVerdict verdict = authenticator.byCertificate(connection.tls(), from);
+        answer.accept(
+            verdict != null
+                ? verdict
+                : new LoginVerdict.Refused("this node needs a login: " + HOW));
+      }
+      case UNKNOWN -> refuse.accept("the Authorization header is neither Basic nor Bearer");
     }
   }
 
-  /** Returns a reply at which a browser asks for a password. */
-  private static Reply unauthenticated(String why) {
-    return new Reply(
-        401,
-        "text/plain; charset=utf-8",
-        why + "\n",
-        Map.of("WWW-Authenticate", "Basic realm=\"Quorate\", charset=\"UTF-8\""));
+  private static String decoded(String base64) {
+    try {
+      return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException e) {
+      return ""; // refused like any other malformed header
+    }
+  }
+
+  /** At Basic, a browser asks for a password. The console has its own form for that. */
+  private static Reply unauthenticated(String why, HttpHeaders headers) {
+    String scheme = headers.contains(ConsoleSessions.KEY_HEADER) ? "Bearer" : "Basic";
+    return Reply.text(401, why + "\n")
+        .with("WWW-Authenticate", scheme + " realm=\"Quorate\", charset=\"UTF-8\"");
   }
 
   private void authorize(
       Login login,
       Roles roles,
-      Permission needed,
+      @Nullable Permission needed,
       InetSocketAddress from,
       String action,
       Callback<Requester, Reply> answer) {
@@ -191,15 +228,16 @@ final class AdminAccess {
           answer.failed(reply);
         };
     String refusal = login.refusal(roles);
-    if (refusal == null) {
+    if (refusal == null && needed != null) {
       refusal = roles.lack(login.role().name(), needed, Resource.ALL_NODES);
     }
     if (refusal != null) {
       refuse.accept(Reply.error(403, refusal));
       return;
     }
-    Requester requester =
-        login.access(roles).requester(List.of(new Requester.Need(needed, Resource.ALL_NODES)));
+    List<Requester.Need> needs =
+        needed == null ? List.of() : List.of(new Requester.Need(needed, Resource.ALL_NODES));
+    Requester requester = login.access(roles).requester(needs);
     newerRoles.check(
         requester,
         reply -> {
@@ -211,8 +249,7 @@ final class AdminAccess {
         });
   }
 
-  /** Records a command before it runs, because some commands take hours or stop the node. */
-  void recordCommand(String role, InetSocketAddress from, String action) {
-    audit.add(new AuditEvent(AuditEvent.Kind.ADMIN, role, from, action, ""));
+  void record(AuditEvent.Kind kind, Caller by, String action) {
+    audit.add(new AuditEvent(kind, by.requester.role(), by.connection.remote(), action, ""));
   }
 }

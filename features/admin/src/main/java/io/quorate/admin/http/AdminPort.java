@@ -47,11 +47,14 @@ public final class AdminPort {
     this.environment = node.environment();
     NodeQuestions questions = new NodeQuestions(node);
     Machine own = node.config().source().machine();
+    ConsoleSessions sessions = new ConsoleSessions(environment.clock(), environment.random());
+    node.ring().onMetadata(metadata -> sessions.endInvalid(metadata.roles()));
     AdminAccess access =
         new AdminAccess(
             parts.access().authenticator(),
             parts.access().audit(),
             new NewerRoles(node, questions),
+            sessions,
             own == null ? "" : own.variables().getOrDefault("QUORATE_LOCAL_TOKEN", ""));
     this.server =
         new AdminServer(
@@ -74,7 +77,8 @@ public final class AdminPort {
         .addTo(cluster);
     new CheckupApi(node, parts.watch(), problems, machine).addTo(cluster);
     new ClientsApi(node, clients).addTo(server, cluster);
-    server.postStatement("/v1/query", new QueryApi(node, clients, parts.clients().tracing()));
+    new SessionApi(node, access, sessions).addTo(server);
+    server.forAnyRole("POST /v1/query", new QueryApi(node, clients, parts.clients().tracing()));
     new ThreadsApi(node, clients).addTo(server);
     new SettingsApi(node, parts.data().coordinator()).addTo(server);
     new InitScriptsApi(node).addTo(server);

@@ -19,6 +19,8 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.quorate.admin.api.Json;
+import io.quorate.admin.http.AdminAccess.Caller;
+import io.quorate.environment.Callback;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Network;
 import io.quorate.environment.Network.Connection;
@@ -32,9 +34,9 @@ import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.roles.Roles;
+import io.quorate.node.access.AuditEvent;
 import io.quorate.node.core.NodeCore;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -78,11 +80,16 @@ public final class AdminServer {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final Pattern HEALTH = Pattern.compile("/health/[a-z]+(\\?.*)?");
+
+  /** The paths that need no login. The files of the console have no data, but its login form. */
+  private static final Pattern OPEN =
+      Pattern.compile(HEALTH + "|/(\\?.*)?|/(console|webjars/[a-z-]+)/[\\w.-]+");
+
   private static final Reply NEEDS_TLS =
       Reply.error(403, "this node requires TLS: use https, or pass --ssl to nodetool");
 
   private final Map<String, Route> routes = new TreeMap<>();
-  private final Map<String, StatementRoute> statementRoutes = new TreeMap<>();
+  private final Map<String, RoleRoute> roleRoutes = new TreeMap<>();
   private final CrossSiteGuard guard;
   private final AdminAccess access;
   private volatile boolean requiresTls;
@@ -107,18 +114,12 @@ public final class AdminServer {
   }
 
   /**
-   * Handles a statement, for which it logs in at the CQL server. That server checks the permissions
-   * and writes the audit log. So the admin port demands only the permission to look, and never logs
-   * the body, which may contain a password.
+   * Handles a request that any role may send: one about its session, or a statement. The CQL server
+   * checks the permissions for a statement, and writes the audit log. The admin port never logs the
+   * body, which may contain a password. Called on the shard of the connection; replies once.
    */
-  interface StatementRoute {
-    /**
-     * Called on the shard of the connection; replies once.
-     *
-     * @param authorization the header of this name; null if there is none
-     */
-    void handle(
-        Connection connection, @Nullable String authorization, String json, Consumer<Reply> reply);
+  interface RoleRoute {
+    void handle(Caller caller, String json, Consumer<Reply> reply);
   }
 
   /**
@@ -229,6 +230,12 @@ public final class AdminServer {
     public static Reply error(int status, String message) {
       return text(status, Printable.lines(message) + "\n");
     }
+
+    Reply with(String header, String value) {
+      Map<String, String> all = new TreeMap<>(headers);
+      all.put(header, value);
+      return new Reply(status, contentType, body, all);
+    }
   }
 
   /**
@@ -244,15 +251,15 @@ public final class AdminServer {
     routes.put("POST " + path, route);
   }
 
-  /** Registers the handler of {@code POST path} with a statement in the body. */
-  void postStatement(String path, StatementRoute route) {
-    statementRoutes.put("POST " + path, route);
+  /** Registers the handler of a method and a path, such as {@code POST /v1/query}. */
+  void forAnyRole(String action, RoleRoute route) {
+    roleRoutes.put(action, route);
   }
 
   /** Returns the method and the path of each route, such as {@code POST /v1/flush}. */
   SortedSet<String> routes() {
     SortedSet<String> all = new TreeSet<>(routes.keySet());
-    all.addAll(statementRoutes.keySet());
+    all.addAll(roleRoutes.keySet());
     return all;
   }
 
@@ -268,7 +275,7 @@ public final class AdminServer {
     return requiresTls
         && connection.tls() == null
         && !HEALTH.matcher(request.uri()).matches()
-        && !access.isLocal(connection, request.headers().get(HttpHeaderNames.AUTHORIZATION));
+        && !access.isLocal(connection, request.headers());
   }
 
   /**
@@ -312,73 +319,45 @@ public final class AdminServer {
     HttpMethod method = request.method();
     String uri = request.uri();
     boolean reads = method.equals(HttpMethod.GET);
-    if (reads && HEALTH.matcher(uri).matches()) {
+    if (reads && OPEN.matcher(uri).matches()) {
       if (begin.getAsBoolean()) {
         route(method, uri, Requester.NODE, reply);
       }
       return;
     }
-    InetSocketAddress remote = connection.remote();
     String action = method + " " + uri;
-    StatementRoute statement = statementRoutes.get(action);
-    if (statement != null) {
-      handleStatement(statement, request, connection, begin, reply);
-      return;
-    }
-    access.check(
-        connection,
-        request.headers().get(HttpHeaderNames.AUTHORIZATION),
-        reads ? Permission.SELECT : Permission.MODIFY,
-        action,
-        requester -> {
-          if (!begin.getAsBoolean()) {
-            return;
-          }
-          if (!reads) {
-            log.info("{} asks for {}", remote, action);
-            access.recordCommand(requester.role(), remote, action);
-          }
-          route(method, uri, requester, reply);
-        },
-        reply);
-  }
-
-  private void handleStatement(
-      StatementRoute route,
-      FullHttpRequest request,
-      Connection connection,
-      BooleanSupplier begin,
-      Consumer<Reply> reply) {
+    RoleRoute ofAnyRole = roleRoutes.get(action);
     // A second guard against other sites: browsers do not let them send this type.
     boolean isJson =
         HttpHeaderValues.APPLICATION_JSON.contentEqualsIgnoreCase(HttpUtil.getMimeType(request));
-    String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
-    String json = request.content().toString(StandardCharsets.UTF_8);
     boolean isUtf8 = ByteBufUtil.isText(request.content(), StandardCharsets.UTF_8);
-    access.check(
-        connection,
-        authorization,
-        Permission.SELECT,
-        "POST " + request.uri(),
-        _ -> {
-          if (!isJson) {
-            reply.accept(Reply.error(415, "the Content-Type of a statement is application/json"));
-          } else if (!isUtf8) {
-            reply.accept(Reply.error(400, "the statement is not valid UTF-8"));
-          } else if (begin.getAsBoolean()) {
-            route.handle(connection, authorization, json, reply);
+    String json = ofAnyRole == null ? "" : request.content().toString(StandardCharsets.UTF_8);
+    Consumer<Caller> permitted =
+        caller -> {
+          if (!begin.getAsBoolean()) {
+            return;
           }
-        },
-        reply);
+          if (ofAnyRole == null) {
+            if (!reads) { // before it runs, because some commands take hours or stop the node
+              log.info("{} asks for {}", connection.remote(), action);
+              access.record(AuditEvent.Kind.ADMIN, caller, action);
+            }
+            route(method, uri, caller.requester(), reply);
+          } else if (!reads && !isJson) {
+            reply.accept(Reply.error(415, "the Content-Type of " + uri + " is application/json"));
+          } else if (!isUtf8) {
+            reply.accept(Reply.error(400, "the body is not valid UTF-8"));
+          } else {
+            ofAnyRole.handle(caller, json, reply);
+          }
+        };
+    Permission needed = ofAnyRole != null ? null : reads ? Permission.SELECT : Permission.MODIFY;
+    access.check(connection, request.headers(), needed, action, Callback.of(permitted, reply));
   }
 
   private void route(HttpMethod method, String uri, Requester by, Consumer<Reply> reply) {
-    try {
-      route(method, new QueryStringDecoder(uri), by, reply);
-    } catch (IllegalArgumentException e) {
-      // Includes URLs with an invalid %-escape, which are decoded only when a parameter is read.
-      reply.accept(Reply.error(400, String.valueOf(e.getMessage())));
-    }
+    // A URL with an invalid %-escape throws only when a parameter is read.
+    LaterSteps.attempt(reply, () -> route(method, new QueryStringDecoder(uri), by, reply));
   }
 
   private void route(

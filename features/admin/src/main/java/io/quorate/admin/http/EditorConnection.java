@@ -2,22 +2,22 @@ package io.quorate.admin.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.quorate.admin.http.AdminAccess.Password;
+import io.quorate.admin.http.AdminAccess.Caller;
 import io.quorate.admin.http.AdminServer.Reply;
-import io.quorate.environment.Network.Connection;
 import io.quorate.environment.Network.Handler;
 import io.quorate.environment.Shard;
 import io.quorate.environment.TlsSession;
+import io.quorate.metadata.roles.Login;
 import io.quorate.node.clients.Clients;
+import io.quorate.node.clients.LoggedInConnection;
 import io.quorate.protocol.Envelope;
 import io.quorate.protocol.FrameDecoder;
 import io.quorate.protocol.FrameEncoder;
 import io.quorate.protocol.FrameException;
+import io.quorate.protocol.Opcode;
 import io.quorate.protocol.ProtocolVersion;
 import io.quorate.protocol.Request;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -26,25 +26,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client of the CQL server inside the node, for one statement of the query editor. It speaks the
- * native protocol, and has the address, the TLS session and the password of the browser. So the
- * server treats it like any other client: login, limits, permissions, masks and audit log.
+ * native protocol, and has the address, the TLS session and the login of the browser. So the server
+ * treats it like any other client: limits, permissions, masks and audit log.
  *
  * <pre>
- * STARTUP → AUTHENTICATE;  AUTH_RESPONSE → AUTH_SUCCESS;  QUERY → RESULT or ERROR;  close
- * STARTUP → READY (with a certificate, or without logins);  QUERY → RESULT or ERROR;  close
+ * STARTUP → READY;  QUERY → RESULT or ERROR;  close
  * </pre>
  *
  * <p>Owned by the shard of the browser's connection. The calls of the server take effect in later
  * tasks, as with a socket, so the server is never entered twice.
  */
-final class EditorConnection implements Connection {
+final class EditorConnection implements LoggedInConnection {
   private static final Request STARTUP =
       new Request.Startup(
           Map.of(
               Request.Startup.CQL_VERSION, "3.0.0", Request.Startup.DRIVER_NAME, "query editor"));
 
-  private final Connection browser;
-  private final @Nullable String authorization;
+  private final Caller browser;
   private final Request.Query query;
   private final boolean isTraced;
   private final BiConsumer<Envelope, Consumer<Reply>> format;
@@ -64,19 +62,16 @@ final class EditorConnection implements Connection {
   }
 
   /**
-   * @param authorization the browser's header of this name; null if there is none
    * @param format turns the server's last response into a reply, on any thread
    * @param reply called once, after the connection is closed
    */
   EditorConnection(
-      Connection browser,
-      @Nullable String authorization,
+      Caller browser,
       Request.Query query,
       boolean isTraced,
       BiConsumer<Envelope, Consumer<Reply>> format,
       Consumer<Reply> reply) {
     this.browser = browser;
-    this.authorization = authorization;
     this.query = query;
     this.isTraced = isTraced;
     this.format = format;
@@ -97,43 +92,17 @@ final class EditorConnection implements Connection {
   }
 
   private void received(Envelope response) {
-    switch (response.opcode()) {
-      case AUTHENTICATE -> {
-        useSegments();
-        logIn();
-      }
-      case READY -> {
-        useSegments();
-        execute();
-      }
-      case AUTH_SUCCESS -> execute();
-      default -> {
-        state = State.ANSWERED;
-        // The response counts against the memory for requests until it is formatted.
-        Objects.requireNonNull(server).unsent(response.body().length);
-        format.accept(response, result -> shard().execute(() -> end(result)));
-      }
+    if (response.opcode() == Opcode.READY) {
+      encoder.useSegments();
+      decoder.expectSegments();
+      state = State.EXECUTING;
+      send(query, isTraced);
+    } else {
+      state = State.ANSWERED;
+      // The response counts against the memory for requests until it is formatted.
+      Objects.requireNonNull(server).unsent(response.body().length);
+      format.accept(response, result -> shard().execute(() -> end(result)));
     }
-  }
-
-  private void useSegments() {
-    encoder.useSegments();
-    decoder.expectSegments();
-  }
-
-  private void logIn() {
-    Password proof = authorization == null ? null : Password.in(authorization);
-    if (proof == null) {
-      end(Reply.error(403, "a token cannot execute statements: use a password or a certificate"));
-      return;
-    }
-    String plain = "\0" + proof.role() + "\0" + proof.password();
-    send(new Request.AuthResponse(plain.getBytes(StandardCharsets.UTF_8)), false);
-  }
-
-  private void execute() {
-    state = State.EXECUTING;
-    send(query, isTraced);
   }
 
   private void end(Reply result) {
@@ -147,24 +116,22 @@ final class EditorConnection implements Connection {
 
   @Override
   public Shard shard() {
-    return browser.shard();
+    return browser.connection().shard();
   }
 
   @Override
   public InetSocketAddress remote() {
-    return browser.remote();
+    return browser.connection().remote();
   }
 
-  /**
-   * The admin port prefers a password to a certificate, and the CQL server the reverse. So the
-   * certificate is hidden if there is a password. Otherwise two different roles could log in.
-   */
   @Override
   public @Nullable TlsSession tls() {
-    TlsSession tls = browser.tls();
-    return tls == null || authorization == null
-        ? tls
-        : new TlsSession(tls.protocol(), tls.cipherSuite(), List.of(), tls.expiresSeconds());
+    return browser.connection().tls();
+  }
+
+  @Override
+  public @Nullable Login login() {
+    return browser.login();
   }
 
   @Override

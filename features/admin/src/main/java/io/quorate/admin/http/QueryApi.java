@@ -1,6 +1,8 @@
 package io.quorate.admin.http;
 
 import io.quorate.admin.api.Json;
+import io.quorate.admin.http.AdminAccess.Caller;
+import io.quorate.admin.http.AdminAccess.Proof;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.coordinator.tracing.Tracing;
@@ -19,7 +21,6 @@ import io.quorate.protocol.ResponseCodec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Base64;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -41,16 +42,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for concurrent use.
  */
-final class QueryApi implements AdminServer.StatementRoute {
+final class QueryApi implements AdminServer.RoleRoute {
   /** Limit of statements in progress, and so of the results that wait to be formatted. */
   private static final int MAX_RUNNING = 8;
 
   private static final int PAGE_ROWS = 100;
   private static final int MAX_PAGE_ROWS = 1_000;
   private static final int MAX_KEYSPACE_LENGTH = 256;
-
-  /** A result may have a generated password, so the browser must not store it. */
-  private static final Map<String, String> HEADERS = Map.of("Cache-Control", "no-store");
 
   private final NodeCore node;
   private final Clients clients;
@@ -112,10 +110,8 @@ final class QueryApi implements AdminServer.StatementRoute {
   }
 
   @Override
-  public void handle(
-      Connection browser, @Nullable String authorization, String body, Consumer<Reply> reply) {
-    String refusal =
-        refusal(node.config().security(), browser.remote().getAddress(), browser.tls() != null);
+  public void handle(Caller caller, String body, Consumer<Reply> reply) {
+    String refusal = refusal(node.config().security(), caller);
     if (refusal != null) {
       reply.accept(Reply.error(403, refusal));
       return;
@@ -135,8 +131,7 @@ final class QueryApi implements AdminServer.StatementRoute {
       reply.accept(Reply.error(429, MAX_RUNNING + " statements of editors are running; try again"));
     } else {
       new EditorConnection(
-              browser,
-              authorization,
+              caller,
               request,
               Boolean.TRUE.equals(query.trace()),
               (response, done) -> formatter.execute(() -> format(response, done)),
@@ -149,6 +144,13 @@ final class QueryApi implements AdminServer.StatementRoute {
   }
 
   /** Returns the reason why a browser may not use the editor; null if it may. */
+  static @Nullable String refusal(SecurityConfig security, Caller caller) {
+    Connection browser = caller.connection();
+    return caller.login() != null && caller.proof() == Proof.TOKEN
+        ? "a token cannot execute statements: use a password or a certificate"
+        : refusal(security, browser.remote().getAddress(), browser.tls() != null);
+  }
+
   static @Nullable String refusal(SecurityConfig security, InetAddress from, boolean hasTls) {
     QueryEditor editor = security.access().queryEditor();
     if (editor == QueryEditor.OFF) {
@@ -172,7 +174,8 @@ final class QueryApi implements AdminServer.StatementRoute {
       QueryResult shown =
           QueryResult.of(
               ResponseCodec.decode(response, null), ResponseCodec.warnings(response), trace);
-      result = new Reply(200, "application/json", Json.write(shown), HEADERS);
+      // A result may have a generated password, so the browser must not store it.
+      result = Reply.json(shown).with("Cache-Control", "no-store");
     } finally {
       reply.accept(result);
     }

@@ -22,6 +22,7 @@
  *   <li>{@code StatusApi}: metrics, the state of the node and of its cluster.
  *   <li>{@code OverviewApi}: the metrics and statements of all nodes, and the console for browsers
  *       ({@code ConsolePage}).
+ *   <li>{@code SessionApi}: the login of the console, whose state {@code ConsoleSessions} has.
  *   <li>{@code CheckupApi}: the production checklist.
  *   <li>{@code HistoryApi}: the metrics and the events of the past.
  *   <li>{@code QueryApi}: the statements of the console's query editor. {@code EditorConnection}
@@ -31,7 +32,7 @@
  *   <li>{@code SettingsApi}: the settings that can change at run time.
  *   <li>{@code InitScriptsApi}: the progress of the scripts that run once for the cluster.
  *   <li>{@code UpgradeApi}: the versions of the nodes, and the end of an upgrade.
- *   <li>{@code TablesApi}: the tables on this node.
+ *   <li>{@code TablesApi}: the tables on this node. {@code TypedKey} parses a partition key.
  *   <li>{@code PartitionsApi}: the most used partitions, and those for which transactions wait.
  *   <li>{@code HistogramsApi}: the distribution of latencies, and of the sizes of partitions.
  *   <li>{@code MaintenanceApi}: compaction and other work on SSTables.

@@ -83,6 +83,12 @@ class ConsolePageTest {
                "state": "WAITING", "done_bytes": 0, "total_bytes": 0}
               """);
 
+  private static final String SESSION =
+      """
+      {"cluster": "shop", "answered_by": "10.0.0.1:7000", "role": "", "has_cookie": false,
+       "may_look": true, "may_command": true}
+      """;
+
   private static final String RING =
       """
       [{"token": "-9000000000000000000", "address": "10.0.0.1:7000"},
@@ -204,6 +210,7 @@ class ConsolePageTest {
     Map<String, Reply> answers =
         Map.of(
             "/", file("index.html"),
+            "/v1/session", new Reply(200, "application/json", SESSION),
             "/v1/overview", new Reply(200, "application/json", OVERVIEW),
             "/v1/cluster/history", new Reply(200, "application/json", history()),
             "/v1/ring", new Reply(200, "application/json", RING));
@@ -259,7 +266,7 @@ class ConsolePageTest {
           followByKeyboard(browser, "Maintenance");
           browser.awaitText("compaction of shop.carts");
           assertThat(browser.texts("nav"))
-              .containsExactly("Health1 Data Activity Maintenance Tasks Repair Backups");
+              .containsExactly("Health1 Data Activity Maintenance Tasks Repair Backups Settings");
           followByKeyboard(browser, "Repair");
           browser.awaitText("Hints and repair");
           assertThat(browser.texts("nav [aria-current]")).containsExactly("Maintenance", "Repair");
@@ -272,6 +279,17 @@ class ConsolePageTest {
           followByKeyboard(browser, "Nodes");
           browser.awaitText("Placement and storage");
         });
+  }
+
+  @Test
+  @Tag("soak")
+  void thePageOfANodeThatIsDownSaysWhatToDo(@TempDir Path directory) throws Throwable {
+    inBrowser(
+        directory,
+        "node?node=10.0.0.2:7000",
+        browser ->
+            browser.awaitText(
+                "What to do 10.0.0.2 is down", "start it", "nodetool removenode 10.0.0.2"));
   }
 
   @Test
@@ -314,6 +332,13 @@ class ConsolePageTest {
               "To close the gap, read at LOCAL_QUORUM. 1.9% of 2,140 sampled now none of 80 sampled",
               "shop.log 3 ANY – – no reads –",
               "Stale reads 100% of 10 sampled");
+
+          browser.resize(768);
+          assertThat(browser.evaluate("document.querySelector('tbody a').getClientRects().length"))
+              .as("the lines of a table's name")
+              .isEqualTo(1);
+          assertThat(browser.evaluate("document.documentElement.scrollWidth <= 768"))
+              .isEqualTo(true);
 
           followByKeyboard(browser, "shop.<b>carts</b>");
           browser.awaitText(

@@ -75,6 +75,20 @@ class ConsoleHistoryTest extends ConsoleFixture {
     assertThat(browser.errors()).isEmpty();
   }
 
+  @Test
+  void aQuorumThatIsLostIsNotCalledResolved() throws Exception {
+    String risk = "one more failure would lose a quorum";
+    browser.open(CONSOLE + "#events?kind=problem");
+    cluster.stop(3);
+    browser.awaitText(risk);
+    cluster.stop(2);
+    // This problem begins in the sample in which the risk ends, or in a later one.
+    browser.awaitText("QUORUM requests are slow or failing");
+    assertThat(rows()).noneMatch(row -> row.startsWith("resolved: " + risk));
+    cluster.start(2).start(3);
+    browser.awaitText("resolved: " + risk);
+  }
+
   private void partitionsAndClientsAreThoseOfAllNodes() throws Exception {
     browser.open(CONSOLE + "#tables?table=shop.orders");
     browser.await(() -> {
@@ -143,7 +157,8 @@ class ConsoleHistoryTest extends ConsoleFixture {
   }
 
   private void choose(String field, String value) throws Exception {
-    String script = "{const form = document.forms[0]; form.%s.value = '%s'; form.requestSubmit()}";
+    String script =
+        "{const form = document.querySelector('main form'); form.%s.value = '%s'; form.requestSubmit()}";
     assertThat(browser.evaluate(script.formatted(field, value))).isNull();
   }
 

@@ -189,7 +189,7 @@ class ConsoleTest extends ConsoleFixture {
     browser.awaitText("All 3 nodes are up", "48 ranges", "leader", "Behind no node");
     browser.evaluate(
         """
-        const form = document.forms[0];
+        const form = document.querySelector('main form');
         [form.keyspace.value, form.table.value, form.key.value] = ['rf3', 't', '7'];
         form.key.focus();
         """);

@@ -238,9 +238,9 @@ class OnCallTest {
   @Test
   void fromTheConsoleAlone() throws Exception {
     try (Browser browser = new Browser(directory.resolve("profile"))) {
-      String url = "http://admin:" + PASSWORD + "@" + cluster.address(1) + ":7080/";
-      browser.open(url);
-      browser.awaitText("scan thousands of tombstones", PARTITION);
+      browser.open("http://" + cluster.address(1) + ":7080/");
+      browser.logIn("admin", PASSWORD);
+      browser.awaitText("scan thousands of tombstones", "queue = ****");
       browser.evaluate("window.confirm = () => true; location.hash = 'running'");
       browser.awaitText("shop.sales", "reports (role analyst)");
       click(browser, "Cancel the request of reports");

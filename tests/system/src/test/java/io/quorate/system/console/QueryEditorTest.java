@@ -142,10 +142,12 @@ class QueryEditorTest {
   }
 
   @Test
-  void theEditorNeedsALoginThatMaySeeTheConsole() throws IOException {
+  void theEditorNeedsALoginAndThePermissionsOfEachStatement() throws IOException {
     create("outsider", "REVOKE SELECT ON ALL NODES FROM outsider");
     assertThat(post(PLAIN, "", query(CARD)).status()).isEqualTo(401);
-    assertThat(ask("outsider", CARD).status()).isEqualTo(403);
+    assertThat(ask("outsider", CARD).rows()).isEqualTo("[[**11]]");
+    assertThat(ask("outsider", "SELECT * FROM system_views.clients").error())
+        .contains("UNAUTHORIZED");
   }
 
   @Test
@@ -386,8 +388,15 @@ class QueryEditorTest {
       browser.evaluate("document.getElementById('trace').click()");
       run(browser, "CREATE ROLE fresh WITH PASSWORD = '" + secret + "'", "Done");
       run(browser, "ALTER ROLE fresh PASSWORD '" + secret + "'", "Syntax error");
-      assertThat(browser.evaluate("localStorage.length + sessionStorage.length + document.cookie"))
-          .isEqualTo("0");
+      browser.reload();
+      assertThat(browser.acceptDialogs())
+          .as("a warning of the loss")
+          .containsExactly("beforeunload");
+      assertThat(
+              browser.evaluate("JSON.stringify([localStorage, sessionStorage, document.cookie])"))
+          .asString()
+          .contains("QUORUM")
+          .doesNotContain(secret, PASSWORD);
       browser.open("about:blank");
     } finally {
       root.setLevel(before);
@@ -498,7 +507,9 @@ class QueryEditorTest {
 
   private static Browser openEditor(Browser browser) throws Exception {
     try {
-      browser.open("http://admin:" + PASSWORD + "@" + HOST + ":7080/#query");
+      browser.open("http://" + HOST + ":7080/#query");
+      browser.acceptDialogs();
+      browser.logIn("admin", PASSWORD);
       browser.await(() -> assertThat(browser.texts("#keyspace option")).contains("shop"));
       browser.evaluate("document.querySelector('.CodeMirror').CodeMirror.focus()");
       return browser;
@@ -511,9 +522,9 @@ class QueryEditorTest {
   /** Types a text, and accepts the first completion. */
   private static void complete(Browser browser, String typed, String expected) throws Exception {
     browser.type(typed);
-    browser.await(
-        () -> assertThat(browser.texts(".CodeMirror-hint-active span")).containsExactly(expected));
-    browser.press("Enter", 13, false);
+    browser.await(() -> assertThat(browser.texts(".CodeMirror-hint span")).startsWith(expected));
+    browser.press("ArrowDown", 40, false);
+    browser.press("Tab", 9, false);
   }
 
   /**

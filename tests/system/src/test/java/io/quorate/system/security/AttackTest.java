@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -488,21 +489,36 @@ class AttackTest {
     create("viewer", "GRANT SELECT ON ALL NODES TO viewer");
     Set<String> paths = adminPaths();
     assertThat(paths).hasSizeGreaterThan(50);
+    paths.addAll(List.of("/metrics", "/health/../v1/info", "/health/%2e%2e/v1/info", "//v1/info"));
     paths.addAll(
-        List.of("/", "/metrics", "/health/../v1/info", "/health/%2e%2e/v1/info", "//v1/info"));
+        List.of("/console/../v1/info", "/console/%2e%2e%2fmetrics", "/webjars/../metrics"));
+    // Statements have permissions of their own: see QueryEditorTest. A POST lacks its JSON here.
+    Map<String, Integer> ofAnyRole =
+        Map.of(
+            "GET /v1/session",
+            200,
+            "POST /v1/login",
+            415,
+            "POST /v1/logout",
+            415,
+            "POST /v1/query",
+            415);
     for (String path : paths) {
       for (String method : List.of("GET ", "POST ")) {
         assertThat(status(method + path, null)).as(path).isEqualTo(401);
-        assertThat(status(method + path, basic("nobody"))).as(path).isEqualTo(403);
+        assertThat(status(method + path, basic("nobody")))
+            .as(path)
+            .isEqualTo(ofAnyRole.getOrDefault(method + path, 403));
       }
-      // A viewer may send statements, which have permissions of their own: see QueryEditorTest.
       assertThat(status("POST " + path, basic("viewer")))
           .as(path)
-          .isEqualTo(path.equals("/v1/query") ? 415 : 403);
+          .isEqualTo(ofAnyRole.getOrDefault("POST " + path, 403));
     }
     assertThat(status("GET /metrics", basic("viewer"))).isEqualTo(200);
-    assertThat(status("GET /health/ready", null)).isEqualTo(200);
-    assertThat(status("POST /health/ready", null)).isEqualTo(401);
+    for (String open : List.of("/health/ready", "/", "/console/main.js")) {
+      assertThat(status("GET " + open, null)).as(open).isEqualTo(200);
+      assertThat(status("POST " + open, null)).as(open).isEqualTo(401);
+    }
     for (String header :
         List.of("Basic", "Basic !", "Basic YWRtaW46", "Bearer", "Bearer x", "Digest x")) {
       assertThat(status("GET /v1/info", header)).as(header).isEqualTo(401);

@@ -4,7 +4,8 @@
 import {command} from './api.js';
 import {h, update} from './dom.js';
 import {clientName, filterName, plural} from './format.js';
-import {answered, unansweredNote} from './parts.js';
+import {answered, numberColumn, unansweredNote} from './parts.js';
+import {session} from './session.js';
 
 const BLOCK_MINUTES = 10;
 
@@ -23,9 +24,12 @@ const OUTCOMES = {
 };
 
 function button(label, target, question, path, parameters) {
-  return h('button', {type: 'button', class: 'action', 'aria-label': `${label} ${target}`,
+  return session.may_command && h('button', {type: 'button', class: 'action', 'aria-label': `${label} ${target}`,
     'data-action': JSON.stringify({question, path, parameters})}, label);
 }
+
+/** Returns the column of a table with its buttons; false if the role may send no commands. */
+export const actionColumn = buttons => session.may_command && numberColumn('Actions', buttons);
 
 export const cancelButton = ({id, node, client, statement}) =>
   button('Cancel', `the request of ${clientName(client)}`,

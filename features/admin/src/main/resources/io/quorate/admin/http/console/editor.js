@@ -1,5 +1,6 @@
 // The text field of the query editor: CodeMirror with colours and completion for CQL.
-// Tab leaves the field, as everywhere else. It only accepts a completion while the list is open.
+// Enter always begins a line, and Tab leaves the field. Tab accepts a completion only after the user
+// has chosen one, with an arrow key or with Ctrl+Space. So no name changes unnoticed.
 
 import {complete} from './completion.js';
 import {KEYWORDS, TYPES, matchEnd, statements, tokenAt} from './cql.js';
@@ -28,15 +29,24 @@ function colour(line, state) {
   return KEYWORDS.has(word) ? 'keyword' : TYPES.has(word) ? 'type' : token.kind;
 }
 
+const isBlank = character => character === ' ' || character === '\t';
+
 export class Editor {
   #field;
   #keyspace;
   #marks = [];
 
-  /** `keyspace` returns the chosen keyspace. `run` is called for Ctrl+Enter. */
-  constructor(parent, {keyspace, run}) {
+  /** The statements of the text; null after a change, until they are needed. */
+  #statements = null;
+
+  /**
+   * `keyspace` returns the chosen keyspace. `run` is called for Ctrl+Enter, and `onChoice` when the
+   * chosen statements may be others.
+   */
+  constructor(parent, text, {keyspace, run, onChoice}) {
     this.#keyspace = keyspace;
     this.#field = CodeMirror(parent, {
+      value: text,
       mode: 'cql',
       theme: 'console',
       lineNumbers: true,
@@ -44,38 +54,59 @@ export class Editor {
       screenReaderLabel: 'Statements',
       extraKeys: {
         'Tab': false, 'Shift-Tab': false, 'Ctrl-Enter': run, 'Cmd-Enter': run,
-        'Ctrl-Space': () => this.#showChoices(),
+        'Ctrl-Space': () => this.#showChoices(true),
       },
     });
-    this.#field.getWrapperElement().classList.add('empty');
+    this.#field.getWrapperElement().classList.toggle('empty', !text);
     this.#field.on('change', field => field.getWrapperElement().classList.toggle('empty', !field.getValue()));
     // Otherwise the browser would save the text, with its passwords, to restore the session.
     this.#field.getInputField().setAttribute('autocomplete', 'off');
-    this.#field.on('change', () => this.#clearMarks());
+    this.#field.on('change', () => {
+      this.#statements = null;
+      this.#clearMarks();
+    });
+    this.#field.on('changes', onChoice);
+    this.#field.on('cursorActivity', onChoice);
+    this.#field.on('keydown', (field, event) => {
+      const runsAgain = event.repeat && event.key === 'Enter' && (event.ctrlKey || event.metaKey);
+      if (runsAgain) event.preventDefault(); // the keys are held down
+    });
     this.#field.on('inputRead', (field, change) => {
       const isTyped = change.origin === '+input' && /[\w.]$/.test(change.text.at(-1));
-      if (isTyped && !field.state.completionActive) this.#showChoices();
+      if (isTyped && !field.state.completionActive) this.#showChoices(false);
     });
     new ResizeObserver(() => this.#field.refresh()).observe(parent);
   }
 
-  #showChoices() {
+  #showChoices(isFirstChosen) {
+    const closeAndPass = (field, list) => {
+      list.close();
+      return CodeMirror.Pass;
+    };
     this.#field.showHint({
-      hint: () => this.#choices(),
+      hint: () => this.#choices(isFirstChosen),
       completeSingle: false,
+      scrollMargin: 1, // without a margin, the library cannot show a list in which nothing is chosen
+      extraKeys: {
+        Enter: closeAndPass,
+        Home: closeAndPass,
+        End: closeAndPass,
+        Tab: (field, list) =>
+          field.state.completionActive.widget.selectedHint < 0 ? closeAndPass(field, list) : list.pick(),
+      },
       closeCharacters: /[\s()[\]{};:>,='.]/,
     });
   }
 
-  async #choices() {
+  async #choices(isFirstChosen) {
     const field = this.#field;
     const text = field.getValue();
     const found = await complete(text, field.indexFromPos(field.getCursor()), this.#keyspace());
     if (!found || text !== field.getValue() || !field.hasFocus()) return null;
-    // After a whole word the list is closed, so that Enter begins a new line.
     const typed = text.slice(found.start, found.end).toLowerCase();
     if (found.choices.some(choice => choice.text.toLowerCase() === typed)) return null;
     return {
+      selectedHint: isFirstChosen ? 0 : -1,
       from: field.posFromIndex(found.start),
       to: field.posFromIndex(found.end),
       list: found.choices.map(({text, detail}) => ({
@@ -85,27 +116,55 @@ export class Editor {
     };
   }
 
+  text() {
+    return this.#field.getValue();
+  }
+
+  hasSelection() {
+    return this.#field.somethingSelected();
+  }
+
+  /** Returns each statement with its text, its offset in the field, its line and its number. */
+  allStatements() {
+    return this.#statements ??= this.#statementsIn(0, Infinity);
+  }
+
   /**
-   * Returns the selection, or else the statement at the cursor, with its offset in the field; null
-   * if there is none. Marks it, so that the user sees which statement the result belongs to.
+   * Returns the statements in the selection, or else the one that the cursor is on. Only blanks may
+   * stand between the two, on one line. A cursor that could mean two statements means none.
    */
-  takeStatement() {
-    const field = this.#field;
-    field.closeHint();
-    let [start, end] = ['from', 'to'].map(side => field.indexFromPos(field.getCursor(side)));
-    if (start === end) {
-      const all = statements(field.getValue());
-      const line = field.getCursor().line;
-      // In the indentation of a statement, the cursor does not mean the statement above.
-      const statement = all.findLast(each => each[0].start <= start && this.#lineOf(each.at(-1).end) >= line)
-        ?? all.find(each => this.#lineOf(each[0].start) === line)
-        ?? all.findLast(each => each[0].start <= start) ?? all[0];
-      if (!statement) return null;
-      [start, end] = [statement[0].start, statement.at(-1).end];
-    }
+  chosenStatements() {
+    const [from, to] = ['from', 'to'].map(side => this.#field.indexFromPos(this.#field.getCursor(side)));
+    if (from < to) return this.#statementsIn(from, to);
+    const text = this.text();
+    const within = (first, last) =>
+      this.allStatements().filter(each => each.start <= last && first <= each.start + each.text.length);
+    let [first, last] = [from, from];
+    while (isBlank(text[first - 1])) first--;
+    while (isBlank(text[last])) last++;
+    const isAtComment = last < text.length && tokenAt(text, last).kind === 'comment';
+    const touched = within(from, from);
+    const found = touched.length > 0 || isAtComment ? touched : within(first, last);
+    return found.length === 1 ? found : [];
+  }
+
+  #statementsIn(from, to) {
+    const text = this.text().slice(from, to);
+    return statements(text).map((tokens, index) => ({
+      text: text.slice(tokens[0].start, tokens.at(-1).end),
+      start: from + tokens[0].start,
+      line: this.#field.posFromIndex(from + tokens[0].start).line + 1,
+      number: index + 1,
+    }));
+  }
+
+  /** Marks the statement that the result belongs to, if there is one and it has not changed since. */
+  markExecuted(statement) {
+    this.#field.closeHint();
     this.#clearMarks();
-    this.#mark(start, end, 'executed');
-    return {text: field.getValue().slice(start, end), start};
+    if (statement && this.text().startsWith(statement.text, statement.start)) {
+      this.#mark(statement.start, statement.start + statement.text.length, 'executed');
+    }
   }
 
   /**
@@ -125,10 +184,6 @@ export class Editor {
     const position = field.posFromIndex(offset);
     field.scrollIntoView(position);
     return {line: position.line + 1, column: position.ch + 1};
-  }
-
-  #lineOf(offset) {
-    return this.#field.posFromIndex(offset).line;
   }
 
   #mark(start, end, className) {

@@ -7,7 +7,7 @@ export const host = address => address.replace(/^\[?(.*?)\]?:(7000|9042)$/, '$1'
 
 export const tableName = table => `${table.keyspace}.${table.table}`;
 export const words = constant => constant.toLowerCase().replaceAll('_', ' ');
-export const sentence = text => text[0].toUpperCase() + text.slice(1) + '.';
+export const sentence = text => text[0].toUpperCase() + text.slice(1) + (text.endsWith('.') ? '' : '.');
 export const count = number => Math.round(number).toLocaleString('en');
 export const rate = number => number > 0 && number < 9.95 ? number.toFixed(1) : count(number);
 
@@ -53,10 +53,20 @@ export function latency(micros) {
   return micros >= 999_500 ? (micros / 1e6).toFixed(2) + ' s' : rate(micros / 1000) + ' ms';
 }
 
+/** Returns a measured time, rounded. A time that an operator has set needs `exactDuration`. */
 export function duration(seconds) {
   if (seconds < 120) return Math.round(seconds) + ' s';
   if (seconds < 7200) return Math.round(seconds / 60) + ' min';
-  return seconds < 172800 ? Math.round(seconds / 3600) + ' h' : plural(seconds / 86400, 'day');
+  const rounded = number => Number(number.toFixed(number < 10 ? 1 : 0));
+  return seconds < 172800 ? rounded(seconds / 3600) + ' h' : rounded(seconds / 86400) + ' days';
+}
+
+/** Returns a time such as "2 h 30 min". */
+export function exactDuration(seconds) {
+  const days = Math.floor(seconds / 86400);
+  const rest = [[Math.floor(seconds / 3600) % 24, 'h'], [Math.floor(seconds / 60) % 60, 'min'], [seconds % 60, 's']];
+  return [days > 0 && plural(days, 'day'), ...rest.map(([amount, unit]) => amount > 0 && `${amount} ${unit}`)]
+    .filter(Boolean).join(' ') || '0 s';
 }
 
 export function time(millis) {

@@ -27,7 +27,7 @@ function cell(value) {
 
 export function grid(columns, rows) {
   const styles = columns.map(column => NUMBER.test(column.type) && 'number');
-  return h('div', {id: 'grid', tabindex: 0, role: 'region', 'aria-label': 'Rows'}, h('table', {},
+  return h('div', {class: 'grid', tabindex: 0, role: 'region', 'aria-label': 'Rows'}, h('table', {},
     h('thead', {}, h('tr', {}, columns.map((column, index) =>
       h('th', {scope: 'col', class: styles[index]}, visible(column.name), h('small', {}, column.type))))),
     h('tbody', {}, rows.map(row => h('tr', {}, row.map((value, index) =>

@@ -10,11 +10,13 @@
 //   dom.js        creates elements, and updates the page in place
 //   actions.js    the buttons that cancel requests and block clients
 //   api.js        requests to the node     format.js     amounts and names as text
+//   session.js    the login, the logout and the role
 //
 // The query editor is page-query.js with query.css, and these:
 //   editor.js     the text field           completion.js the words that fit at the cursor
 //   grid.js       the rows of a result     waterfall.js  the trace
-//   cql.js        tokens and keywords
+//   cql.js        tokens and keywords      result.js     the outcome of a statement
+//   draft.js      keeps the text across a reload
 //
 // The URL has all that the user has chosen, as in #tables?table=shop.orders. So links, forms and
 // the back button need no code in the pages. To add a page, write its function and list it below.
@@ -22,7 +24,7 @@
 import {act} from './actions.js';
 import {ask} from './api.js';
 import {h, update} from './dom.js';
-import {host, plural} from './format.js';
+import {host, plural, sentence} from './format.js';
 import {backupsPage} from './page-backups.js';
 import {clientsPage} from './page-clients.js';
 import {consistencyPage} from './page-consistency.js';
@@ -34,25 +36,31 @@ import {overviewPage} from './page-overview.js';
 import {queryPage} from './page-query.js';
 import {repairPage} from './page-repair.js';
 import {runningPage} from './page-running.js';
+import {settingsPage} from './page-settings.js';
 import {statementsPage} from './page-statements.js';
 import {tablesPage} from './page-tables.js';
 import {tasksPage} from './page-tasks.js';
 import {transactionsPage} from './page-transactions.js';
+import {section} from './parts.js';
+import {identity, refreshSession, session, watchLogin} from './session.js';
 
 const PAUSE_MILLIS = 2000;
 
-/** The pages, by the task of the operator. A page with a parent has no link in the navigation. */
+/**
+ * The pages, by the task of the operator. A page with a parent has no link in the navigation. With
+ * another value of the parameter `subject`, a page counts as a new one.
+ */
 const GROUPS = {
   'Health': [
     {name: 'overview', title: 'Overview', render: overviewPage},
     {name: 'nodes', title: 'Nodes', render: nodesPage},
-    {name: 'node', title: 'Node', render: nodePage, parent: 'nodes'},
+    {name: 'node', title: 'Node', render: nodePage, parent: 'nodes', subject: 'node'},
     {name: 'history', title: 'History', render: historyPage},
     {name: 'events', title: 'Events', render: eventsPage},
   ],
   'Data': [
-    {name: 'tables', title: 'Tables', render: tablesPage},
-    {name: 'consistency', title: 'Consistency', render: consistencyPage},
+    {name: 'tables', title: 'Tables', render: tablesPage, subject: 'table'},
+    {name: 'consistency', title: 'Consistency', render: consistencyPage, subject: 'table'},
     {name: 'query', title: 'Query', render: queryPage},
   ],
   'Activity': [
@@ -65,6 +73,7 @@ const GROUPS = {
     {name: 'tasks', title: 'Tasks', render: tasksPage},
     {name: 'repair', title: 'Repair', render: repairPage},
     {name: 'backups', title: 'Backups', render: backupsPage},
+    {name: 'settings', title: 'Settings', render: settingsPage},
   ],
 };
 const PAGES = Object.values(GROUPS).flat();
@@ -75,24 +84,37 @@ const outcome = document.getElementById('outcome');
 
 let overview = null;
 let answeredAt = null;
+let shownSubject = null;
 let timer = 0;
 let isPolling = false;
+
+/** Returns the reason why the role may not use a page; null if it may. */
+function refusal(page) {
+  if (page.name === 'query') return session.editor_refusal ?? null;
+  return session.may_look ? null
+    : `the role ${session.role} may not see this page. Change the role, or ask an administrator to grant it`
+      + ' SELECT ON ALL NODES';
+}
 
 /** Returns the page and the parameters in the URL. */
 function route() {
   const [name, query] = location.hash.slice(1).split('?');
-  const page = PAGES.find(each => each.name === name) ?? PAGES[0];
+  const page = PAGES.find(each => each.name === name) ?? PAGES.find(each => !refusal(each)) ?? PAGES[0];
   return {page, parameters: new URLSearchParams(query)};
 }
 
+const problemCount = () => overview?.problems.length ?? 0;
+
 /** A wide window lists all pages. A narrow one lists the groups, and the pages of the current group. */
 function navigation(current) {
-  const problems = overview.problems.length;
+  const problems = problemCount();
   const linkTo = (page, title, ariaCurrent) =>
     h('a', {href: '#' + page.name, 'aria-current': ariaCurrent}, title,
       page === PAGES[0] && problems > 0
         && h('span', {class: 'badge', 'aria-label': plural(problems, 'problem')}, problems));
-  const groups = Object.entries(GROUPS);
+  const groups = Object.entries(GROUPS)
+    .map(([title, pages]) => [title, pages.filter(page => !refusal(page))])
+    .filter(([, pages]) => pages.length > 0);
   return h('nav', {'aria-label': 'Pages'},
     h('div', {class: 'groups'},
       groups.map(([title, pages]) => linkTo(pages[0], title, pages.includes(current) && 'true'))),
@@ -104,29 +126,43 @@ function navigation(current) {
 
 function header(current) {
   return [
-    h('p', {class: 'cluster'}, overview.cluster),
+    h('p', {class: 'cluster'}, session.cluster),
     h('p', {class: 'source', title: `at ${answeredAt.toLocaleTimeString()}`},
-      `seen by ${host(overview.answered_by)}`),
+      `seen by ${host(session.answered_by)}`),
+    identity(),
     navigation(current),
   ];
 }
 
 async function show() {
-  if (!overview) return;
+  if (!answeredAt || (session.may_look && !overview)) return;
   const address = location.hash;
   const {page, parameters} = route();
-  const problems = overview.problems.length;
-  document.title = [problems > 0 && plural(problems, 'problem'), page.title, overview.cluster]
+  const problems = problemCount();
+  document.title = [problems > 0 && plural(problems, 'problem'), page.title, session.cluster]
     .filter(Boolean).join(' · ');
   update(document.querySelector('header'), header(page));
-  const content = await page.render(overview, parameters);
+  const content = refusal(page)
+    ? [h('h1', {}, page.title), section('Not permitted', h('p', {}, sentence(refusal(page))))]
+    : await page.render(overview, parameters);
   if (address !== location.hash) return; // the user has gone on
-  if (main.dataset.page !== page.name) {
+  // The editor keeps its own elements, so the refusal must not be turned into them.
+  const subject = JSON.stringify([page.name, parameters.get(page.subject), refusal(page)]);
+  const isNew = subject !== shownSubject;
+  if (isNew) {
     main.replaceChildren();
     outcome.replaceChildren();
     main.dataset.page = page.name;
   }
   update(main, content);
+  if (isNew && shownSubject) beginAtTop();
+  shownSubject = subject;
+}
+
+/** The keyboard goes on in the new page. After the link of a group, its pages come first. */
+function beginAtTop() {
+  window.scrollTo(0, 0);
+  if (!document.activeElement.closest('.groups')) main.focus({preventScroll: true});
 }
 
 async function poll() {
@@ -134,10 +170,11 @@ async function poll() {
   isPolling = true;
   clearTimeout(timer);
   try {
-    const answer = await ask('overview');
-    showSilence(answer.failure);
-    if (answer.value) {
-      overview = answer.value;
+    const role = await refreshSession();
+    const answer = role?.value?.may_look ? await ask('overview') : role;
+    showSilence(answer?.failure);
+    if (answer?.value) {
+      overview = session.may_look ? answer.value : null;
       answeredAt = new Date();
       await show();
     }
@@ -166,4 +203,5 @@ main.addEventListener('change', ({target}) => target.matches('select') && target
 main.addEventListener('click', ({target}) => target.dataset.action && act(target, outcome));
 window.addEventListener('hashchange', show);
 document.addEventListener('visibilitychange', () => document.hidden ? clearTimeout(timer) : poll());
+watchLogin(poll);
 poll();

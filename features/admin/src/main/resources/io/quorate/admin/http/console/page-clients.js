@@ -1,6 +1,6 @@
 // The busiest CQL connections of the cluster, or of one node, and the blocked clients.
 
-import {blockButton, closeButton, unblockButton} from './actions.js';
+import {actionColumn, blockButton, closeButton, unblockButton} from './actions.js';
 import {askNodes} from './api.js';
 import {h} from './dom.js';
 import {NONE, count, duration, filterName, host, plural, some} from './format.js';
@@ -35,7 +35,7 @@ export async function clientsPage(overview, parameters) {
         numberColumn('Requests', each => count(each.requests)),
         numberColumn('Running', each => count(each.running_requests)),
         numberColumn('Waiting', each => count(each.waiting_requests)),
-        numberColumn('Actions', actions),
+        actionColumn(actions),
       ], list.answered > 0 ? 'No clients are connected.' : 'Unknown.'),
       total > SHOWN_CLIENTS
         && note(`These are the busiest ${list.result.length} of ${plural(total, 'connection')}.`),
@@ -56,6 +56,6 @@ function blockedSection({result}) {
     textColumn('Clients', ([row]) => filterName(row.clients)),
     textColumn('Nodes', rows => some(rows.map(row => host(row.node)).sort(), 3)),
     numberColumn('Time left', ([row]) => duration(row.remaining_seconds)),
-    numberColumn('Actions', ([row]) => unblockButton(row.clients)),
+    actionColumn(([row]) => unblockButton(row.clients)),
   ]));
 }

@@ -65,8 +65,9 @@ const verdict = each => [
   each.replication_changing && h('small', {}, 'The replication is changing; this is the worse case.'),
 ];
 
-const cheapest = ({writes, reads}) => (writes || reads) && h('small', {}, 'To close the gap, ',
-  [writes && `write at ${writes}`, reads && `read at ${reads}`].filter(Boolean).join(' and '), '.');
+const cheapest = ({writes, reads}) => h('small', {}, writes || reads
+  ? ['To close the gap, ', [writes && `write at ${writes}`, reads && `read at ${reads}`].filter(Boolean).join(' and '), '.']
+  : 'The levels that are in use now have no gap.');
 
 const staleShare = ({share, samples}) =>
   [share > 0 ? bad(percent(share)) : 'none', ` of ${count(samples)} sampled`];

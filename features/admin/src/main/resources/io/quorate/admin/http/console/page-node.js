@@ -6,7 +6,7 @@ import {askHistory} from './history.js';
 import {historySections, periodChoice, periodOf} from './page-history.js';
 import {machineSection} from './page-nodes.js';
 import {
-  answered, diskFullIn, facts, hasMetrics, link, nodeState, note, pageHead, section,
+  answered, diskFullIn, facts, hasMetrics, isDown, link, nodeState, note, pageHead, section,
 } from './parts.js';
 import {problemList} from './problems.js';
 
@@ -19,12 +19,26 @@ export async function nodePage(overview, parameters) {
   return [
     pageHead(`Node ${name}`,
       h('input', {type: 'hidden', name: 'node', value: address}), periodChoice(period)),
-    h('div', {}, problemList(overview.problems.filter(each => each.seen_by.includes(name)))),
+    h('div', {}, isDown(node) ? adviceForDown(node, name)
+      : problemList(overview.problems.filter(each => each.seen_by.includes(name)))),
     section('Now', h('div', {class: 'side-by-side'}, identity(node), hasMetrics(node) && load(node)),
       node.note && note(node.note)),
     machineSection([node]),
     answered(await askHistory(period, address), history => historySections(history, period)),
   ];
+}
+
+/** A node that is down reports no problems of its own. */
+function adviceForDown(node, name) {
+  return section('What to do', h('ul', {id: 'problems'}, h('li', {class: 'critical'},
+    h('p', {class: 'what'}, `${name} ${node.state === 'DRAINED' ? 'was drained' : 'is down or unreachable'}.`),
+    h('p', {}, node.state === 'DRAINED' ? 'Restart it, so that it serves requests again.'
+      : 'If its process has ended, read the end of its log, and start it. If it runs, check the network to it.',
+    ' It then gets the writes that it has missed.'),
+    h('p', {}, `If its disk is lost, preview its replacement with “nodetool cluster plan replace ${name}”,`,
+      ` or remove it with “nodetool removenode ${name}”.`),
+    h('p', {}, link('overview', {}, 'Overview'), ' shows which requests work without it, and ',
+      link('events', {text: name}, 'Events'), ' shows since when it is missing.'))));
 }
 
 function identity(node) {

@@ -38,11 +38,18 @@ function hints(overview) {
   ];
 }
 
+function nextRound({next_round_millis: millis, step}) {
+  if (!millis) return step === 'done' ? 'after the first table is created' : 'after a pause that follows this one';
+  return [`at about ${time(millis)}`,
+    h('small', {}, 'The setting repair_interval decides this. A round begins sooner if a replica has missed writes.')];
+}
+
 function rounds(repair, here) {
   return facts([
     ['Replicas in sync', repair.equal_until_millis
       ? `for all writes before ${time(repair.equal_until_millis)}` : 'no round has completed yet'],
     repair.round > 0 && ['Round', `${count(repair.round)}, ${words(repair.step)}`],
+    ['Next round', nextRound(repair)],
     repair.waits_for.length > 0 && ['Waiting for', some(repair.waits_for)],
     repair.reason && [`${here} waits for`, repair.reason],
     repair.absent.length > 0 && ['Left out', bad(some(repair.absent.map(each => each.address)))],

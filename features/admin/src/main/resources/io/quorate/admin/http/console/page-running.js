@@ -1,6 +1,6 @@
 // The requests that are running now, the oldest first.
 
-import {blockButton, cancelButton} from './actions.js';
+import {actionColumn, blockButton, cancelButton} from './actions.js';
 import {askNodes} from './api.js';
 import {h} from './dom.js';
 import {NONE, clientName, latency} from './format.js';
@@ -22,7 +22,7 @@ export async function runningPage(overview, parameters) {
         textColumn('Client', each => clientName(each.client)),
         nodeColumn,
         numberColumn('Running for', each => latency(each.running_micros)),
-        numberColumn('Actions', each => [each.cancellable && cancelButton(each), blockButton(each.client)]),
+        actionColumn(each => [each.cancellable && cancelButton(each), blockButton(each.client)]),
       ], list.answered > 0 ? 'No requests are running.' : 'Unknown.')),
       note('Only reads can be cancelled. For load from many short requests, see ',
         h('a', {href: '#statements'}, 'Statements'), '.'),

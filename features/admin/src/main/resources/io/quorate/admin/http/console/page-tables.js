@@ -3,7 +3,7 @@
 import {ask, askNodes, tableParameters} from './api.js';
 import {h} from './dom.js';
 import {
-  NONE, bytes, count, duration, host, percent, plural, rate, some, tableName,
+  NONE, bytes, count, duration, exactDuration, host, percent, plural, rate, some, tableName,
 } from './format.js';
 import {
   answered, bad, facts, link, nodeChoice, nodeColumn, note, numberColumn, pageHead, section, table,
@@ -36,6 +36,7 @@ async function allTables(overview, parameters) {
           h('label', {}, 'Table', h('input', {name: 'table', placeholder: 'keyspace.table'})),
           h('button', {}, 'Show')),
       ]),
+    views(overview.tables),
     changeFeeds(overview.feeds ?? []),
     hottestPartitions(hottest, [tableColumn]),
   ];
@@ -55,6 +56,7 @@ async function oneTable(overview, parameters, name) {
       nodeChoice(overview, parameters, 'Partitions of')),
     answered(schema, ({cql, brief_cql}) => [
       h('div', {}, loads.length > 0 && section('On all nodes', loadTable(loads))),
+      views(loads),
       changeFeeds((overview.feeds ?? []).filter(each => tableName(each) === name)),
       hottestPartitions(hottest, []),
       section('Largest data', answered(largest, largestTable)),
@@ -87,6 +89,13 @@ function loadTable(tables) {
   ];
 }
 
+function views(tables) {
+  const all = tables.flatMap(each => (each.views ?? []).map(view => ({...each, view: `${each.keyspace}.${view}`})));
+  return h('div', {}, all.length > 0 && section('Materialized views',
+    table(all.sort((a, b) => a.view.localeCompare(b.view)), [textColumn('View', each => each.view), tableColumn]),
+    note('A view is stored with its table, whose figures and schema include it.')));
+}
+
 function changeFeeds(feeds) {
   const lag = feed => {
     const share = Math.min(1, feed.lag_seconds / feed.retention_seconds);
@@ -98,7 +107,7 @@ function changeFeeds(feeds) {
       tableColumn,
       numberColumn('Consumers', feed => count(feed.consumers)),
       numberColumn('Maximum lag', feed => feed.consumers > 0 ? lag(feed) : NONE),
-      numberColumn('Retention', feed => duration(feed.retention_seconds)),
+      numberColumn('Retention', feed => exactDuration(feed.retention_seconds)),
     ]),
     note('A consumer that falls behind by more than the retention must start over.')));
 }

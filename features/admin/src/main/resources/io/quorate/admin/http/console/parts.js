@@ -32,19 +32,23 @@ export function facts(entries) {
 export const textColumn = (title, cell) => ({title, cell, style: 'text'});
 export const numberColumn = (title, cell) => ({title, cell, style: 'number'});
 
-/** Returns a table with a row for each item. On a phone, each row is a block of labelled values. */
-export function table(items, columns, whenEmpty) {
+/**
+ * Returns a table with a row for each item. On a phone, each row is a block of labelled values.
+ * Columns that are false are left out.
+ */
+export function table(items, allColumns, whenEmpty) {
   if (items.length === 0) return h('p', {class: 'empty'}, whenEmpty);
+  const columns = allColumns.filter(Boolean);
   const [first, ...others] = columns;
   return [
-    h('table', {class: 'list', role: 'table'},
+    h('div', {class: 'scrolling'}, h('table', {class: 'list', role: 'table'},
       h('thead', {}, h('tr', {}, columns.map(column =>
         h('th', {scope: 'col', class: column.style, 'aria-sort': column.isSorted && 'descending'},
           column.heading ?? column.title)))),
       h('tbody', {}, items.slice(0, MAX_ROWS).map(item => h('tr', {role: 'row'},
         h('th', {scope: 'row', role: 'rowheader'}, first.cell(item)),
         others.map(column => h('td', {role: 'cell', class: column.style, 'data-label': column.title},
-          column.cell(item))))))),
+          column.cell(item)))))))),
     items.length > MAX_ROWS && note(`Not shown: ${plural(items.length - MAX_ROWS, 'more row')}.`),
   ];
 }

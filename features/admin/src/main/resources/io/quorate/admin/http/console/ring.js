@@ -37,7 +37,8 @@ export async function dataRing(overview, parameters) {
       h('label', {}, 'Table',
         h('input', {name: 'table', list: 'ring-tables', value: table, autocomplete: 'off'})),
       h('datalist', {id: 'ring-tables'}, tables.sort().map(name => h('option', {value: name}))),
-      h('label', {}, 'Partition key', h('input', {name: 'key', value: key, autocomplete: 'off'})),
+      h('label', {}, 'Partition key',
+        h('input', {name: 'key', value: key, autocomplete: 'off', placeholder: "id = 'anna'"})),
       h('button', {}, 'Find row')),
     h('div', {id: 'found', role: 'status'}, row && answered(row, ({replicas}) =>
       h('p', {}, `The row with key ${key} is on ${replicas.map(host).join(', ')}.`))));
