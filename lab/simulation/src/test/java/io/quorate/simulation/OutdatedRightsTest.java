@@ -208,10 +208,11 @@ class OutdatedRightsTest {
       if (route.matches("GET /(|console/.*|webjars/.*)")) {
         continue; // the files of the console need no login
       }
-      boolean takesParameters = !route.matches(".* /v1/(query|session|login|logout)");
-      assertThat(admin("op", takesParameters ? route + PARAMETERS : route))
+      boolean isForAnyRole = route.matches(".* /v1/(query|session|login|logout)");
+      String refusal = isForAnyRole ? "login of role op has changed.*" : "role op was dropped\n";
+      assertThat(admin("op", isForAnyRole ? route : route + PARAMETERS))
           .as(route)
-          .matches(isProbe ? "(?s)(200|503).*" : "(?s)403.*role op was dropped\n");
+          .matches(isProbe ? "(?s)(200|503).*" : "(?s)403.*" + refusal);
     }
     for (String text : STATEMENTS) {
       assertThat(send(victim, "op", text).get().toString()).as(text).contains("outdated metadata");

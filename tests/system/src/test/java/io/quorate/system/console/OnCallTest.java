@@ -193,7 +193,7 @@ class OnCallTest {
     TestTimeout.await()
         .untilAsserted(() ->
             assertThat(nodetool("top --once").replaceAll("\\s+", " "))
-                .contains(PARTITION, "CPU wait"));
+                .contains("queue = ****", "CPU wait"));
     assertThat(nodetool("statements -k 1 --sort tombstones"))
         .containsSubsequence(POLL, MAILER, "storefront", PARTITION)
         .doesNotContain("customer");
