@@ -117,21 +117,6 @@ public record RestoreRequest(
         false);
   }
 
-  public RestoreRequest withConfirmation(boolean confirms) {
-    return new RestoreRequest(
-        backup,
-        time,
-        directory,
-        scope,
-        presentRows,
-        isLocal,
-        isPartial,
-        roles,
-        settings,
-        role,
-        confirms);
-  }
-
   public boolean isOfAutoSnapshot() {
     return directory.equals(AUTO_SNAPSHOTS);
   }

@@ -25,8 +25,4 @@ public record RoleLimits(
     networks = networks.stream().distinct().toList();
   }
 
-  public RoleLimits withBatch(boolean batch) {
-    return new RoleLimits(
-        datacenters, networks, requestsPerSecond, connections, concurrentScans, batch);
-  }
 }

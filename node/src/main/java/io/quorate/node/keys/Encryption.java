@@ -114,14 +114,6 @@ public final class Encryption {
     return encryption == null ? environment : environment.withFiles(encryption.files);
   }
 
-  /** Returns the files for a look at a data directory before it is {@linkplain #open prepared}. */
-  public static FileSystem forReading(Environment environment, @Nullable KeySource source)
-      throws IOException {
-    return source == null
-        ? environment.files()
-        : new EncryptedFiles(environment.files(), environment.random(), source.load(environment));
-  }
-
   public MasterKeys keys() {
     return files.keys();
   }
