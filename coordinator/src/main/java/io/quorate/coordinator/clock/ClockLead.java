@@ -166,6 +166,10 @@ final class ClockLead {
   private long wallLead;
   private long lead;
   private long leadBeforeLeap = NO_LEAP;
+
+  /** A vote can come before this node has seen that most wall clocks have leapt. */
+  private long leadBeforeVote = NO_LEAP;
+
   private long tickMicros;
 
   /** The monotonic time at which this node has last returned from a leap. */
@@ -232,8 +236,9 @@ final class ClockLead {
     if (isWithinLimit(reading) || reading.clusterLead() <= lead + FOLLOWED_MICROS) {
       follow(presentLead(reading));
     } else if (isElected(reading)) {
-      lead = Math.max(lead, presentLead(reading));
+      leadBeforeVote = areNear(reading.clusterLead(), lead) ? leadBeforeVote : lead;
       leadBeforeLeap = NO_LEAP;
+      lead = Math.max(lead, presentLead(reading));
     }
     update();
     offer();
@@ -295,6 +300,10 @@ final class ClockLead {
   }
 
   private void update() {
+    if (median - leadBeforeVote > LEAP_MICROS) {
+      leadBeforeLeap = leadBeforeVote;
+      leadBeforeVote = NO_LEAP;
+    }
     long limit = limit();
     boolean isLeapUndone = lead > limit && Math.abs(median - leadBeforeLeap) <= MAX_AHEAD_MICROS;
     if (lead > limit
@@ -303,6 +312,7 @@ final class ClockLead {
       // until they were corrected. Start over.
       undoneMicros = isLeapUndone ? atMicros : undoneMicros;
       leadBeforeLeap = NO_LEAP;
+      leadBeforeVote = NO_LEAP;
       lead = Long.MIN_VALUE;
       for (Reading reading : others.values()) {
         if (isWithinLimit(reading)) {
@@ -322,7 +332,8 @@ final class ClockLead {
       return false;
     }
     long holders = holdersOf(lead);
-    return holders < samples && holders + 1 <= clockCount / 2;
+    long votes = holders + (samples < clockCount ? 1 : 0); // a full sample lacks this node
+    return holders < samples && votes <= clockCount / 2;
   }
 
   /** Returns whether to follow a lead beyond the limit: that of this node, or of a majority. */

@@ -265,6 +265,28 @@ class ClockLeadTest {
     assertThat(lead.pace().leadAt(20 * SECOND)).isEqualTo(EPOCH - SECOND - offer);
   }
 
+  /** The messages of the followers come before this node's next tick has seen the leap. */
+  @Test
+  void aLeapThatWasFollowedByAVoteIsUndoneToo() {
+    long ahead = EPOCH + 3_600 * SECOND;
+    ClockLead lead = new ClockLead(0, EPOCH);
+    lead.setMemberCount(5);
+    for (long cluster : new long[] {EPOCH, ahead}) {
+      for (int i = 1; i <= 4; i++) {
+        long wall = i <= 2 ? cluster : EPOCH;
+        lead.record(node(i), new Clocks(cluster, wall, true, false, true, 0), NO_DELAY, 0);
+      }
+    }
+    assertThat(lead.lead()).isEqualTo(ahead);
+    lead.tick(0, ahead);
+
+    for (int i = 1; i <= 2; i++) {
+      lead.record(node(i), new Clocks(ahead, EPOCH, true, false, true, 0), NO_DELAY, 0);
+    }
+    lead.tick(0, EPOCH);
+    assertThat(lead.lead()).isEqualTo(EPOCH);
+  }
+
   @Test
   void halfOfTheClocksMakeNoTimeSteady() {
     ClockLead lead = new ClockLead(0, EPOCH);
