@@ -41,6 +41,12 @@ public record Login(
     return new Login(role, identity, other, datacenter, usage);
   }
 
+  /** Returns this login with the present limits of its role. There must be no {@link #refusal}. */
+  public Login withPresentRole(Roles roles) {
+    Role now = Objects.requireNonNull(roles.named(role.name()));
+    return new Login(now, identity, address, datacenter, usage);
+  }
+
   /** Returns the permissions of a login for which there is no {@link #refusal}. */
   public Access access(Roles roles) {
     return roles.access(Objects.requireNonNull(roles.named(role.name())));

@@ -103,8 +103,8 @@ final class TableVerdict {
             null,
             null,
             earlier.replicasDown(),
-            "None, unless a client returns to its earlier level. The levels that are in use now"
-                + " have no gap. The verdict forgets a level after 30 to 60 minutes.");
+            "None, unless a client returns to its earlier level. The levels of the last 30"
+                + " seconds have no gap. The verdict forgets a level after 30 to 60 minutes.");
   }
 
   private static boolean isReplaced(LevelTotals level, List<LevelTotals> all) {

@@ -78,7 +78,7 @@ final class ConsoleSessions {
       if (session != null
           && MessageDigest.isEqual(key, session.key.getBytes(StandardCharsets.UTF_8))
           && isValid(session, roles)) {
-        return session.login;
+        return session.login.withPresentRole(roles);
       }
     }
     return null;

@@ -152,7 +152,7 @@ class ConsoleFactsTest extends OneNodeConsole {
     browser.await(() -> {
       cluster.session().execute("INSERT INTO shop.sales (shop, day) VALUES ('a', 1)");
       assertThat(browser.texts("#consistency").getFirst())
-          .contains("not always", "The levels that are in use now have no gap")
+          .contains("not always", "The levels of the last 30 seconds have no gap")
           .doesNotContain("To close the gap");
     });
   }

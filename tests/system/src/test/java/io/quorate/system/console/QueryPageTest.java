@@ -81,6 +81,23 @@ class QueryPageTest extends OneNodeConsole {
   }
 
   @Test
+  void noPartOfAStatementOrCommentRunsByMistake() throws Exception {
+    String unclosed = "DELETE FROM shop.carts WHERE k = 8 /* only\nIF n = 2;";
+    assertThat(runAt("|" + unclosed)).containsExactly(unclosed);
+    assertThat(runAt("-- a\u2028TRUNCATE| shop.carts;")).isEmpty();
+    for (String text :
+        List.of(
+            "/*\nTRUNCATE shop.carts;\n*/",
+            "BEGIN BATCH\nDELETE FROM shop.carts WHERE k = 8;\nAPPLY BATCH")) {
+      replaceText(text);
+      editor("setSelection({line: 1, ch: 0}, {line: 2, ch: 0})");
+      browser.pressEnter(true, false);
+      awaitResult("Nothing was run", "Select whole statements");
+      assertThat(sent()).as(text).isEmpty();
+    }
+  }
+
+  @Test
   void onlyAChosenCompletionIsAccepted() throws Exception {
     for (String text : List.of("DROP TABLE shop.cart", "SELECT k, n")) {
       typeUntilAListOpens(text);

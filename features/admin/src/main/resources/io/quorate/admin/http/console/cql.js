@@ -29,7 +29,7 @@ export const QUOTES = [
 
 const PLAIN = [
   ['space', /\s+/y],
-  ['comment', /(?:--|\/\/).*/y],
+  ['comment', /(?:--|\/\/)[^\r\n]*/y],
   ['number', /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\d[\w.]*/iy],
   ['word', /\w+/y],
   ['sign', /[^]/y],
@@ -65,16 +65,27 @@ export function tokens(text) {
 
 export const is = (token, word) => token?.text.toLowerCase() === word;
 
-/** Returns the statements of a text, each as its tokens. A batch or transaction is one. */
+const isBlock = statement => is(statement[is(statement[0], 'explain') ? 1 : 0], 'begin');
+
+/** Returns whether an offset is inside a token, or inside a batch or transaction. */
+export function isInsideUnit(text, offset) {
+  const blocks = statements(text).filter(isBlock)
+    .map(each => ({start: each[0].start, end: each.findLast(token => token.text !== ';').end}));
+  return [...tokens(text), ...blocks].some(each => each.start < offset && offset < each.end);
+}
+
+/**
+ * Returns the statements of a text, each as its tokens. A batch or transaction is one. An unclosed
+ * comment stays, so that the node refuses its statement.
+ */
 export function statements(text) {
   const found = [[]];
-  for (const token of tokens(text).filter(each => each.kind !== 'comment')) {
+  for (const token of tokens(text).filter(each => each.kind !== 'comment' || each.unclosed)) {
     const current = found.at(-1);
-    const isBlock = is(current[is(current[0], 'explain') ? 1 : 0], 'begin');
     const isEnded = is(current.at(-2), 'apply')
       || (is(current.at(-2), 'commit') && is(current.at(-1), 'transaction'));
     if (current.length > 0 || token.text !== ';') current.push(token);
-    if (token.text === ';' && (!isBlock || isEnded)) found.push([]);
+    if (token.text === ';' && (!isBlock(current) || isEnded)) found.push([]);
   }
   return found.filter(each => each.length > 0);
 }

@@ -3,7 +3,7 @@
 // has chosen one, with an arrow key or with Ctrl+Space. So no name changes unnoticed.
 
 import {complete} from './completion.js';
-import {KEYWORDS, TYPES, matchEnd, statements, tokenAt} from './cql.js';
+import {KEYWORDS, TYPES, isInsideUnit, matchEnd, statements, tokenAt} from './cql.js';
 import {h} from './dom.js';
 
 /** Loads the library, which only this page needs. */
@@ -135,8 +135,12 @@ export class Editor {
    */
   chosenStatements() {
     const [from, to] = ['from', 'to'].map(side => this.#field.indexFromPos(this.#field.getCursor(side)));
-    if (from < to) return this.#statementsIn(from, to);
     const text = this.text();
+    if (this.#field.listSelections().length > 1) return [];
+    if (from < to) {
+      // A part of a comment, a string or a batch would run with another meaning.
+      return isInsideUnit(text, from) || isInsideUnit(text, to) ? [] : this.#statementsIn(from, to);
+    }
     const within = (first, last) =>
       this.allStatements().filter(each => each.start <= last && first <= each.start + each.text.length);
     let [first, last] = [from, from];

@@ -67,7 +67,7 @@ const verdict = each => [
 
 const cheapest = ({writes, reads}) => h('small', {}, writes || reads
   ? ['To close the gap, ', [writes && `write at ${writes}`, reads && `read at ${reads}`].filter(Boolean).join(' and '), '.']
-  : 'The levels that are in use now have no gap.');
+  : 'The levels of the last 30 seconds have no gap.');
 
 const staleShare = ({share, samples}) =>
   [share > 0 ? bad(percent(share)) : 'none', ` of ${count(samples)} sampled`];

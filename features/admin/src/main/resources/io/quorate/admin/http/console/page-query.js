@@ -117,7 +117,7 @@ async function run(statements) {
   if (statements.length === 0) {
     setRunning(false);
     status.replaceChildren(h('strong', {}, 'Nothing was run'), h('span', {class: 'quiet'},
-      editor.hasSelection() ? ' · The selection has no statement.' : ' · Put the cursor on a statement.'));
+      editor.hasSelection() ? ' · Select whole statements.' : ' · Put the cursor on a statement.'));
     return;
   }
   const total = editor.allStatements().length;
