@@ -14,7 +14,7 @@ updates:
       # It has to run on the old versions of Maven that it refuses.
       - dependency-name: org.apache.maven.plugins:maven-enforcer-plugin
   - package-ecosystem: npm
-    directory: /tests/applications/express-cassandra
+    directories: [/.ci/eslint, /tests/applications/express-cassandra]
     schedule:
       interval: monthly
   - package-ecosystem: github-actions

@@ -3,49 +3,109 @@ import module java.base;
 import com.google.googlejavaformat.java.Main;
 
 /**
- * The command {@code .ci/lint}: google-java-format for all code, and Error Prone with NullAway for
- * main code. Both look only at the files that have changed since they last passed.
+ * The command {@code .ci/lint}: google-java-format for all code, Error Prone with NullAway for main
+ * code, and Error Prone for new tests. These look only at the files that have changed since they
+ * last passed. {@link ScriptLint} checks the new scripts.
  */
 final class Lint {
-  private static final List<String> ERROR_PRONE =
-      List.of(
-          "--processor-path=" + System.getProperty("java.class.path"),
-          "-XDcompilePolicy=simple",
-          "--should-stop=ifError=FLOW",
-          "-XDaddTypeAnnotationsToSymbol=true",
-          String.join(
-              " ",
-              "-Xplugin:ErrorProne",
-              "-XepDisableWarningsInGeneratedCode",
-              "-XepExcludedPaths:.*/target/generated-sources/.*",
-              "-Xep:NullAway:ERROR",
-              "-XepOpt:NullAway:OnlyNullMarked=true",
-              "-XepOpt:NullAway:JSpecifyMode=true",
-              "-Xep:MissingSummary:OFF",
-              "-Xep:StatementSwitchToExpressionSwitch:OFF",
-              "-Xep:InlineMeSuggester:OFF",
-              "-Xep:StringSplitter:OFF",
-              "-Xep:ArrayRecordComponent:OFF",
-              "-Xep:MixedMutabilityReturnType:OFF",
-              "-Xep:FutureReturnValueIgnored:OFF"));
+  private static final List<String> FOR_MAIN_CODE =
+      errorProne(
+          "-Xep:NullAway:ERROR",
+          "-XepOpt:NullAway:OnlyNullMarked=true",
+          "-XepOpt:NullAway:JSpecifyMode=true");
+
+  /** NullAway is off, because JUnit sets the fields of a test after its constructor. */
+  private static final List<String> FOR_TESTS = errorProne("-Xep:NullAway:OFF");
+
+  private static List<String> errorProne(String... nullAway) {
+    return List.of(
+        "--processor-path=" + System.getProperty("java.class.path"),
+        "-XDcompilePolicy=simple",
+        "--should-stop=ifError=FLOW",
+        "-XDaddTypeAnnotationsToSymbol=true",
+        String.join(
+            " ",
+            "-Xplugin:ErrorProne",
+            "-XepDisableWarningsInGeneratedCode",
+            "-XepExcludedPaths:.*/target/generated-sources/.*",
+            String.join(" ", nullAway),
+            "-Xep:MissingSummary:OFF",
+            "-Xep:StatementSwitchToExpressionSwitch:OFF",
+            "-Xep:InlineMeSuggester:OFF",
+            "-Xep:StringSplitter:OFF",
+            "-Xep:ArrayRecordComponent:OFF",
+            "-Xep:MixedMutabilityReturnType:OFF",
+            "-Xep:FutureReturnValueIgnored:OFF"));
+  }
 
   void main(String[] arguments) throws Exception {
-    boolean formats = List.of(arguments).equals(List.of("--format"));
     try {
-      if (arguments.length > 0 && !formats) {
-        throw new TestCommand.Failure("the only option is --format, which formats the files");
-      }
-      format(formats);
-      if (!formats) {
-        checkThatErrorProneWorks();
-        IncrementalCompiler.compile(
-            MavenModule.ALL.stream().map(MavenModule::main).toList(), ERROR_PRONE);
-        IO.println("lint: the format, Error Prone and NullAway have passed");
+      switch (String.join(" ", arguments)) {
+        case "--format" -> format(true);
+        case "--java" -> checkJava();
+        case "--scripts" -> ScriptLint.check(new NewFiles(MavenModule.ROOT));
+        case "" -> {
+          checkJava();
+          ScriptLint.check(new NewFiles(MavenModule.ROOT));
+        }
+        default -> throw new TestCommand.Failure("give at most one of --format, --java, --scripts");
       }
     } catch (TestCommand.Failure e) {
       System.err.println("lint: " + e.getMessage());
       System.exit(1);
     }
+  }
+
+  private static void checkJava() throws Exception {
+    format(false);
+    checkThatNullAwayWorks();
+    checkThatTestsAreChecked();
+    IncrementalCompiler.compile(
+        MavenModule.ALL.stream().map(MavenModule::main).toList(), FOR_MAIN_CODE);
+    checkNewTests();
+    IO.println("lint: the format, Error Prone and NullAway have passed");
+  }
+
+  private static void checkNewTests() throws IOException {
+    Path record = MavenModule.OUTPUT.resolve("checked-tests.txt");
+    Set<String> passed = new HashSet<>(Files.exists(record) ? Files.readAllLines(record) : Set.of());
+    List<Path> all = new NewFiles(MavenModule.ROOT).tests();
+    for (MavenModule module : MavenModule.ALL) {
+      Map<String, Path> changed = new LinkedHashMap<>();
+      for (Path test : all) {
+        if (test.startsWith(module.tests().folder("java"))) {
+          changed.put(hash(test), test);
+        }
+      }
+      changed.keySet().removeAll(passed);
+      if (!changed.isEmpty()) {
+        IO.println("Error Prone: " + changed.size() + " new or changed among " + module.tests());
+        SourceSet set = module.tests();
+        checkTests(changed.values(), set.classPath(), set.testSourcePath())
+            .requireNone("Error Prone");
+        passed.addAll(changed.keySet());
+        Files.write(record, passed);
+      }
+    }
+  }
+
+  /** The compiler reads the declarations of other tests from the source path, and checks none. */
+  private static Findings checkTests(Collection<Path> tests, String classPath, String sourcePath) {
+    List<String> options = new ArrayList<>(FOR_TESTS);
+    options.addAll(List.of("-Werror", "-proc:none", "-implicit:none"));
+    options.addAll(List.of("-cp", classPath, "-sourcepath", sourcePath));
+    return javac(options, tests);
+  }
+
+  private static Findings javac(List<String> options, Collection<Path> sources) {
+    List<String> command = new ArrayList<>(options);
+    command.addAll(List.of("-d", MavenModule.OUTPUT.resolve("discarded").toString()));
+    sources.forEach(source -> command.add(source.toString()));
+    StringWriter output = new StringWriter();
+    PrintWriter out = new PrintWriter(output);
+    ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
+    int status = javac.run(out, out, command.toArray(String[]::new));
+    return new Findings(status == 0, output.toString());
   }
 
   private static void format(boolean replaces) throws Exception {
@@ -78,23 +138,40 @@ final class Lint {
     Map<String, Path> sources = new LinkedHashMap<>();
     for (MavenModule module : MavenModule.ALL) {
       for (Path file : module.writtenSources()) {
-        sources.put(Long.toHexString(CompiledClass.hash(file + Files.readString(file))), file);
+        sources.put(hash(file), file);
       }
     }
     return sources;
   }
 
+  private static String hash(Path file) throws IOException {
+    return Long.toHexString(CompiledClass.hash(file + Files.readString(file)));
+  }
+
   /** The negative control: a class that returns null must be refused. */
-  private static void checkThatErrorProneWorks() throws IOException {
+  private static void checkThatNullAwayWorks() throws IOException {
     String source =
         "@org.jspecify.annotations.NullMarked class Wrong { String s() { return null; } }";
-    List<String> command = new ArrayList<>(ERROR_PRONE);
-    command.add(Files.writeString(MavenModule.OUTPUT.resolve("Wrong.java"), source).toString());
-    StringWriter errors = new StringWriter();
-    PrintWriter out = new PrintWriter(errors);
-    ToolProvider.findFirst("javac").orElseThrow().run(out, out, command.toArray(String[]::new));
-    if (!errors.toString().contains("[NullAway]")) {
+    Path file = Files.writeString(MavenModule.OUTPUT.resolve("Wrong.java"), source);
+    String errors = javac(FOR_MAIN_CODE, List.of(file)).text();
+    if (!errors.contains("[NullAway]")) {
       throw new TestCommand.Failure("NullAway has not found a planted mistake\n" + errors);
     }
+  }
+
+  /** The negative control: of two tests with one mistake, the new one must be refused. */
+  private static void checkThatTestsAreChecked() throws IOException {
+    String folder = "lab/commands/src/test/java/io/quorate/lab/demo/";
+    String test = "package io.quorate.lab.demo; class %s { boolean is = \"1\".equals(1); }";
+    List<Path> tests =
+        NewFiles.planted(
+                "tests",
+                Map.of(
+                    folder + "TourTest.java", test.formatted("TourTest"),
+                    folder + "PlantedTest.java", test.formatted("PlantedTest extends TourTest")))
+            .tests();
+    Path sources = MavenModule.OUTPUT.resolve("planted/tests/lab/commands/src/test/java");
+    checkTests(tests, sources.toString(), sources.toString())
+        .requirePlanted("Error Prone", "TourTest.java", "PlantedTest.java", "[EqualsIncompatibleType]");
   }
 }

@@ -15,7 +15,7 @@ record SourceSet(MavenModule module, String kind) {
     return kind.equals("main");
   }
 
-  private Path folder(String name) {
+  Path folder(String name) {
     return module.directory().resolve("src").resolve(kind).resolve(name);
   }
 
@@ -55,6 +55,13 @@ record SourceSet(MavenModule module, String kind) {
     return entries.stream()
         .filter(Files::exists)
         .map(Path::toString)
+        .collect(Collectors.joining(File.pathSeparator));
+  }
+
+  /** Returns the folders of these tests, and of the test helpers of other modules that they use. */
+  String testSourcePath() throws IOException {
+    return Stream.concat(Stream.of(this), dependencies().stream().filter(set -> !set.isMain()))
+        .map(set -> set.folder("java").toString())
         .collect(Collectors.joining(File.pathSeparator));
   }
 
