@@ -11,6 +11,7 @@
   const {SCENES} = await import('/scenes.js');
   const {byId, sleep} = await import('/page.js');
   const LONGEST_WAIT_MILLIS = 1300;
+  const LONGEST_REPLAY_WAIT_MILLIS = 5000;
   const indexes = new Map();
   const sent = new WeakMap();
 
@@ -37,7 +38,7 @@
   });
 
   async function finish(meanwhile = () => {}) {
-    while (document.querySelector('.busy, #next[hidden], .messages > g')) {
+    while (document.querySelector('.busy, .replaying, #next[hidden], .messages > g')) {
       meanwhile();
       await sleep(30);
     }
@@ -51,7 +52,8 @@
     let changed = performance.now();
     await finish(() => {
       const last = frames.at(-1);
-      const frame = frameAt(last.millis + Math.ceil(Math.min(performance.now() - changed, LONGEST_WAIT_MILLIS)));
+      const longest = last.kind === 'slow' ? LONGEST_REPLAY_WAIT_MILLIS : LONGEST_WAIT_MILLIS;
+      const frame = frameAt(last.millis + Math.ceil(Math.min(performance.now() - changed, longest)));
       if (frame.main === last.main && frame.caption === last.caption) return;
       frames.push(frame);
       changed = performance.now();

@@ -2,7 +2,7 @@ package io.quorate.lab.demo;
 
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Status;
-import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.NodeAnswers.PendingHints;
 import io.quorate.admin.api.RingAnswers.RecentLog;
 import io.quorate.client.ConnectionException;
 import io.quorate.client.ResultPage;
@@ -18,7 +18,10 @@ import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,8 +47,16 @@ final class PlaygroundNode {
 
   /**
    * @param seenUp the internode addresses of the nodes that this node sees as up, with its own
+   * @param hints the number of stored hints, by the internode address of their target
    */
-  record Figures(List<String> seenUp, long pendingHints) {}
+  record Figures(List<String> seenUp, Map<String, Long> hints) {}
+
+  /** A value with the timestamp of its write. Both are 0 if there is no row. */
+  record Version(long value, long timestampMicros) {
+    static Version of(@Nullable Row row) {
+      return row == null ? new Version(0, 0) : new Version(row.getLong("value"), row.getLong("at"));
+    }
+  }
 
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(15);
 
@@ -56,7 +67,7 @@ final class PlaygroundNode {
   private volatile Phase phase = Phase.STARTING;
   private volatile boolean isSlow;
   private volatile @Nullable Session session;
-  private volatile Figures figures = new Figures(List.of(), 0);
+  private volatile Figures figures = new Figures(List.of(), Map.of());
 
   PlaygroundNode(LocalCluster cluster, NodeDirectory directory) {
     this.cluster = cluster;
@@ -112,12 +123,11 @@ final class PlaygroundNode {
   /**
    * Asks a replica for its own value. At ONE, a replica asks no other node, and repairs none.
    *
-   * @return 0 if the replica has no row; null if it does not answer
+   * @return null if the replica does not answer
    */
-  @Nullable Long copy(Statement select) {
+  @Nullable Version copy(Statement select) {
     try {
-      Row row = execute(select.withConsistency(ConsistencyLevel.ONE)).first();
-      return row == null ? 0 : row.getLong("value");
+      return Version.of(execute(select.withConsistency(ConsistencyLevel.ONE)).first());
     } catch (CommandFailed | ServerException | ConnectionException noAnswer) {
       return null;
     }
@@ -176,7 +186,8 @@ final class PlaygroundNode {
                   .filter(NodeStatus::isUp)
                   .map(node -> node.address().toString())
                   .toList(),
-              admin.get("/v1/info", InfoAnswer.class).hints().pending());
+              Stream.of(admin.get("/v1/hints", PendingHints[].class))
+                  .collect(Collectors.toMap(each -> "" + each.address(), PendingHints::hints)));
       if (phase == Phase.STARTING) {
         connect();
       }

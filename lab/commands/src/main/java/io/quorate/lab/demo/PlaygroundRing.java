@@ -8,11 +8,9 @@ import io.quorate.admin.api.TableAnswers.Endpoints;
 import io.quorate.client.Statement;
 import io.quorate.lab.demo.Playground.Layout;
 import io.quorate.lab.demo.PlaygroundNode.Phase;
+import io.quorate.lab.demo.PlaygroundNode.Version;
 import io.quorate.tools.cli.AtOnce;
 import io.quorate.tools.cli.CommandFailed;
-import io.quorate.tools.cli.Pause;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +27,8 @@ final class PlaygroundRing {
   /** A row of a table in the keyspace {@code shop}. */
   record RowKey(String table, String key) {
     Statement select() {
-      return Statement.of("SELECT value FROM shop." + table + " WHERE key = ?", key);
+      return Statement.of(
+          "SELECT value, writetime(value) AS at FROM shop." + table + " WHERE key = ?", key);
     }
 
     Statement update(long value) {
@@ -42,17 +41,21 @@ final class PlaygroundRing {
 
   /**
    * @param placement null while the nodes start, and for a new key while no node runs
+   * @param tab the browser tab that controls the cluster; empty if none does
    */
   record View(
       Layout layout,
       boolean isReady,
       List<NodeView> nodes,
       Set<String> cuts,
-      @Nullable Placement placement) {}
+      @Nullable Placement placement,
+      List<SentRequests.Write> writes,
+      List<String> tables,
+      String tab) {}
 
   /**
-   * @param value the node's own copy of the row: 0 if it has none; null if the node is no replica,
-   *     or does not answer
+   * @param hints the number of stored hints, by the name of their target
+   * @param copy the node's own copy of the row; null if the node is no replica, or does not answer
    */
   record NodeView(
       String name,
@@ -62,8 +65,8 @@ final class PlaygroundRing {
       Phase phase,
       boolean isSlow,
       List<String> seesUp,
-      long hints,
-      @Nullable Long value,
+      Map<String, Long> hints,
+      @Nullable Version copy,
       @Nullable RaftView raft) {}
 
   /**
@@ -80,23 +83,12 @@ final class PlaygroundRing {
     RaftView withoutTimer() {
       return new RaftView(role, term, leader, commitIndex, entries, vote, null);
     }
-
-    RaftView withoutEntries() {
-      return new RaftView(role, term, leader, commitIndex, List.of(), vote, timer);
-    }
   }
-
-  /** The nodes that answered, by name, some time after a cut. Their logs are left out. */
-  record ElectionSample(long millis, Map<String, RaftView> nodes) {}
-
-  private static final Duration ELECTION_LIMIT = Duration.ofSeconds(30);
-
-  /** One tick of Raft. */
-  private static final long ELECTION_POLL_MILLIS = 50;
 
   private final Layout layout;
   private final List<PlaygroundNode> nodes;
   private final Map<String, Long> tokens;
+  private final SentRequests sent = new SentRequests();
 
   /** The last logs of one moment, by the name of their node. Guarded by this. */
   private final Map<String, RaftView> logs = new HashMap<>();
@@ -118,6 +110,10 @@ final class PlaygroundRing {
 
   List<PlaygroundNode> nodes() {
     return nodes;
+  }
+
+  SentRequests sent() {
+    return sent;
   }
 
   void requireReady() {
@@ -190,7 +186,7 @@ final class PlaygroundRing {
   }
 
   /** Asks all nodes for their state, and the replicas of a row for their copies. */
-  synchronized View view(RowKey row, Set<String> cuts) {
+  synchronized View view(RowKey row, Set<String> cuts, String tab) {
     boolean isReady = !tokens.isEmpty();
     if (isReady) { // until then, the thread that starts the nodes polls them
       poll();
@@ -203,7 +199,8 @@ final class PlaygroundRing {
       }
     }
     Placement placed = placement;
-    return new View(layout, isReady, AtOnce.map(nodes, node -> view(node, placed)), cuts, placed);
+    List<NodeView> views = AtOnce.map(nodes, node -> view(node, placed));
+    return new View(layout, isReady, views, cuts, placed, sent.writes(row), sent.tables(), tab);
   }
 
   private void adopt(Map<String, RaftView> answers) {
@@ -212,7 +209,8 @@ final class PlaygroundRing {
     logs.putAll(answers);
   }
 
-  private Map<String, RaftView> raftViews() {
+  /** Asks each running node once for its role, its vote and its log. */
+  Map<String, RaftView> raftViews() {
     Map<String, RaftView> views = new TreeMap<>();
     for (Optional<RecentLog> answer : AtOnce.map(nodes, PlaygroundNode::log)) {
       answer.ifPresent(log -> views.put(nameOf(log.self().toString()), raftView(log)));
@@ -227,33 +225,11 @@ final class PlaygroundRing {
         log.role(), log.term(), leader, log.commitIndex(), log.entries(), vote, log.timer());
   }
 
-  /**
-   * Cuts the leader off, and samples the nodes until all others follow a leader of a later term. An
-   * election takes less than a second, so the page's own polling would miss it.
-   */
-  synchronized List<ElectionSample> watchElection(Runnable cut) {
-    long oldTerm = raftViews().values().stream().mapToLong(RaftView::term).max().orElse(0);
-    List<ElectionSample> samples = new ArrayList<>();
-    cut.run();
-    for (long start = System.nanoTime(); System.nanoTime() - start < ELECTION_LIMIT.toNanos(); ) {
-      Map<String, RaftView> views = raftViews();
-      views.replaceAll((_, view) -> view.withoutEntries());
-      samples.add(new ElectionSample((System.nanoTime() - start) / 1_000_000, views));
-      long led =
-          views.values().stream()
-              .filter(view -> view.term() > oldTerm && view.leader() != null)
-              .count();
-      if (led >= nodes.size() - 1) {
-        return samples;
-      }
-      Pause.millis(ELECTION_POLL_MILLIS);
-    }
-    throw new CommandFailed("no new leader after " + ELECTION_LIMIT.toSeconds() + " s");
-  }
-
   private NodeView view(PlaygroundNode node, @Nullable Placement placed) {
     String name = nameOf(node.address());
     Long token = tokens.get(node.address());
+    Map<String, Long> hints = new TreeMap<>();
+    node.figures().hints().forEach((target, count) -> hints.put(nameOf(target), count));
     return new NodeView(
         name,
         node.config().datacenter(),
@@ -266,7 +242,7 @@ final class PlaygroundRing {
         node.phase(),
         node.isSlow(),
         node.figures().seenUp().stream().map(this::nameOf).sorted().toList(),
-        node.figures().pendingHints(),
+        hints,
         placed != null && placed.replicas().contains(name)
             ? node.copy(placed.row().select())
             : null,

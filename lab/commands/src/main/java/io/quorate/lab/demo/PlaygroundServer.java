@@ -36,9 +36,10 @@ import java.util.stream.Stream;
  * <pre>
  *   GET  /state?table=&amp;key=        the nodes, their logs, and their copies of a row
  *   GET  /placement?table=&amp;key=    the replicas of a row
+ *   GET  /raft                     the roles, votes and timers of this moment
+ *   POST /control?tab=             gives the control of the cluster to a browser tab
  *   POST /cluster?layout=          replaces the nodes by empty ones
  *   POST /links?cut=AB,AC          cuts these links, and heals the others
- *   POST /election?cut=            the same, and returns samples of the election that follows
  *   POST /node?node=&amp;action=       kills, pauses, slows or heals a node
  *   POST /lead?node=               makes a node the leader of the metadata ring
  *   POST /write?node=&amp;table=&amp;key=&amp;level=&amp;value=
@@ -48,6 +49,8 @@ import java.util.stream.Stream;
  *   POST /deposits?safely=         lets two clients add to one balance
  *   POST /transfers?safely=        lets two clients send money to a third
  * </pre>
+ *
+ * <p>Each POST names its {@code tab}. Only the tab that has the control may change the cluster.
  *
  * <p>Other web sites can make a browser send requests to this port. So {@code Host} must be the
  * address of this server, which defeats DNS rebinding, and a POST must have it as {@code Origin}.
@@ -84,6 +87,7 @@ final class PlaygroundServer implements AutoCloseable {
   private final TracedRequests requests;
   private final HttpServer server;
   private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+  private volatile String controllingTab = "";
 
   /**
    * @param port 0 for any free port
@@ -143,9 +147,17 @@ final class PlaygroundServer implements AutoCloseable {
     String path = exchange.getRequestURI().getRawPath();
     Parameters given = new Parameters(Objects.toString(exchange.getRequestURI().getRawQuery(), ""));
     PlaygroundRing ring = playground.ring();
-    return switch (exchange.getRequestMethod() + " " + path) {
+    String request = exchange.getRequestMethod() + " " + path;
+    if (request.equals("POST /control")) {
+      controllingTab = given.text("tab");
+      return Reply.DONE;
+    } else if (request.startsWith("POST") && !given.text("tab").equals(controllingTab)) {
+      return Reply.error(409, "another tab controls the cluster");
+    }
+    return switch (request) {
       case "GET /" -> file("/index.html");
-      case "GET /state" -> Reply.json(ring.view(given.row(), playground.cuts()));
+      case "GET /state" -> Reply.json(ring.view(given.row(), playground.cuts(), controllingTab));
+      case "GET /raft" -> Reply.json(ring.raftViews());
       case "GET /placement" -> Reply.json(ring.place(given.row()));
       case "POST /cluster" -> {
         playground.start(given.oneOf("layout", List.of(Layout.values())));
@@ -155,7 +167,6 @@ final class PlaygroundServer implements AutoCloseable {
         playground.cut(given.links());
         yield Reply.DONE;
       }
-      case "POST /election" -> Reply.json(ring.watchElection(() -> playground.cut(given.links())));
       case "POST /node" -> {
         playground.apply(given.node(), given.oneOf("action", List.of(Action.values())));
         yield Reply.DONE;

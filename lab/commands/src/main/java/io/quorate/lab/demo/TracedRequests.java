@@ -5,6 +5,7 @@ import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.ServerException;
 import io.quorate.client.Statement;
+import io.quorate.lab.demo.PlaygroundNode.Version;
 import io.quorate.lab.demo.PlaygroundRing.RowKey;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.ErrorText;
@@ -47,7 +48,6 @@ final class TracedRequests {
     ANSWER,
     /** The coordinator has stopped waiting for this replica, and may ask another one. */
     LATE,
-    HINT,
     REPAIR,
     /** The consistency level is reached. The node of this step is the coordinator. */
     ENOUGH
@@ -56,16 +56,17 @@ final class TracedRequests {
   record Step(Kind kind, String node) {}
 
   /**
-   * @param value the value that a read has found; 0 if there is no row
+   * @param version the version that a read has returned, or a write has stored
+   * @param millis the time until the client had its answer
    */
-  record Result(Outcome outcome, @Nullable String error, long value, List<Step> steps) {}
+  record Result(
+      Outcome outcome, @Nullable String error, Version version, long millis, List<Step> steps) {}
 
   private static final Map<Kind, Pattern> ACTIVITIES =
       Map.of(
           Kind.ASK, Pattern.compile("asking (\\S+) "),
           Kind.ANSWER, Pattern.compile("(\\S+) has (?:stored|sent)"),
           Kind.LATE, Pattern.compile("(\\S+) is late"),
-          Kind.HINT, Pattern.compile("keeping a hint for (\\S+)"),
           Kind.REPAIR, Pattern.compile("read repair: sending (\\S+) "));
 
   private static final Duration LATE_ANSWER_LIMIT = Duration.ofSeconds(3);
@@ -78,7 +79,19 @@ final class TracedRequests {
   }
 
   Result write(String node, RowKey row, long value, ConsistencyLevel level) {
-    return send(node, row.update(value).withConsistency(level));
+    PlaygroundRing ring = playground.ring();
+    Result result = send(node, row.update(value).withConsistency(level));
+    Version stored =
+        result.steps().stream()
+            .filter(step -> step.kind() == Kind.ANSWER)
+            .map(step -> ring.node(step.node()).copy(row.select()))
+            .filter(copy -> copy != null && copy.value() == value)
+            .findFirst()
+            .orElse(new Version(value, 0));
+    if (result.outcome() != Outcome.REFUSED) {
+      ring.sent().add(row, new SentRequests.Write(stored, result.outcome() == Outcome.DONE));
+    }
+    return new Result(result.outcome(), result.error(), stored, result.millis(), result.steps());
   }
 
   Result read(String node, RowKey row, ConsistencyLevel level) {
@@ -87,22 +100,35 @@ final class TracedRequests {
 
   /** The result has no steps, because the messages of Raft are in no trace. */
   Result createTable(String node, String table) {
-    return send(node, Statement.of("CREATE TABLE shop." + table + " (key text PRIMARY KEY)"));
+    Result result =
+        send(node, Statement.of("CREATE TABLE shop." + table + " (key text PRIMARY KEY)"));
+    if (result.outcome() != Outcome.REFUSED) {
+      playground.ring().sent().addTable(table);
+    }
+    return result;
   }
 
   private Result send(String node, Statement statement) {
     PlaygroundRing ring = playground.ring();
-    ResultPage page;
+    long startNanos = System.nanoTime();
+    Outcome outcome = Outcome.DONE;
+    String error = null;
+    Row row = null;
+    UUID trace = null;
     try {
-      page = ring.node(node).execute(statement.withTracing());
+      ResultPage page = ring.node(node).execute(statement.withTracing());
+      row = page.first();
+      trace = page.traceId();
     } catch (ServerException e) {
-      return new Result(Outcome.of(e), ErrorText.describe(e), 0, allSteps(ring, node, e.traceId()));
+      outcome = Outcome.of(e);
+      error = ErrorText.describe(e);
+      trace = e.traceId();
     } catch (ConnectionException e) {
-      return new Result(Outcome.UNKNOWN, ErrorText.describe(e), 0, List.of());
+      outcome = Outcome.UNKNOWN;
+      error = ErrorText.describe(e);
     }
-    Row row = page.first();
-    long value = row == null ? 0 : row.getLong("value");
-    return new Result(Outcome.DONE, null, value, allSteps(ring, node, page.traceId()));
+    long millis = (System.nanoTime() - startNanos) / 1_000_000;
+    return new Result(outcome, error, Version.of(row), millis, allSteps(ring, node, trace));
   }
 
   /** Replicas may answer after the client has its answer. Waits for those that can. */

@@ -75,7 +75,7 @@ class PlaygroundTest {
   /** Presses a button, and waits for the caption that follows. The page must not scroll. */
   private static void press(String button, String caption) throws Exception {
     browser.click(button);
-    browser.await(() -> assertThat(browser.text("body:not(.busy) #caption")).isNotEmpty());
+    browser.await(() -> assertThat(browser.text("body:not(.busy, .replaying) #caption")).isNotEmpty());
     assertThat(browser.text("#caption")).contains(caption);
     assertThat(browser.evaluate("document.documentElement.scrollHeight <= innerHeight"))
         .isEqualTo(true);
@@ -99,7 +99,7 @@ class PlaygroundTest {
     PlaygroundRing ring = playground.ring();
     RowKey row = shownRow();
     return ring.place(row).replicas().stream()
-        .map(name -> ring.node(name).copy(row.select()))
+        .map(name -> ring.node(name).copy(row.select()).value())
         .toList();
   }
 
@@ -170,10 +170,10 @@ class PlaygroundTest {
   void anElectionShowsTimersAndAMajorityOfVotes() throws Exception {
     press("Election", "election timer");
     browser.await(() -> assertThat(browser.texts("#metadata .timer")).hasSize(4));
-    press("Cut off the leader", "won term");
+    press("Kill the leader", "won term");
     assertThat(browser.text("#caption")).containsPattern("^[B-E] won .* [34] of 5 votes");
     shows("#metadata .nodes .leader", "voted for itself");
-    press("Heal the network", "becomes a follower");
+    press("Restart the old leader", "becomes a follower");
     shows("#metadata .nodes [data-name=A]", "follower");
   }
 
@@ -234,7 +234,7 @@ class PlaygroundTest {
     RowKey row = shownRow();
     int compared = 0;
     while (!changes.isDone() || compared == 0) {
-      List<RaftView> logs = ring.view(row, Set.of()).nodes().stream().map(NodeView::raft).toList();
+      List<RaftView> logs = ring.view(row, Set.of(), "").nodes().stream().map(NodeView::raft).toList();
       for (RaftView leader : logs.stream().filter(log -> "LEADER".equals(log.role())).toList()) {
         assertThat(logs)
             .filteredOn(log -> log.entries().getLast().term() == leader.term())
@@ -258,7 +258,7 @@ class PlaygroundTest {
   }
 
   @Test
-  void otherSitesAndBadRequestsAreRefused() throws IOException {
+  void otherSitesAndBadRequestsAreRefused() throws Exception {
     String own = URI.create(server.url()).getAuthority();
     String kill = "POST /node?node=A&action=KILL";
     assertThat(send(kill, own, "http://evil.example")).startsWith("HTTP/1.1 403");
@@ -271,10 +271,14 @@ class PlaygroundTest {
     assertThat(playground.ring().node("A").isRunning()).isTrue();
 
     String origin = "http://" + own;
-    assertThat(send("POST /node?node=A&action=HEAL", own, origin)).startsWith("HTTP/1.1 200");
-    assertThat(send("POST /node?node=F&action=HEAL", own, origin))
+    browser.awaitText("Free play");
+    browser.await(() -> assertThat(browser.text("body:not(.watching) h1")).isNotEmpty());
+    String tab = "&tab=" + browser.evaluate("sessionStorage.getItem('tab')");
+    assertThat(send(kill, own, origin)).startsWith("HTTP/1.1 409");
+    assertThat(send("POST /node?node=A&action=HEAL" + tab, own, origin)).startsWith("HTTP/1.1 200");
+    assertThat(send("POST /node?node=F&action=HEAL" + tab, own, origin))
         .endsWith("node must be a letter from A to E");
-    assertThat(send("POST /create-table?node=A&table=a%20b", own, origin))
+    assertThat(send("POST /create-table?node=A&table=a%20b" + tab, own, origin))
         .endsWith("table must be up to 20 lowercase letters and digits");
     assertThat(send("GET /", own, "")).contains("default-src 'none'").doesNotContain("unsafe");
   }

@@ -117,6 +117,20 @@ class RecordedScenesTest {
   }
 
   @Test
+  void aPhoneShowsTheRingOfAStepAndAGuideThatIsNoMarkdown() throws Exception {
+    try (Browser browser = new Browser(directory.resolve("profile"))) {
+      browser.resize(390);
+      browser.open(PLAYER.resolve("recorded.html").toAbsolutePath().normalize().toUri().toString());
+      browser.click("Election");
+      String ring = "document.querySelector('#metadata .ring').getBoundingClientRect()";
+      assertThat(browser.evaluate(ring + ".bottom <= innerHeight")).isEqualTo(true);
+      assertThat(browser.texts("a[href$='.md']")).isEmpty();
+      browser.click("Guide");
+      assertThat(browser.text(":popover-open")).contains("data ring", "metadata ring");
+    }
+  }
+
+  @Test
   @Tag("soak")
   void thePlayerStepsAndPausesWithoutAServer() throws Exception {
     // The site and the packages have this folder, but not the sources of the playground.

@@ -17,6 +17,8 @@ export const stage = {
   row: {table: 'items', key: 'lamp'},
   /** The node that the buttons act on. It is marked only while no scene is open. */
   chosen: 'A',
+  /** Whether this tab may change the cluster. */
+  hasControl: false,
 };
 
 export const node = (name, state = stage.state) => state.nodes[NAMES.indexOf(name)];
@@ -44,6 +46,7 @@ export async function until(what, condition) {
   await refreshed();
   while (!await condition(stage.state)) {
     say(`Waiting for ${text()}`, 'waiting');
+    if (!stage.hasControl) throw new Error('another tab controls the cluster');
     if (Date.now() > deadline) throw new Error(`timed out waiting for ${text()}`);
     await sleep(200);
   }

@@ -1,16 +1,20 @@
 // The data ring: the place of a key, the value on each replica, and the messages of requests.
 
-import {isCut, isRunning, node, refreshed, stage} from './cluster.js';
-import {byId, pause, post, say, svg} from './page.js';
+import {isRunning, node, refreshed, stage} from './cluster.js';
+import {deliveries, describeHints, expectsHint, reportedHints} from './hints.js';
+import {byId, pause, post, reveal, say, svg} from './page.js';
 import {HOP_MILLIS, Ring, at, onCircle, pill} from './ring.js';
 import {outline, showSets} from './sets.js';
+import {EMPTY, isStale, latest, showVersions} from './versions.js';
+
+/** A replica has a hinted write a moment before the holder reports the delivery. */
+const POLLS_FOR_HINT = 5;
 
 const ring = new Ring(document.querySelector('#data .ring'));
 
-/** The values and hints on the screen. They lag behind the cluster while messages move. */
-let shown = {row: '', values: {}, hints: {}};
+/** The copies, writes and hints on the screen. They lag behind the cluster while messages move. */
+let shown = {row: '', copies: {}, writes: [], delays: {}, hints: {}};
 let sets = {write: null, read: null};
-let lastWritten = 0;
 
 /** Names that a scene gives to the first versions of its row. */
 let names = [];
@@ -18,17 +22,20 @@ let names = [];
 /** The values that the last read has replaced, by node. */
 let repaired = {};
 
-/** Counts the starts and the ends of requests. It is odd while one is shown. */
-export let requestPhase = 0;
+/** Counts the starts and the ends of holds. */
+export let holdPhase = 0;
+const holds = new Set();
 
 const label = (value) => value === 0 ? 'empty' : stage.row.table === 'items' ? names[value - 1] ?? `v${value}` : `${value}`;
-const newest = () => Math.max(0, ...Object.values(shown.values).filter(Boolean));
+const rowName = (layout, row) => JSON.stringify([layout, row?.table, row?.key]);
 
 function copy(name) {
-  const value = shown.values[name];
+  const version = shown.copies[name];
   if (!isRunning(node(name))) return [node(name).phase.toLowerCase(), 'off'];
+  if (!version) return null;
   const before = name in repaired ? `${label(repaired[name])} → ` : '';
-  return value === undefined ? null : [before + label(value), value && value === newest() ? 'newest' : 'old'];
+  const isNewest = version.value && version.timestamp_micros === latest(Object.values(shown.copies)).timestamp_micros;
+  return [before + label(version.value), isNewest ? 'newest' : 'old'];
 }
 
 /**
@@ -57,10 +64,10 @@ function draw() {
   const {state} = stage;
   const replicas = state.placement?.replicas ?? [];
   ring.draw(state, ({name}) => {
-    const hints = shown.hints[name];
+    const hints = describeHints(shown.hints[name]);
     return [replicas.includes(name) ? 'replica' : 'other',
       copy(name) ? pill(copy(name)[0], 25, copy(name)[1]) : [],
-      hints ? pill(hints === 1 ? '1 hint' : `${hints} hints`, -27, 'hint') : []];
+      hints ? pill(hints, -27, 'hint') : []];
   });
   const places = (set) => set?.nodes.toSorted().map((name) => ring.place(name)) ?? [];
   ring.fill(ring.layers.back,
@@ -68,30 +75,42 @@ function draw() {
     state.placement ? ring.circles.map((circle) => walk(circle, state.placement)) : [],
     outline(places(sets.write), 40, 'write'), outline(places(sets.read), 45, 'read'));
   showSets(replicas, sets.write, sets.read, copy);
+  showVersions(shown.writes, replicas.map((name) => shown.copies[name]), label);
+}
+
+/** Keeps new states off the screen, until the returned function is called. */
+export function holdData() {
+  const release = () => holds.delete(release) && holdPhase++;
+  holds.add(release);
+  holdPhase++;
+  return release;
+}
+
+function adoptCopies(state) {
+  shown.writes = state.writes;
+  for (const {name, copy: version} of state.nodes.filter((each) => each.copy)) {
+    const isChanged = name in shown.copies && shown.copies[name].value !== version.value;
+    shown.delays[name] = isChanged && expectsHint(name, state) ? (shown.delays[name] ?? 0) + 1 : 0;
+    if (shown.delays[name] === 0 || shown.delays[name] > POLLS_FOR_HINT) shown.copies[name] = version;
+  }
 }
 
 /**
- * Shows a new state. If a replica has changed while a node had hints, the hints move first.
+ * Shows a new state. The hints that were delivered move first, each from its holder to its target.
  *
- * @param phase the `requestPhase` before the state was asked for
+ * @param phase the `holdPhase` before the state was asked for
  */
 export async function showData(state, phase) {
-  const isCurrent = () => phase === requestPhase && phase % 2 === 0;
-  const row = JSON.stringify([state.layout, state.placement?.row]);
-  if (row !== shown.row) shown = {row, values: {}, hints: shown.hints};
+  const isCurrent = () => phase === holdPhase && holds.size === 0;
+  const row = rowName(state.layout, state.placement?.row);
+  if (row !== shown.row) shown = {row, copies: {}, writes: [], delays: {}, hints: shown.hints};
   if (isCurrent()) {
-    const changed = state.nodes.filter(({name, value}) => value > shown.values[name]);
-    const holders = state.nodes.filter((each) => isRunning(each) && shown.hints[each.name] > 0);
+    const delivered = deliveries(shown.hints, state);
+    shown.hints = reportedHints(shown.hints, state);
     draw();
-    await Promise.all(changed.flatMap((to) => holders.filter((from) => !isCut(from.name, to.name))
-      .map((from) => ring.send(from.name, to.name, 'hint', 'hint'))));
+    await Promise.all(delivered.map(({from, to}) => ring.send(from, to, 'hint', 'hint')));
   }
-  if (isCurrent()) {
-    for (const {name, value, hints} of state.nodes) {
-      if (value !== undefined) shown.values[name] = value;
-      shown.hints[name] = hints;
-    }
-  }
+  if (isCurrent()) adoptCopies(state);
   draw();
 }
 
@@ -106,31 +125,32 @@ export function showRow(table, key, versionNames = []) {
   names = versionNames;
   stage.row = {table, key};
   byId('key').value = table === 'items' ? key : '';
-  lastWritten = 0;
   clearRequests();
 }
 
 /** Writes the first version to all replicas, without showing it. Returns whether it has worked. */
-export async function resetRow() {
-  const {outcome} = await post('write', {...stage.row, node: 'A', level: 'ALL', value: 1});
+export async function resetRow(coordinator) {
+  const {outcome} = await post('write', {...stage.row, node: coordinator, level: 'ALL', value: 1});
   await refreshed();
   return outcome === 'DONE';
 }
 
-function needs(level, coordinator) {
-  const replicas = stage.state.placement.replicas
+/** Returns the replicas that count at a level, and how many of them must answer. */
+function quorum(level, coordinator) {
+  const among = stage.state.placement.replicas
     .filter((name) => level !== 'LOCAL_QUORUM' || node(name).datacenter === node(coordinator).datacenter);
-  return {ONE: 1, ALL: replicas.length}[level] ?? Math.floor(replicas.length / 2) + 1;
+  return {among, needs: {ONE: 1, ALL: among.length}[level] ?? Math.floor(among.length / 2) + 1};
 }
 
 /**
  * Replays the steps of a trace. A message leaves after the answers that precede it in the trace.
  * The set of a read is complete when the level is reached. That of a write includes late answers.
  */
-async function replay(coordinator, kind, {steps, value}, set, answer) {
+async function replay(coordinator, kind, {outcome, steps, version}, set, answer) {
+  const {value} = version;
   const delivered = {};
   const store = (name) => {
-    shown.values[name] = value;
+    shown.copies[name] = version;
     draw();
   };
   let heard = Promise.resolve();
@@ -147,7 +167,7 @@ async function replay(coordinator, kind, {steps, value}, set, answer) {
           .then(() => isStored && store(name));
       case 'ANSWER': {
         const delay = name === coordinator ? HOP_MILLIS / 2 : answers++ * HOP_MILLIS / 3;
-        const text = () => kind === 'write' ? 'ok' : label(shown.values[name] ?? 0);
+        const text = () => kind === 'write' ? 'ok' : label((shown.copies[name] ?? EMPTY).value);
         const arrived = Promise.resolve(delivered[name]).then(() => pause(delay)).then(() => {
           if (counts && !set.nodes.includes(name)) set.nodes.push(name);
           draw();
@@ -159,15 +179,15 @@ async function replay(coordinator, kind, {steps, value}, set, answer) {
       case 'LATE':
         return heard = Promise.all([heard, delivered[name]]);
       case 'REPAIR':
+        // A read that has failed does not tell which version it has sent, nor whether that has arrived.
+        if (outcome !== 'DONE') return heard = heard.then(() => ring.send(coordinator, name, 'write', 'repair'));
         return heard = heard.then(() => ring.send(coordinator, name, 'write', `repair: ${label(value)}`)).then(() => {
-          repaired[name] = shown.values[name] ?? 0;
+          repaired[name] = (shown.copies[name] ?? EMPTY).value;
           store(name);
         });
       case 'ENOUGH':
         isEnough = true;
         return kind === 'write' && heard.then(answer);
-      default:
-        return null; // the next state has the hints
     }
   });
   await Promise.all(moving);
@@ -176,50 +196,73 @@ async function replay(coordinator, kind, {steps, value}, set, answer) {
 
 const FAILURES = {REFUSED: '✕ refused', UNKNOWN: '? timed out'};
 
-async function request(kind, coordinator, level, value) {
+const titleOf = (kind, level, value) => kind === 'write' ? `write ${label(value)} at ${level}` : `read at ${level}`;
+
+/** Replays a request that has ended. Returns the nodes that it has reached. */
+export async function showRequest(kind, coordinator, level, result) {
+  const {outcome, version} = result;
+  const isDone = outcome === 'DONE';
+  const set = {...quorum(level, coordinator), nodes: [], level, isDone: true, isMoving: true};
+  set.isStale = kind === 'read' && isStale(version, shown.writes);
+  const [text, look] = !isDone ? [FAILURES[outcome], 'bad']
+    : kind === 'write' ? ['✓ accepted', 'good']
+      : set.isStale ? [`${label(version.value)}: stale`, 'bad'] : [`✓ ${label(version.value)}`, 'good'];
+  const title = titleOf(kind, level, version.value);
+  sets[kind] = set;
+  reveal('data');
+  ring.client(coordinator, title);
+  await replay(coordinator, kind, result, set, () => ring.client(coordinator, title, text, look));
+  Object.assign(set, {isDone, isMoving: false});
+  draw();
+  return set.nodes.toSorted().join('');
+}
+
+/** After a change of the key, the page shows the old row until the next state has come. */
+async function untilRowIsShown() {
+  await refreshed();
   if (!stage.state.placement) throw new Error('no node is running; restart one');
+}
+
+/** Returns a version that neither a write nor a replica has had. */
+export async function nextValue() {
+  await untilRowIsShown();
+  const versions = [...stage.state.writes.map(({version}) => version), ...Object.values(shown.copies)];
+  return Math.max(0, ...versions.map(({value}) => value)) + 1;
+}
+
+async function request(kind, coordinator, level, value) {
   stage.chosen = coordinator;
   byId('level').value = level;
-  const title = kind === 'write' ? `write ${label(value)} at ${level}` : `read at ${level}`;
-  const set = {nodes: [], level, needs: needs(level, coordinator), isDone: true};
-  const replicas = set.needs === 1 ? '1 replica' : `${set.needs} replicas`;
+  const {needs} = quorum(level, coordinator);
+  const replicas = needs === 1 ? '1 replica' : `${needs} replicas`;
   say(`Waiting for ${replicas} to ${kind === 'write' ? `store ${label(value)}` : 'answer the read'}`, 'waiting');
-  requestPhase++;
+  const release = holdData();
   try {
-    ring.client(coordinator, title);
-    const result = {...await post(kind, {...stage.row, node: coordinator, level, value}), ...value && {value}};
-    const isDone = result.outcome === 'DONE';
-    const isStale = kind === 'read' && result.value < (sets.write?.isDone ? sets.write.value : newest());
-    const [text, look] = !isDone ? [FAILURES[result.outcome], 'bad']
-      : kind === 'write' ? ['✓ accepted', 'good']
-        : isStale ? [`${label(result.value)}: stale`, 'bad'] : [`✓ ${label(result.value)}`, 'good'];
-    sets[kind] = Object.assign(set, {value: result.value, isMoving: true});
-    await replay(coordinator, kind, result, set, () => ring.client(coordinator, title, text, look));
-    Object.assign(set, {isDone, isMoving: false});
-    draw();
-    return {...result, nodes: set.nodes.toSorted().join('')};
+    reveal('data');
+    ring.client(coordinator, titleOf(kind, level, value));
+    const result = await post(kind, {...stage.row, node: coordinator, level, value});
+    return {...result, value: result.version.value, nodes: await showRequest(kind, coordinator, level, result)};
   } catch (error) {
     ring.clearClients();
     throw error;
   } finally {
-    requestPhase++;
+    release();
+    await refreshed(); // the hints and the timestamp are on the screen before a caption names them
   }
 }
 
 /** Writes the next version of the row. Returns the result, with the nodes that it has reached. */
 export async function write(coordinator, level, {keepsClients} = {}) {
   if (!keepsClients) clearRequests();
-  const value = Math.max(lastWritten, newest()) + 1;
-  const result = await request('write', coordinator, level, value);
-  if (result.outcome !== 'REFUSED') lastWritten = value;
-  return result;
+  return request('write', coordinator, level, await nextValue());
 }
 
 /** Marks an acknowledged write that no replica has any more. */
 export const showLost = (coordinator, level, value) =>
-  ring.client(coordinator, `write ${label(value)} at ${level}`, '✕ silently lost', 'bad');
+  ring.client(coordinator, titleOf('write', level, value), '✕ silently lost', 'bad');
 
-export function read(coordinator, level) {
+export async function read(coordinator, level) {
+  await untilRowIsShown();
   sets.read = null;
   repaired = {};
   return request('read', coordinator, level, 0);

@@ -1,48 +1,57 @@
-// The metadata ring: the leader, elections, the Raft log of each node, and schema changes.
+// The metadata ring: the leader, timers and votes, the Raft log of each node, and schema changes.
 
-import {NAMES, isRunning, leaderOf, linksAround, node, refreshed, stage} from './cluster.js';
-import {byId, html, pause, post, say, svg} from './page.js';
-import {HOP_MILLIS, Ring, pill} from './ring.js';
+import {isRunning, leaderOf, node, refreshed, stage} from './cluster.js';
+import {byId, html, post, reveal, say, svg} from './page.js';
+import {Ring, pill} from './ring.js';
 
 const COLUMNS = 4;
 const TABLES = ['orders', 'carts', 'users', 'prices', 'stores', 'posts', 'likes', 'tags'];
 
-const ring = new Ring(document.querySelector('#metadata .ring'));
+export const ring = new Ring(document.querySelector('#metadata .ring'));
 let previous = null;
-let tables = 0;
 
 /**
- * The index of the entry that has created each table; 0 if the page has not seen that entry. Raft
- * also commits a later entry for the same table, but each node refuses to apply it.
+ * The index of the entry that has created each table. Raft also commits a later entry for the same
+ * table, but each node refuses to apply it.
  */
 const creations = new Map();
 
-/** True while an election is replayed. New states are not drawn meanwhile. */
-let isReplaying = false;
+/** The moment of an election that is replayed; null while new states are drawn. */
+let frozen = null;
 
-/** The votes of later terms are shown. */
-let votesAfterTerm = Infinity;
+/** The votes of one term, by voter. The labels of the nodes and the tally both show these. */
+let ballot = {term: 0, votes: {}};
 
 export const lastIndex = ({raft}) => raft?.entries.at(-1)?.index ?? 0;
 const follows = (each, leader) => each !== leader && isRunning(each) && each.raft?.leader === leader?.name && !!leader;
 
 /** The election timer as an arc, and its remaining time or the node's vote. */
-function electionState({name, raft}) {
-  if (!raft || document.body.dataset.scene !== 'Election') return [];
-  const {timer, vote, term} = raft;
-  const text = vote && term > votesAfterTerm ? `voted for ${vote === name ? 'itself' : vote}` : timer && `${timer.remaining_millis} ms`;
+function electionState({name, raft}, leader) {
+  const {scene} = document.body.dataset;
+  const timer = (frozen || scene === 'Election' || scene === 'Free play' && !leader) && raft?.timer;
+  const vote = ballot.votes[name];
+  const text = vote ? `voted for ${vote === name ? 'itself' : vote}` : timer && `${timer.remaining_millis} ms`;
   return [
     timer ? svg('circle', {class: 'timer', r: 29, pathLength: timer.timeout_millis, 'stroke-dasharray': `${timer.remaining_millis} ${timer.timeout_millis}`}) : [],
     text ? pill(text, 48, 'lead') : [],
   ].flat();
 }
 
+function tally() {
+  const votes = Object.values(ballot.votes);
+  const counts = [...new Set(votes)].map((name) => `${name} has ${votes.filter((vote) => vote === name).length} of 5 votes`);
+  return [
+    html('p', {}, frozen?.millis === undefined ? '' : `Slow motion: ${frozen.millis} ms after the fault`),
+    html('p', {}, counts.length > 0 ? `Term ${ballot.term}: ${counts.join(', ')}. A leader needs 3.` : ''),
+  ];
+}
+
 function look(each, leader) {
   const crown = svg('path', {class: 'crown', d: 'M-14-27-17-45-8-37 0-49 8-37 17-45 14-27Z'});
-  const election = electionState(each);
+  const election = electionState(each, leader);
   if (each === leader) return ['leader', ...election, crown, pill('leader', 26, 'lead')];
-  if (follows(each, leader) || isReplaying && each.raft?.role === 'FOLLOWER') return ['follower', ...election, pill('follower', 26, 'follow')];
-  const text = {undefined: 'no report', LEADER: 'old leader', CANDIDATE: 'candidate', PRE_CANDIDATE: isReplaying && 'pre-vote'}[each.raft?.role];
+  if (follows(each, leader) || frozen && each.raft?.role === 'FOLLOWER') return ['follower', ...election, pill('follower', 26, 'follow')];
+  const text = {undefined: 'no report', LEADER: 'old leader', CANDIDATE: 'candidate', PRE_CANDIDATE: frozen && 'pre-vote'}[each.raft?.role];
   return ['other', ...election, pill(text || 'no leader', 26, 'bad')];
 }
 
@@ -109,6 +118,7 @@ function draw(state) {
   ring.fill(ring.layers.back, ring.circles.length === 1 ? svg('circle', {class: 'band', r: ring.circles[0].radius}) : []);
   byId('leader').textContent = leader ? `${leader.name} leads, term ${leader.raft.term}` : state.is_ready ? 'no leader' : '';
   byId('leader').className = leader ? 'lead' : 'bad';
+  byId('tally').replaceChildren(...tally());
   const ranges = columns(state);
   const table = html('tbody', {},
     html('tr', {}, html('th', {}, 'Raft log'), ranges.map(heading)),
@@ -124,7 +134,7 @@ function draw(state) {
 export async function showMetadata(state) {
   if (state.layout !== previous?.layout || !state.is_ready) creations.clear(); // a new cluster
   noteCreations(state);
-  if (isReplaying) return;
+  if (frozen) return;
   const before = previous?.is_ready && state.is_ready ? previous : state;
   previous = state;
   const leader = leaderOf(state);
@@ -140,84 +150,52 @@ export async function showMetadata(state) {
     }})});
     await Promise.all(receivers.map((each) => ring.send(leader.name, each.name, 'entry', `${news(each).index}`)));
   }
-  draw(state);
+  if (!frozen) draw(state);
+}
+
+/** Draws a state of the past, and no new state until this is called with null. */
+export function freeze(state, millis) {
+  frozen = state && {millis};
+  if (state) draw(state);
+}
+
+export function showVotes(term, votes) {
+  ballot = {term, votes};
 }
 
 export function clearChanges() {
-  votesAfterTerm = Infinity;
+  showVotes(0, {});
   ring.clearClients();
 }
 
-/** Replays the votes of one term, by voter. A candidate votes for itself, and asks all others. */
-async function replayVotes(term, votes, show) {
-  const candidates = NAMES.filter((name) => votes[name] === name);
-  say(`Term ${term}: *${candidates.join(' and ')}* timed out and asked for votes. Each node has one vote per term.`, 'waiting');
-  for (const name of candidates) show(name, {role: 'CANDIDATE', term, vote: name});
-  await pause(2 * HOP_MILLIS);
-  await Promise.all(candidates.flatMap((candidate) => NAMES.filter((name) => name !== candidate).map(async (voter) => {
-    await ring.send(candidate, voter, 'entry', 'vote?');
-    if (votes[voter] !== candidate) return;
-    show(voter, {role: 'FOLLOWER', term, vote: candidate});
-    await pause(HOP_MILLIS);
-    await ring.send(voter, candidate, 'entry answer', 'yes');
-  })));
-}
-
-/** Cuts the leader off, and replays the election in slow motion. Returns its result. */
-export async function replayElection() {
-  const before = structuredClone(stage.state);
-  const old = leaderOf(before);
-  const state = {...before, cuts: linksAround(old.name)};
-  const show = (name, raft) => {
-    const {entries, commit_index} = node(name, state).raft;
-    node(name, state).raft = {...raft, entries, commit_index};
-    draw(state);
-  };
-  let term = votesAfterTerm = old.raft.term;
-  isReplaying = true;
-  try {
-    const samples = await post('election', {cut: state.cuts.join(',')});
-    const votesIn = (wanted) => Object.fromEntries(samples.flatMap(({nodes}) => Object.entries(nodes))
-      .filter(([, raft]) => raft.term === wanted && raft.vote).map(([name, raft]) => [name, raft.vote]));
-    await refreshed();
-    say('In slow motion: the heartbeats have stopped, so the *election timers* run down.', 'waiting');
-    for (const [index, {millis, nodes}] of samples.entries()) {
-      await pause((millis - (samples[index - 1]?.millis ?? millis)) * HOP_MILLIS / 100);
-      const newest = Math.max(...Object.values(nodes).map((raft) => raft.term));
-      if (newest > term) await replayVotes(term = newest, votesIn(newest), show);
-      for (const [name, raft] of Object.entries(nodes)) {
-        if (raft.term >= node(name, state).raft.term) show(name, raft);
-      }
-    }
-    const winner = Object.values(samples.at(-1).nodes).find((raft) => raft.term === term && raft.leader).leader;
-    return {winner, term, votes: Object.values(votesIn(term)).filter((vote) => vote === winner).length, millis: samples.at(-1).millis};
-  } finally {
-    isReplaying = false;
+/** Returns the next name that the cluster has not accepted. A refused table keeps its name for the retry. */
+export function unusedTable() {
+  for (let index = 0; ; index++) {
+    const name = TABLES[index % TABLES.length] + (Math.floor(index / TABLES.length) || '');
+    if (!stage.state.tables.includes(name)) return name;
   }
 }
 
-/** Without a `name`, takes the next unused one. A refused table keeps its name for the retry. */
-export async function createTable(coordinator, name) {
-  let table, result;
+const ANSWERS = {
+  DONE: ['✓ committed', 'good'], REFUSED: ['✕ refused', 'bad'], EXISTS: ['✕ already exists', 'bad'], UNKNOWN: ['? timed out', 'bad'],
+};
+
+/** Shows the client of a schema change. Without an outcome, the client still waits. */
+export const showChange = (coordinator, table, outcome) =>
+  ring.client(coordinator, `create table ${table}`, ...ANSWERS[outcome] ?? ['waits …']);
+
+export async function createTable(coordinator, table = unusedTable()) {
   stage.chosen = coordinator;
   say('Waiting for 3 of the 5 nodes to store the new table in their logs', 'waiting');
-  ring.client(coordinator, 'create table');
+  reveal('metadata');
+  showChange(coordinator, table);
   try {
-    do { // an earlier visit of the page may have taken the name
-      table = name ?? TABLES[tables % TABLES.length] + (Math.floor(tables / TABLES.length) || '');
-      const isNew = !creations.has(table);
-      result = await post('create-table', {node: coordinator, table});
-      if (isNew && result.outcome === 'EXISTS') creations.set(table, 0);
-      if (!name && result.outcome !== 'REFUSED') tables++;
-    } while (!name && result.outcome === 'EXISTS');
+    const result = await post('create-table', {node: coordinator, table});
+    await refreshed();
+    showChange(coordinator, table, result.outcome);
+    return {...result, table};
   } catch (error) {
     ring.clearClients();
     throw error;
   }
-  await refreshed();
-  const [text, kind] = {
-    DONE: ['✓ committed', 'good'], REFUSED: ['✕ refused', 'bad'], EXISTS: ['✕ already exists', 'bad'], UNKNOWN: ['? timed out', 'bad'],
-  }[result.outcome];
-  ring.client(coordinator, `create table ${table}`, text, kind);
-  return {...result, table};
 }

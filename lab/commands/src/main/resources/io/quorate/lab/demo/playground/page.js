@@ -18,8 +18,24 @@ export const svg = (tag, attributes, ...children) =>
 
 export const sleep = (millis) => new Promise((resolve) => setTimeout(resolve, millis));
 
+let isHurried = false;
+
 /** Like `sleep`, but on the clock of the animations. */
-export const pause = (millis) => document.body.animate({}, millis).finished;
+export const pause = async (millis) => isHurried || document.body.animate({}, millis).finished;
+
+/** Skips all pauses until the work has ended. */
+export async function hurry(work) {
+  isHurried = true;
+  document.body.getAnimations().forEach((animation) => animation.finish());
+  await work;
+  isHurried = false;
+}
+
+/** A narrow window has room for one ring. The style sheet puts this one first. */
+export function reveal(section) {
+  document.querySelector('main').dataset.about = section;
+  if (byId('story').getBoundingClientRect().top < 0) scrollTo(0, 0);
+}
 
 /** Returns "A" or "A, B and C". */
 export const list = (names) => new Intl.ListFormat('en-GB').format(names.toSorted());
@@ -30,8 +46,11 @@ async function call(method, path, parameters) {
   return response.json();
 }
 
+/** The name of this tab, until it is reloaded. */
+export const TAB = crypto.randomUUID();
+
 export const get = (path, parameters) => call('GET', path, parameters);
-export const post = (path, parameters) => call('POST', path, parameters);
+export const post = (path, parameters) => call('POST', path, {...parameters, tab: TAB});
 
 /** Unlike the attribute `disabled`, this lets a button keep the keyboard focus. */
 export const enable = (button, isEnabled) => button.setAttribute('aria-disabled', !isEnabled);

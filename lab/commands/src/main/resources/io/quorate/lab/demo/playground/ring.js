@@ -49,7 +49,11 @@ function pressable(element, action) {
   element.setAttribute('role', 'button');
   element.setAttribute('tabindex', 0);
   element.addEventListener('click', action);
-  element.addEventListener('keydown', (event) => ['Enter', ' '].includes(event.key) && action());
+  element.addEventListener('keydown', (event) => {
+    if (!['Enter', ' '].includes(event.key)) return;
+    event.preventDefault(); // the space bar would scroll the page
+    action();
+  });
   return element;
 }
 
@@ -143,7 +147,7 @@ export class Ring {
 
   /** Shows the request of a client beside its coordinator, and the answer. */
   client(name, request, answer = '…', kind = 'open') {
-    const width = request.includes('LOCAL_QUORUM') ? 200 : 154;
+    const width = Math.max(154, 16 + 7.4 * request.length);
     const [x, y] = this.#layout.clients[name];
     const place = [Math.min(Math.max(x, width / 2 - 293), 313 - width / 2), y];
     this.#clients.set(name, svg('g', {class: kind, 'data-name': name}, line(place, this.place(name), ''),
@@ -158,9 +162,9 @@ export class Ring {
     this.layers.clients.replaceChildren();
   }
 
-  /** Moves a message along a link. Returns whether it has arrived: a cut stops it. */
+  /** Moves a message along a link. A cut stops it. */
   async send(from, to, kind, text = '') {
-    if (from === to) return true;
+    if (from === to) return;
     const share = isCut(from, to) ? this.#cutAt(from, to) : 1;
     const width = Math.max(16, 12 + 7.5 * text.length);
     const height = text ? 22 : 16;
@@ -177,6 +181,5 @@ export class Ring {
       svg('rect', {x: -width / 2, y: -height / 2, width, height, rx: height / 2}), svg('text', {}, text)));
     await pause(share < 1 ? 1.5 * HOP_MILLIS : HOP_MILLIS);
     message.remove();
-    return share === 1;
   }
 }

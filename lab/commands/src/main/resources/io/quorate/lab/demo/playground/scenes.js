@@ -1,13 +1,16 @@
 // The guided scenes. A step acts on the cluster, and its text appears only after the cluster has
-// done what the text says. `only` names the ring that a step is about.
+// done what the text says. `only` names the one ring that a step is about. In a step about both,
+// `first` names the ring that a narrow window begins with.
 
 import {NAMES, isRunning, keyOn, leaderOf, linksAround, node, refreshed, stage, until} from './cluster.js';
 import {clearRequests, read, resetRow, showLost, showRow, write} from './data.js';
+import {breakCluster} from './election.js';
 import {runClients, showLedger} from './ledger.js';
-import {clearChanges, createTable, lastIndex, replayElection} from './metadata.js';
-import {byId, post, say} from './page.js';
+import {clearChanges, createTable, lastIndex} from './metadata.js';
+import {byId, post, reveal, say} from './page.js';
 
-export const cut = (links) => post('links', {cut: links.join(',')}).then(refreshed);
+export const sendCuts = (links) => post('links', {cut: links.join(',')});
+const cut = (links) => sendCuts(links).then(refreshed);
 
 const starting = ({nodes}) => nodes.every(isRunning) ? 'the five nodes to form a cluster'
   : `the node processes to start: ${nodes.filter(isRunning).length} of 5 running`;
@@ -19,12 +22,14 @@ const untilSides = (what, ...sides) => until(what, () =>
   sides.every((side) => [...side].every((name) => isRunning(node(name)) && node(name).sees_up.join('') === side)));
 
 const untilCopies = (what, value) => until(what, ({placement}) =>
-  placement.replicas.every((name) => node(name).value === value));
+  placement.replicas.every((name) => node(name).copy?.value === value));
 
 const untilLogsAreEqual = () => until('all Raft logs to catch up', (state) => leaderOf(state) &&
   state.nodes.every((each) => each.raft?.commit_index === lastIndex(leaderOf(state))));
 
-const untilNoHints = () => until('the hints to be delivered', ({nodes}) => nodes.every(({hints}) => hints === 0));
+const untilNoHints = () => until('the hints to be delivered', ({nodes}) => nodes.every(({hints}) => Object.keys(hints).length === 0));
+
+const untilHints = (holder, targets) => until(`${holder} to store its hints`, () => [...targets].every((name) => name in node(holder).hints));
 
 export async function healAll() {
   say('Waiting for the links and nodes to recover', 'waiting');
@@ -52,7 +57,7 @@ async function prepare(replicas, {layout = 'ONE_DATACENTER', keys, versionNames}
   await healAll();
   say('Waiting for the first version of a row', 'waiting');
   showRow('items', await keyOn(replicas, keys), versionNames);
-  await until('the first version of a row', resetRow);
+  await until('the first version of a row', () => resetRow('A'));
   await untilNoHints();
 }
 
@@ -106,7 +111,7 @@ export const SCENES = {
       button: 'Write another key', only: 'data',
       run: async () => {
         showRow('items', await keyOn('ADE'));
-        await until('the first version of another row', resetRow);
+        await until('the first version of another row', () => resetRow('A'));
         await expect(write('B', 'QUORUM'), {outcome: 'DONE', nodes: 'ADE'});
       },
       text: 'A different key has different replicas. Rows need *no leader*.',
@@ -133,7 +138,7 @@ export const SCENES = {
       button: 'Write to two', only: 'data',
       run: async () => {
         await expect(write('B', 'QUORUM'), {outcome: 'DONE', nodes: 'BC'});
-        await until('B to give up on D', () => node('B').hints > 0);
+        await until('B to give up on D', () => 'D' in node('B').hints);
       },
       text: 'The write reached B and C. That is enough for *W = 2*. D still has the old version. ' +
         'B keeps the write for D, as a *hint*.',
@@ -153,27 +158,30 @@ export const SCENES = {
   'Partition': [
     {
       run: () => prepare('BCD').then(() => lead('A')),
-      text: 'The same five nodes, twice: rows on the left, the schema on the right. What if the network splits?',
+      text: 'The same five nodes, twice: one ring stores the rows, and the other the schema. What if the network splits?',
     },
     {
-      button: 'Split the network',
+      button: 'Split the network', first: 'metadata',
       run: split,
       text: () => `The majority has elected *${leader()}*. The minority has too few votes for a leader. The rows never had one.`,
     },
     {
       button: 'Write in the minority',
-      run: () => expect(write('A', 'ONE'), {outcome: 'DONE', nodes: 'B'}),
+      run: async () => {
+        await expect(write('A', 'ONE'), {outcome: 'DONE', nodes: 'B'});
+        await untilHints('A', 'CD');
+      },
       text: 'The minority *accepts the write*: ONE needs just one replica. ' +
         'A stores hints for C and D.',
     },
     {
-      button: 'Change the schema there',
+      button: 'Change the schema there', first: 'metadata',
       run: () => expect(createTable('A'), {outcome: 'REFUSED'}),
       text: 'The minority *refuses the schema change*. There must be only one log, ' +
         'so a change needs three of the five nodes. This side has two.',
     },
     {
-      button: 'Try the majority',
+      button: 'Try the majority', first: 'metadata',
       run: async () => {
         await expect(createTable('D'), {outcome: 'DONE'});
         await expect(read('D', 'QUORUM'), {value: 1, nodes: 'CD'});
@@ -227,8 +235,9 @@ export const SCENES = {
         showLost('D', 'ONE', 2);
         await expect(createTable('A', contested.table), {outcome: 'EXISTS'});
         await untilLogsAreEqual();
+        reveal('data');
       },
-      text: '*AP:* the last write wins. *Anna’s acknowledged write is gone*, and nobody tells her.\n' +
+      text: '*AP:* the later timestamp wins. *Anna’s acknowledged write is gone*, and nobody tells her.\n' +
         '*CP:* her table survives. Ben’s retry is later in the log, so it is refused. For rows, IF gives this guarantee.',
     },
   ],
@@ -239,18 +248,20 @@ export const SCENES = {
         'The leader’s heartbeats reset it ten times a second.',
     },
     {
-      button: 'Cut off the leader', only: 'metadata',
+      button: 'Kill the leader', first: 'metadata',
       run: async () => {
+        await until('a write through B', () => resetRow('B')); // the first request of a node is slow
         await lead('A');
-        election = await replayElection();
-        await until('the old leader to step down', () => !node('A').raft.leader);
+        const kill = () => post('node', {node: 'A', action: 'KILL'});
+        return election = await breakCluster(kill, {stopped: 'A', phase: 'KILLED'}, 'QUORUM');
       },
-      text: () => `*${election.winner}* won term ${election.term} with *${election.votes} of 5 votes*, within ${election.millis} ms of the cut. ` +
-        'The old leader keeps timing out, but cannot win a vote alone.',
+      text: () => election.summary,
     },
     {
-      button: 'Heal the network', only: 'metadata',
+      button: 'Restart the old leader', only: 'metadata',
       run: async () => {
+        clearRequests();
+        clearChanges();
         await healAll();
         await untilLogsAreEqual();
         await until('the old leader to follow',
@@ -271,7 +282,7 @@ export const SCENES = {
         await post('node', {node: 'D', action: 'KILL'});
         await untilSides('gossip to detect that D is down', 'ABCE');
         await expect(write('A', 'QUORUM'), {outcome: 'DONE', nodes: 'BC'});
-        await until('A to store a hint', () => node('A').hints > 0);
+        await untilHints('A', 'D');
       },
       text: 'D’s process is dead, but QUORUM still works. A keeps the write for D as a *hint*.',
     },
@@ -292,9 +303,9 @@ export const SCENES = {
         await cut(linksAround('D'));
         await untilSides('gossip to detect that D is cut off', 'ABCE', 'D');
         await expect(write('A', 'QUORUM'), {outcome: 'DONE', nodes: 'BC'});
-        await until('A to store a hint', () => node('A').hints > 0);
+        await untilHints('A', 'D');
         await post('lose-hints');
-        await until('A to delete the hint', () => node('A').hints === 0);
+        await until('A to delete the hint', () => !('D' in node('A').hints));
       },
       text: 'D is cut off, and has missed another write. This time we have *deleted the hint*.',
     },

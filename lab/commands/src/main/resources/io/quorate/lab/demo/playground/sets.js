@@ -17,6 +17,11 @@ export function outline(points, radius, kind) {
   return svg('path', {class: `set ${kind}`, d: `M${edges[0][0]}${d.join('')}Z`});
 }
 
+/** The replicas that count for the write or for the read. LOCAL_QUORUM counts those of one data centre. */
+const counted = (write, read) => [...new Set([...write?.among ?? [], ...read?.among ?? []])];
+
+const mustOverlap = (write, read) => write.needs + read.needs > counted(write, read).length;
+
 function verdict(write, read, replicas) {
   if (write?.isMoving || read?.isMoving) return ['', ''];
   if (!write && !read) return [`${list(replicas)} are the replicas`, ''];
@@ -26,30 +31,31 @@ function verdict(write, read, replicas) {
   if (!write) return [`The read asked ${list(read.nodes)}`, ''];
   const shared = read.nodes.filter((name) => write.nodes.includes(name));
   if (shared.length === 0) {
-    return read.value === write.value ? ['No overlap; the write arrived later', ''] : ['No overlap: the read is stale', 'bad'];
+    return read.isStale ? ['No overlap: the read is stale', 'bad'] : ['No overlap; the write arrived later', ''];
   }
-  return write.needs + read.needs > replicas.length
-    ? [`They must overlap: here in ${list(shared)}`, 'good'] : ['They overlap, but only by luck', ''];
+  return mustOverlap(write, read) ? [`They must overlap: here in ${list(shared)}`, 'good'] : ['They overlap, but only by luck', ''];
 }
 
-function formula(write, read, n) {
+function formula(write, read, replicas) {
+  const n = counted(write, read).length || replicas.length;
   const term = (x, kind, letter, number, note) => svg('g', {class: kind, transform: at([x, 0])},
     svg('text', {class: 'letter', y: 22}, letter), svg('text', {class: 'number', y: 50}, number),
     svg('text', {class: 'note', y: 78}, note));
   const sign = (x, text, kind = '') => svg('text', {class: `number ${kind}`, x, y: 50}, text);
   const r = (x) => term(x, 'read', 'R', read.needs, read.level);
   const w = (x) => term(x, 'write', 'W', write.needs, write.level);
-  const all = (x) => term(x, 'n', 'N', n, 'replicas');
+  const all = (x) => term(x, 'n', 'N', n, n < replicas.length ? 'local replicas' : 'replicas');
   if (write && read) {
-    const mustOverlap = write.needs + read.needs > n;
-    return [r(358), sign(410, '+'), w(462), sign(514, mustOverlap ? '>' : '≤', mustOverlap ? 'good' : 'bad'), all(562)];
+    const comparison = mustOverlap(write, read) ? sign(514, '>', 'good') : sign(514, '≤', 'bad');
+    return [r(358), sign(410, '+'), w(462), comparison, all(562)];
   }
   const needs = sign(350, 'needs', 'word');
   return write || read ? [needs, write ? w(425) : r(425), sign(475, 'of', 'word'), all(525)] : all(455);
 }
 
 /**
- * @param write the nodes that the write has reached, its level, and the answers that it needs
+ * @param write the nodes that the write has reached, its level, the answers that it needs, and
+ *     the replicas `among` which it needs them
  * @param read the same for the read. Each is null until there is one
  * @param copy returns the label and the class of the value on a replica
  */
@@ -73,7 +79,7 @@ export function showSets(replicas, write, read, copy) {
     order.map((name) => svg('g', {class: 'replica', transform: at([place(name)[0], 66])},
       svg('circle', {class: 'body', r: 20}), svg('text', {class: 'name', y: -1}, name),
       copy(name) ? pill(copy(name)[0], 22, copy(name)[1]) : [])),
-    formula(write, read, replicas.length),
+    formula(write, read, replicas),
     svg('text', {id: 'verdict', class: kind, x: 455, y: 114}, text),
   ].flat());
 }

@@ -1,0 +1,172 @@
+// An election takes less than a second. So the page samples the nodes while it happens, sends a
+// write and a schema change into it, and then replays all of that in slow motion.
+
+import {NAMES, isCut, isRunning, leaderOf, node, refreshed, stage} from './cluster.js';
+import {clearRequests, holdData, nextValue, showRequest} from './data.js';
+import {clearChanges, freeze, ring, showChange, showVotes, unusedTable} from './metadata.js';
+import {get, list, pause, post, reveal, say, sleep} from './page.js';
+
+const SLOWDOWN = 7;
+const READING_MILLIS = 2400;
+const VOTE_MILLIS = 700;
+const SAMPLE_MILLIS = 30;
+const LIMIT_MILLIS = 30_000;
+
+/** Returns the running nodes that a node can reach, with itself. */
+const reachable = (name, state) => NAMES.filter((other) => isRunning(node(other, state)) && !isCut(name, other, state));
+const canLead = (name, state) => isRunning(node(name, state)) && reachable(name, state).length > NAMES.length / 2;
+
+/** Returns the leader of a later term, once all nodes that it can reach follow it. */
+function settledLeader(nodes, oldTerm, state) {
+  return NAMES.find((name) => nodes[name]?.role === 'LEADER' && nodes[name].term > oldTerm &&
+    reachable(name, state).every((other) => nodes[other]?.leader === name));
+}
+
+async function sampleUntilLeader(oldTerm, state, now) {
+  const samples = [];
+  while (now() < LIMIT_MILLIS) {
+    const nodes = await get('raft');
+    samples.push({millis: now(), nodes});
+    const winner = settledLeader(nodes, oldTerm, state);
+    if (winner) return {samples, winner, term: nodes[winner].term};
+    await sleep(SAMPLE_MILLIS);
+  }
+  throw new Error(`no new leader after ${LIMIT_MILLIS / 1000} s`);
+}
+
+/** Returns the candidate for which each node has voted in a term. */
+const votesIn = (term, samples) => Object.fromEntries(samples.flatMap(({nodes}) => Object.entries(nodes))
+  .filter(([, raft]) => raft.term === term && raft.vote).map(([name, raft]) => [name, raft.vote]));
+
+/** Replays the votes of one term. A candidate votes for itself, and asks all others. */
+async function replayVotes(term, votes, show) {
+  const candidates = [...new Set(Object.values(votes))].sort();
+  if (candidates.length === 0) return;
+  const counted = {};
+  const count = (voter, candidate) => {
+    counted[voter] = candidate;
+    showVotes(term, counted);
+    show(voter, {role: voter === candidate ? 'CANDIDATE' : 'FOLLOWER', term});
+  };
+  say(`Term ${term}: *${list(candidates)}* timed out and asked for votes. Each node has one vote per term.`, 'slow');
+  candidates.forEach((name) => count(name, name));
+  await pause(READING_MILLIS);
+  await Promise.all(candidates.flatMap((from) => NAMES.map((to) => ring.send(from, to, 'entry', 'vote?'))));
+  for (const [voter, candidate] of Object.entries(votes).filter(([name]) => !candidates.includes(name))) {
+    count(voter, candidate);
+    await Promise.all([ring.send(voter, candidate, 'entry answer', 'yes'), pause(VOTE_MILLIS)]);
+  }
+}
+
+const fate = ({outcome, millis}) => ({DONE: `took *${millis} ms*`, UNKNOWN: 'timed out'})[outcome] ?? 'was refused';
+
+/** Replays the samples, and the answers to the two clients, in the order in which they came. */
+async function replay({state, cause, oldTerm, samples, coordinator, sentMillis, write, change}, releaseData) {
+  let term = oldTerm;
+  let millis = samples[0].millis;
+  const show = (name, raft) => {
+    const {entries, commit_index} = node(name, state).raft;
+    node(name, state).raft = {...raft, entries, commit_index};
+    freeze(state, millis);
+  };
+  const showNodes = (nodes) => Object.entries(nodes)
+    .filter(([name, raft]) => raft.term >= node(name, state).raft.term).forEach(([name, raft]) => show(name, raft));
+  const showSample = async ({nodes}) => {
+    const newest = Math.max(...Object.values(nodes).map((raft) => raft.term));
+    while (term < newest) await replayVotes(++term, votesIn(term, samples), show);
+    showNodes(nodes);
+  };
+  const showWrite = async () => {
+    say(`A client writes a row, and another one creates a table. Both have asked *${coordinator}*.`, 'slow');
+    await Promise.all([showRequest('write', coordinator, write.level, write), pause(READING_MILLIS)]);
+    releaseData();
+    const isWaiting = change.millis > write.millis;
+    say(`The write ${fate(write)}. It needs no leader.${isWaiting ? ' *The schema change waits* for one.' : ''}`, 'slow');
+    await pause(READING_MILLIS);
+    reveal('metadata');
+  };
+  const showWinner = async () => {
+    say(`*${leaderOf(state).name}* has a majority of the votes, and leads. The log can grow again.`, 'slow');
+    await pause(READING_MILLIS);
+    freeze(null);
+    await refreshed();
+  };
+  const events = [
+    ...samples.map((sample) => [sample.millis, () => showSample(sample)]),
+    [samples.at(-1).millis, showWinner],
+    [sentMillis + write.millis, showWrite],
+    [sentMillis + change.millis, () => showChange(coordinator, change.table, change.outcome)],
+  ].sort(([one], [other]) => one - other);
+
+  say(`In slow motion: ${cause}. Its heartbeats have stopped, so the *election timers* run down.`, 'slow');
+  showChange(coordinator, change.table);
+  showNodes(Object.fromEntries(Object.entries(samples[0].nodes).filter(([, raft]) => raft.term === oldTerm)));
+  await pause(READING_MILLIS);
+  for (const [at, showEvent] of events) {
+    await pause(Math.min(Math.max(0, at - millis) * SLOWDOWN, READING_MILLIS));
+    millis = Math.max(millis, at);
+    await showEvent();
+  }
+}
+
+/** Causes the fault, and returns what the nodes and the two clients did until there was a leader. */
+async function record(fault, state, oldTerm, level) {
+  const coordinator = NAMES.find((name) => canLead(name, state));
+  const table = unusedTable();
+  const value = await nextValue();
+  const start = performance.now();
+  const now = () => Math.round(performance.now() - start);
+  await fault();
+  const sentMillis = now();
+  const [election, write, change] = await Promise.all([
+    sampleUntilLeader(oldTerm, state, now),
+    post('write', {...stage.row, node: coordinator, level, value}),
+    post('create-table', {node: coordinator, table}),
+  ]);
+  return {...election, state, oldTerm, coordinator, sentMillis, write: {...write, level}, change: {...change, table}};
+}
+
+/**
+ * Causes a fault. If it takes the majority from the leader, returns the `summary` of the result.
+ * If there was an election, also returns the function `replay`, which the caller must run.
+ *
+ * @param fault sends the fault to the playground
+ * @param effect the `cuts` after the fault, or the node that is `stopped` and its `phase`
+ * @param level the consistency level of the write
+ */
+export async function breakCluster(fault, {cuts = stage.state.cuts, stopped, phase}, level) {
+  const state = {...structuredClone(stage.state), cuts};
+  const old = leaderOf(state);
+  if (stopped) node(stopped, state).phase = phase;
+  const isDeposed = old && !canLead(old.name, state);
+  if (!isDeposed || !NAMES.some((name) => canLead(name, state))) {
+    await fault();
+    await refreshed();
+    return isDeposed ? {summary: 'No node reaches three of the five, so *no election can succeed*. The timers run out again and again.'} : {};
+  }
+  say('Waiting for the nodes to elect a leader', 'waiting');
+  clearRequests();
+  clearChanges();
+  reveal('metadata');
+  const releaseData = holdData();
+  const release = () => {
+    releaseData();
+    freeze(null);
+  };
+  freeze(state);
+  try {
+    const recorded = await record(fault, state, old.raft.term, level);
+    const {samples, winner, term, write, change} = recorded;
+    const votes = Object.values(votesIn(term, samples)).filter((vote) => vote === winner).length;
+    const cause = `the leader ${old.name} is ${{KILLED: 'dead', PAUSED: 'paused'}[old.phase] ?? 'cut off from the majority'}`;
+    return {
+      term,
+      replay: () => replay({...recorded, cause}, releaseData).finally(release),
+      summary: `*${winner}* won term ${term} with *${votes} of 5 votes*, within ${samples.at(-1).millis} ms. ` +
+        `A write ${fate(write)}: rows need no leader. A schema change ${fate(change)}: it needs one.`,
+    };
+  } catch (error) {
+    release();
+    throw error;
+  }
+}
