@@ -10,7 +10,9 @@ record Findings(boolean hasPassed, String text) {
     }
   }
 
-  /** The negative control: the checker must fail, name each of the parts, and spare the old file. */
+  /**
+   * The negative control: the checker must fail, name each of the parts, and spare the old file.
+   */
   void requirePlanted(String checker, String oldFile, String... parts) {
     if (hasPassed || !Stream.of(parts).allMatch(text::contains) || text.contains(oldFile)) {
       throw new TestCommand.Failure(

@@ -68,7 +68,8 @@ final class Lint {
 
   private static void checkNewTests() throws IOException {
     Path record = MavenModule.OUTPUT.resolve("checked-tests.txt");
-    Set<String> passed = new HashSet<>(Files.exists(record) ? Files.readAllLines(record) : Set.of());
+    Set<String> passed =
+        new HashSet<>(Files.exists(record) ? Files.readAllLines(record) : Set.of());
     List<Path> all = new NewFiles(MavenModule.ROOT).tests();
     for (MavenModule module : MavenModule.ALL) {
       Map<String, Path> changed = new LinkedHashMap<>();
@@ -172,6 +173,7 @@ final class Lint {
             .tests();
     Path sources = MavenModule.OUTPUT.resolve("planted/tests/lab/commands/src/test/java");
     checkTests(tests, sources.toString(), sources.toString())
-        .requirePlanted("Error Prone", "TourTest.java", "PlantedTest.java", "[EqualsIncompatibleType]");
+        .requirePlanted(
+            "Error Prone", "TourTest.java", "PlantedTest.java", "[EqualsIncompatibleType]");
   }
 }

@@ -77,8 +77,8 @@ class PlaygroundPageTest {
   }
 
   private static void awaitEnd() throws Exception {
-    browser.await(() ->
-        assertThat(browser.text("body:not(.busy, .replaying) #caption")).isNotEmpty());
+    browser.await(
+        () -> assertThat(browser.text("body:not(.busy, .replaying) #caption")).isNotEmpty());
     assertThat(browser.text("#caption.bad")).isEmpty();
   }
 

@@ -75,7 +75,8 @@ class PlaygroundTest {
   /** Presses a button, and waits for the caption that follows. The page must not scroll. */
   private static void press(String button, String caption) throws Exception {
     browser.click(button);
-    browser.await(() -> assertThat(browser.text("body:not(.busy, .replaying) #caption")).isNotEmpty());
+    browser.await(
+        () -> assertThat(browser.text("body:not(.busy, .replaying) #caption")).isNotEmpty());
     assertThat(browser.text("#caption")).contains(caption);
     assertThat(browser.evaluate("document.documentElement.scrollHeight <= innerHeight"))
         .isEqualTo(true);
@@ -234,7 +235,8 @@ class PlaygroundTest {
     RowKey row = shownRow();
     int compared = 0;
     while (!changes.isDone() || compared == 0) {
-      List<RaftView> logs = ring.view(row, Set.of(), "").nodes().stream().map(NodeView::raft).toList();
+      List<RaftView> logs =
+          ring.view(row, Set.of(), "").nodes().stream().map(NodeView::raft).toList();
       for (RaftView leader : logs.stream().filter(log -> "LEADER".equals(log.role())).toList()) {
         assertThat(logs)
             .filteredOn(log -> log.entries().getLast().term() == leader.term())
