@@ -6,6 +6,7 @@ import {clearRequests, holdData, nextValue, showRequest} from './data.js';
 import {clearChanges, freeze, ring, showChange, showVotes, unusedTable} from './metadata.js';
 import {get, list, pause, post, reveal, say, sleep} from './page.js';
 
+const LEVEL = 'QUORUM';
 const SLOWDOWN = 7;
 const READING_MILLIS = 2400;
 const VOTE_MILLIS = 700;
@@ -59,6 +60,7 @@ async function replayVotes(term, votes, show) {
 }
 
 const fate = ({outcome, millis}) => ({DONE: `took *${millis} ms*`, UNKNOWN: 'timed out'})[outcome] ?? 'was refused';
+const writeFate = (write) => `${fate(write)}: ${write.outcome === 'DONE' ? 'rows need no leader' : 'it reached too few replicas'}`;
 
 /** Replays the samples, and the answers to the two clients, in the order in which they came. */
 async function replay({state, cause, oldTerm, samples, coordinator, sentMillis, write, change}, releaseData) {
@@ -78,10 +80,10 @@ async function replay({state, cause, oldTerm, samples, coordinator, sentMillis, 
   };
   const showWrite = async () => {
     say(`A client writes a row, and another one creates a table. Both have asked *${coordinator}*.`, 'slow');
-    await Promise.all([showRequest('write', coordinator, write.level, write), pause(READING_MILLIS)]);
+    await Promise.all([showRequest('write', coordinator, LEVEL, write), pause(READING_MILLIS)]);
     releaseData();
     const isWaiting = change.millis > write.millis;
-    say(`The write ${fate(write)}. It needs no leader.${isWaiting ? ' *The schema change waits* for one.' : ''}`, 'slow');
+    say(`The write ${writeFate(write)}.${isWaiting ? ' *The schema change waits* for one.' : ''}`, 'slow');
     await pause(READING_MILLIS);
     reveal('metadata');
   };
@@ -110,7 +112,7 @@ async function replay({state, cause, oldTerm, samples, coordinator, sentMillis, 
 }
 
 /** Causes the fault, and returns what the nodes and the two clients did until there was a leader. */
-async function record(fault, state, oldTerm, level) {
+async function record(fault, state, oldTerm) {
   const coordinator = NAMES.find((name) => canLead(name, state));
   const table = unusedTable();
   const value = await nextValue();
@@ -120,10 +122,10 @@ async function record(fault, state, oldTerm, level) {
   const sentMillis = now();
   const [election, write, change] = await Promise.all([
     sampleUntilLeader(oldTerm, state, now),
-    post('write', {...stage.row, node: coordinator, level, value}),
+    post('write', {...stage.row, node: coordinator, level: LEVEL, value}),
     post('create-table', {node: coordinator, table}),
   ]);
-  return {...election, state, oldTerm, coordinator, sentMillis, write: {...write, level}, change: {...change, table}};
+  return {...election, state, oldTerm, coordinator, sentMillis, write, change: {...change, table}};
 }
 
 /**
@@ -132,9 +134,8 @@ async function record(fault, state, oldTerm, level) {
  *
  * @param fault sends the fault to the playground
  * @param effect the `cuts` after the fault, or the node that is `stopped` and its `phase`
- * @param level the consistency level of the write
  */
-export async function breakCluster(fault, {cuts = stage.state.cuts, stopped, phase}, level) {
+export async function breakCluster(fault, {cuts = stage.state.cuts, stopped, phase}) {
   const state = {...structuredClone(stage.state), cuts};
   const old = leaderOf(state);
   if (stopped) node(stopped, state).phase = phase;
@@ -155,7 +156,7 @@ export async function breakCluster(fault, {cuts = stage.state.cuts, stopped, pha
   };
   freeze(state);
   try {
-    const recorded = await record(fault, state, old.raft.term, level);
+    const recorded = await record(fault, state, old.raft.term);
     const {samples, winner, term, write, change} = recorded;
     const votes = Object.values(votesIn(term, samples)).filter((vote) => vote === winner).length;
     const cause = `the leader ${old.name} is ${{KILLED: 'dead', PAUSED: 'paused'}[old.phase] ?? 'cut off from the majority'}`;
@@ -163,7 +164,7 @@ export async function breakCluster(fault, {cuts = stage.state.cuts, stopped, pha
       term,
       replay: () => replay({...recorded, cause}, releaseData).finally(release),
       summary: `*${winner}* won term ${term} with *${votes} of 5 votes*, within ${samples.at(-1).millis} ms. ` +
-        `A write ${fate(write)}: rows need no leader. A schema change ${fate(change)}: it needs one.`,
+        `A write ${writeFate(write)}. A schema change ${fate(change)}: it needs a leader.`,
     };
   } catch (error) {
     release();

@@ -165,7 +165,7 @@ function showButtons() {
 
 const choose = (name) => play(() => void (stage.chosen = name));
 
-const cut = (cuts) => breakCluster(() => sendCuts(cuts), {cuts}, byId('level').value);
+const cut = (cuts) => breakCluster(() => sendCuts(cuts), {cuts});
 
 function change(action) {
   say(`Waiting for ${stage.chosen} to change state`, 'waiting');
@@ -174,7 +174,7 @@ function change(action) {
 
 /** Brings the chosen node into a phase, or out of it. */
 const toggleStop = (action, phase) => node(stage.chosen).phase === phase ? change('HEAL').then(refreshed)
-  : breakCluster(() => change(action), {stopped: stage.chosen, phase}, byId('level').value);
+  : breakCluster(() => change(action), {stopped: stage.chosen, phase});
 
 const ACTIONS = {
   write: () => write(stage.chosen, byId('level').value),

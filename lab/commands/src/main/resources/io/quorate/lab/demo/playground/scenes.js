@@ -253,7 +253,7 @@ export const SCENES = {
         await until('a write through B', () => resetRow('B')); // the first request of a node is slow
         await lead('A');
         const kill = () => post('node', {node: 'A', action: 'KILL'});
-        return election = await breakCluster(kill, {stopped: 'A', phase: 'KILLED'}, 'QUORUM');
+        return election = await breakCluster(kill, {stopped: 'A', phase: 'KILLED'});
       },
       text: () => election.summary,
     },
