@@ -10,6 +10,8 @@ const LEVEL = 'QUORUM';
 const SLOWDOWN = 7;
 const READING_MILLIS = 2400;
 const VOTE_MILLIS = 700;
+/** One tick of Raft. */
+const TICK_MILLIS = 50;
 const SAMPLE_MILLIS = 30;
 const LIMIT_MILLIS = 30_000;
 
@@ -62,13 +64,23 @@ async function replayVotes(term, votes, show) {
 const fate = ({outcome, millis}) => ({DONE: `took *${millis} ms*`, UNKNOWN: 'timed out'})[outcome] ?? 'was refused';
 const writeFate = (write) => `${fate(write)}: ${write.outcome === 'DONE' ? 'rows need no leader' : 'it reached too few replicas'}`;
 
+/** Between two samples, the timers that no heartbeat can reset run down, until the first has run out. */
+function countDown(state, oldLeader, millis) {
+  const timers = state.nodes.filter((each) => isRunning(each) && !reachable(each.name, state).includes(oldLeader))
+    .map(({raft}) => raft.timer).filter(Boolean);
+  const step = Math.min(millis, ...timers.map((timer) => timer.remaining_millis));
+  timers.forEach((timer) => timer.remaining_millis -= step);
+}
+
 /** Replays the samples, and the answers to the two clients, in the order in which they came. */
-async function replay({state, cause, oldTerm, samples, coordinator, sentMillis, write, change}, releaseData) {
+async function replay({state, cause, oldLeader, oldTerm, samples, coordinator, sentMillis, write, change}, releaseData) {
   let term = oldTerm;
   let millis = samples[0].millis;
+  // A sample has the time of its arrival. The election that it shows came before any commit.
+  const changeMillis = Math.max(sentMillis + change.millis, change.outcome === 'DONE' ? samples.at(-1).millis : 0);
   const show = (name, raft) => {
     const {entries, commit_index} = node(name, state).raft;
-    node(name, state).raft = {...raft, entries, commit_index};
+    node(name, state).raft = {...structuredClone(raft), entries, commit_index};
     freeze(state, millis);
   };
   const showNodes = (nodes) => Object.entries(nodes)
@@ -82,7 +94,7 @@ async function replay({state, cause, oldTerm, samples, coordinator, sentMillis, 
     say(`A client writes a row, and another one creates a table. Both have asked *${coordinator}*.`, 'slow');
     await Promise.all([showRequest('write', coordinator, LEVEL, write), pause(READING_MILLIS)]);
     releaseData();
-    const isWaiting = change.millis > write.millis;
+    const isWaiting = samples.at(-1).millis > millis && changeMillis > millis;
     say(`The write ${writeFate(write)}.${isWaiting ? ' *The schema change waits* for one.' : ''}`, 'slow');
     await pause(READING_MILLIS);
     reveal('metadata');
@@ -97,7 +109,7 @@ async function replay({state, cause, oldTerm, samples, coordinator, sentMillis, 
     ...samples.map((sample) => [sample.millis, () => showSample(sample)]),
     [samples.at(-1).millis, showWinner],
     [sentMillis + write.millis, showWrite],
-    [sentMillis + change.millis, () => showChange(coordinator, change.table, change.outcome)],
+    [changeMillis, () => showChange(coordinator, change.table, change.outcome)],
   ].sort(([one], [other]) => one - other);
 
   say(`In slow motion: ${cause}. Its heartbeats have stopped, so the *election timers* run down.`, 'slow');
@@ -105,8 +117,13 @@ async function replay({state, cause, oldTerm, samples, coordinator, sentMillis, 
   showNodes(Object.fromEntries(Object.entries(samples[0].nodes).filter(([, raft]) => raft.term === oldTerm)));
   await pause(READING_MILLIS);
   for (const [at, showEvent] of events) {
-    await pause(Math.min(Math.max(0, at - millis) * SLOWDOWN, READING_MILLIS));
-    millis = Math.max(millis, at);
+    while (millis < Math.min(at, samples.at(-1).millis)) {
+      const step = Math.min(TICK_MILLIS, at - millis);
+      await pause(step * SLOWDOWN);
+      millis += step;
+      if (term === oldTerm) countDown(state, oldLeader, step);
+      freeze(state, millis);
+    }
     await showEvent();
   }
 }
@@ -162,7 +179,7 @@ export async function breakCluster(fault, {cuts = stage.state.cuts, stopped, pha
     const cause = `the leader ${old.name} is ${{KILLED: 'dead', PAUSED: 'paused'}[old.phase] ?? 'cut off from the majority'}`;
     return {
       term,
-      replay: () => replay({...recorded, cause}, releaseData).finally(release),
+      replay: () => replay({...recorded, cause, oldLeader: old.name}, releaseData).finally(release),
       summary: `*${winner}* won term ${term} with *${votes} of 5 votes*, within ${samples.at(-1).millis} ms. ` +
         `A write ${writeFate(write)}. A schema change ${fate(change)}: it needs a leader.`,
     };

@@ -147,7 +147,7 @@ export class Ring {
 
   /** Shows the request of a client beside its coordinator, and the answer. */
   client(name, request, answer = '…', kind = 'open') {
-    const width = Math.max(154, 16 + 7.4 * request.length);
+    const width = request.includes('LOCAL_QUORUM') ? 200 : 154;
     const [x, y] = this.#layout.clients[name];
     const place = [Math.min(Math.max(x, width / 2 - 293), 313 - width / 2), y];
     this.#clients.set(name, svg('g', {class: kind, 'data-name': name}, line(place, this.place(name), ''),

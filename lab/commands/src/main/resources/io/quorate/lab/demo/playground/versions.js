@@ -1,6 +1,6 @@
 // The versions of a row. Replicas compare them by their timestamps, and so does the page.
 
-import {byId, html} from './page.js';
+import {byId, html, list} from './page.js';
 
 const SHOWN_WRITES = 3;
 const CLOCK = new Intl.DateTimeFormat('en-GB', {hour: '2-digit', minute: '2-digit', second: '2-digit', fractionalSecondDigits: 3});
@@ -19,6 +19,13 @@ function distance(earlier, later) {
   return millis < 1000 ? `${Math.ceil(millis)} ms` : `${(millis / 1000).toFixed(1)} s`;
 }
 
+function explain(gone, copies, label) {
+  const quoted = ({value}) => `“${label(value)}”`;
+  const winners = [...new Set(copies.map(quoted))];
+  return winners.length > 1 ? `${list(winners)} have replaced ${quoted(gone)}: their timestamps are later.`
+    : `${winners[0]} has replaced ${quoted(gone)}: its timestamp is ${distance(gone, copies[0])} later.`;
+}
+
 /**
  * Shows the timestamps of the last writes, and why an acknowledged write is on no replica.
  *
@@ -30,8 +37,7 @@ export function showVersions(writes, copies, label) {
   const item = (write) => html(isReplaced(write) ? 's' : 'span', {}, html('b', {}, label(write.version.value)), ' ',
     write.version.timestamp_micros ? CLOCK.format(write.version.timestamp_micros / 1000) : 'unknown');
   const gone = copies.length > 0 && writes.findLast((write) => write.is_acknowledged && isReplaced(write))?.version;
-  const winner = gone && latest(copies);
   byId('versions').replaceChildren(
     html('p', {}, writes.length > 0 ? ['Timestamps', writes.slice(-SHOWN_WRITES).map(item)] : []),
-    html('p', {}, gone ? `“${label(winner.value)}” has replaced “${label(gone.value)}”: its timestamp is ${distance(gone, winner)} later.` : ''));
+    html('p', {}, gone ? explain(gone, copies, label) : ''));
 }
