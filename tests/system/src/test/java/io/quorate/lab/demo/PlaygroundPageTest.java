@@ -195,6 +195,7 @@ class PlaygroundPageTest {
 
   /** Leaves v2 on B and C, which are paused, and v1 on D. The page has shown another key since. */
   private static void hideTheNewestVersion() throws Exception {
+    press("Election"); // A leads, so the pauses cause no election, which would send a write
     press("R + W > N", "Write to two", "B", "Pause", "C", "Pause", "D");
     String key = String.valueOf(browser.evaluate("document.getElementById('key').value"));
     typeKey("other");
@@ -284,8 +285,8 @@ class PlaygroundPageTest {
   @Test
   void aNewTableAfterAReloadIsOneEntryOfTheLog() throws Exception {
     press("Two rings", "Free play", "Create a table");
-    browser.evaluate("document.body.classList.add('busy'); location.reload()");
-    awaitEnd();
+    browser.evaluate("document.getElementById('caption').replaceChildren(); location.reload()");
+    browser.awaitText("Click a link");
     long before = logOf("A").commitIndex();
     press("Create a table");
     assertThat(logOf("A").entries())
