@@ -129,7 +129,9 @@ class PlaygroundPageTest {
     assertSeen("timers === 4 && metadata.includes('waits') && isUnlocked");
     assertSeen("metadata.includes('candidate') && metadata.includes('waits') && isUnlocked");
     assertSeen("metadata.includes('vote?')");
-    assertThat(browser.evaluate("seen.moments.some(({metadata}) => /committed.*candidate/.test(metadata))"))
+    assertThat(
+            browser.evaluate(
+                "seen.moments.some(({metadata}) => /committed.*candidate/.test(metadata))"))
         .isEqualTo(false);
     assertSeen("data.includes('✓ accepted') && isUnlocked");
     assertThat(browser.text("#metadata .clients")).contains("✓ committed");

@@ -64,16 +64,18 @@ async function replayVotes(term, votes, show) {
 const fate = ({outcome, millis}) => ({DONE: `took *${millis} ms*`, UNKNOWN: 'timed out'})[outcome] ?? 'was refused';
 const writeFate = (write) => `${fate(write)}: ${write.outcome === 'DONE' ? 'rows need no leader' : 'it reached too few replicas'}`;
 
-/** Between two samples, the timers that no heartbeat can reset run down, until the first has run out. */
-function countDown(state, oldLeader, millis) {
-  const timers = state.nodes.filter((each) => isRunning(each) && !reachable(each.name, state).includes(oldLeader))
-    .map(({raft}) => raft.timer).filter(Boolean);
-  const step = Math.min(millis, ...timers.map((timer) => timer.remaining_millis));
-  timers.forEach((timer) => timer.remaining_millis -= step);
+/** Lets each timer run down towards the next sample. It reaches 0 only if its node has timed out there. */
+function countDown(state, next, millis) {
+  for (const {name, raft: {timer}} of state.nodes.filter((each) => each.raft?.timer && next[each.name])) {
+    const {role, timer: later} = next[name];
+    const isSameRun = later?.timeout_millis === timer.timeout_millis && later.remaining_millis <= timer.remaining_millis;
+    const least = isSameRun ? later.remaining_millis : role === 'FOLLOWER' || role === node(name, state).raft.role ? timer.remaining_millis : 0;
+    timer.remaining_millis = Math.max(least, timer.remaining_millis - millis);
+  }
 }
 
 /** Replays the samples, and the answers to the two clients, in the order in which they came. */
-async function replay({state, cause, oldLeader, oldTerm, samples, coordinator, sentMillis, write, change}, releaseData) {
+async function replay({state, cause, oldTerm, samples, coordinator, sentMillis, write, change}, releaseData) {
   let term = oldTerm;
   let millis = samples[0].millis;
   // A sample has the time of its arrival. The election that it shows came before any commit.
@@ -88,7 +90,11 @@ async function replay({state, cause, oldLeader, oldTerm, samples, coordinator, s
   const showSample = async ({nodes}) => {
     const newest = Math.max(...Object.values(nodes).map((raft) => raft.term));
     while (term < newest) await replayVotes(++term, votesIn(term, samples), show);
+    const asking = NAMES.filter((name) => nodes[name]?.role === 'PRE_CANDIDATE' && node(name, state).raft.role === 'FOLLOWER');
     showNodes(nodes);
+    if (asking.length === 0) return;
+    say(`*${list(asking)}* timed out. A *pre-vote* comes first: it fails while the others still expect a heartbeat.`, 'slow');
+    await pause(READING_MILLIS);
   };
   const showWrite = async () => {
     say(`A client writes a row, and another one creates a table. Both have asked *${coordinator}*.`, 'slow');
@@ -120,8 +126,8 @@ async function replay({state, cause, oldLeader, oldTerm, samples, coordinator, s
     while (millis < Math.min(at, samples.at(-1).millis)) {
       const step = Math.min(TICK_MILLIS, at - millis);
       await pause(step * SLOWDOWN);
+      countDown(state, samples.find((sample) => sample.millis > millis).nodes, step);
       millis += step;
-      if (term === oldTerm) countDown(state, oldLeader, step);
       freeze(state, millis);
     }
     await showEvent();
@@ -179,7 +185,7 @@ export async function breakCluster(fault, {cuts = stage.state.cuts, stopped, pha
     const cause = `the leader ${old.name} is ${{KILLED: 'dead', PAUSED: 'paused'}[old.phase] ?? 'cut off from the majority'}`;
     return {
       term,
-      replay: () => replay({...recorded, cause, oldLeader: old.name}, releaseData).finally(release),
+      replay: () => replay({...recorded, cause}, releaseData).finally(release),
       summary: `*${winner}* won term ${term} with *${votes} of 5 votes*, within ${samples.at(-1).millis} ms. ` +
         `A write ${writeFate(write)}. A schema change ${fate(change)}: it needs a leader.`,
     };
