@@ -263,8 +263,9 @@ class PlaygroundPageTest {
         (({top, bottom, left, right}) =>
           top >= 0 && bottom <= innerHeight && left >= 0 && right <= innerWidth
         )(document.querySelector('%s').getBoundingClientRect())
-        """;
-    assertThat(browser.evaluate(check.formatted(selector))).as(selector).isEqualTo(true);
+        """
+            .formatted(selector);
+    assertThat(browser.evaluate(check)).as(selector).isEqualTo(true);
   }
 
   @Test
