@@ -167,6 +167,17 @@ final class RestoreStory {
   }
 
   static RestoreRequest confirmed(RestoreRequest request) {
-    return new RestoreRequest(request.backup(), request.time(), request.directory(), request.scope(), request.presentRows(), request.isLocal(), request.isPartial(), request.roles(), request.settings(), request.role(), true);
+    return new RestoreRequest(
+        request.backup(),
+        request.time(),
+        request.directory(),
+        request.scope(),
+        request.presentRows(),
+        request.isLocal(),
+        request.isPartial(),
+        request.roles(),
+        request.settings(),
+        request.role(),
+        true);
   }
 }

@@ -48,9 +48,9 @@ public record GrantTimes(SortedMap<UUID, SortedMap<Resource, Long>> secondsByRol
     for (Role role : next.all()) {
       Role old = before.named(role.name());
       if (old != role) {
-        boolean isNew = old == null || !old.id().equals(role.id());
-        SortedMap<Resource, Long> times =
-            after(isNew ? Role.named(role.id(), role.name()) : old, role, nowSeconds);
+        Role same =
+            old != null && old.id().equals(role.id()) ? old : Role.named(role.id(), role.name());
+        SortedMap<Resource, Long> times = after(same, role, nowSeconds);
         all = times.isEmpty() ? all : all.plus(role.id(), times);
       }
     }

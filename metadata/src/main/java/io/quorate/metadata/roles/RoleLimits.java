@@ -24,5 +24,4 @@ public record RoleLimits(
     datacenters = datacenters.stream().distinct().sorted().toList();
     networks = networks.stream().distinct().toList();
   }
-
 }
