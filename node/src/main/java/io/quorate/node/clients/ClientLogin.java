@@ -73,7 +73,8 @@ final class ClientLogin implements Admission {
   @Override
   public Response start(Runnable endConnection) {
     end = endConnection;
-    if (connection instanceof LoggedInConnection inside && inside.login() instanceof Login proved) {
+    Login proved = connection instanceof LoggedInConnection inside ? inside.login() : null;
+    if (proved != null) {
       return admit(proved, new Response.Ready());
     }
     TlsSession tls = connection.tls();
