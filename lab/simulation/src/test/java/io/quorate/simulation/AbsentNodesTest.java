@@ -273,7 +273,7 @@ class AbsentNodesTest {
       run.world.runUntil(() -> !run.metadata().removed().isEmpty(), TimeUnit.SECONDS.toNanos(30));
       joiningNode.crash();
       run.cluster.retire(joiningNode);
-      run.await("the joiningNode is dropped", () -> run.metadata().joiningNodes().isEmpty());
+      run.await("the joining node is dropped", () -> run.metadata().joiningNodes().isEmpty());
     }
 
     void alter(int factor) {

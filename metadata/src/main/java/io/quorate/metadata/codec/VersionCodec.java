@@ -26,7 +26,7 @@ final class VersionCodec {
               metadata-limits named-streams past-rings replication-checks superseded-logs workloads
               """,
               """
-              absent-joiningNodes backdated-tables clock-rewinds counter-leaders distinct-lists
+              absent-newcomers backdated-tables clock-rewinds counter-leaders distinct-lists
               feed-series former-replicas host-ids init-scripts java-patterns partial-schedules
               paused-schedules peer-catch-up safe-undo serial-reasons unlimited-lifetimes
               """)
