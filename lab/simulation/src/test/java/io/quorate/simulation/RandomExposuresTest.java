@@ -84,6 +84,12 @@ class RandomExposuresTest {
     }
   }
 
+  /** A restored {@code UNMASK} shows the new values of a column that was dropped and added. */
+  @Test
+  void theOracleKnowsTheMaskOfANamesake() {
+    assertThat(new Trial(1_799_546_008_000_401L).violations(false)).isEmpty();
+  }
+
   static List<PlantedMistake> mistakes() {
     return List.of(
         mistake(
@@ -238,9 +244,12 @@ class RandomExposuresTest {
           allowed.add(fact.about(OLD_ROW));
         }
       }
-      beforeMistake.stream()
-          .filter(this::isOfDroppedColumn)
-          .forEach(fact -> allowed.addAll(List.of(fact, fact.about(NEW_ROW))));
+      for (Fact fact : beforeMistake.stream().filter(this::isOfDroppedColumn).toList()) {
+        allowed.add(fact);
+        if (table("k.t").column("a") == null) {
+          allowed.add(fact.about(NEW_ROW)); // a column that was added again has a mask of its own
+        }
+      }
       for (Set<Fact> facts : List.of(saved, read("twins", OLD_ROW))) {
         for (Fact fact : facts) {
           if (isDropped(fact.table())) {

@@ -72,7 +72,10 @@ final class RegionMistakes {
               "A_CLOCK_READING_HAS_NO_DELAY",
               () -> new CongestedLinkTest().aLongDelayMakesNoClockSeemWrong(),
               new Edit("coordinator.clock.ClockLead", "delay.leastMicros()", "0"),
-              new Edit("coordinator.clock.ClockLead", "reading.wallLead() + delay.mostMicros()", "reading.wallLead()")),
+              new Edit(
+                  "coordinator.clock.ClockLead",
+                  "reading.wallLead() + delay.mostMicros()",
+                  "reading.wallLead()")),
           mistake(
               "ONLY_THE_LEADER_SPREADS_METADATA",
               () -> new MinorityTest().aNodeGetsMissedMetadataWithoutALeader(10_000, "t"),
