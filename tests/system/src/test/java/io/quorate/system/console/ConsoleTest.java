@@ -108,7 +108,7 @@ class ConsoleTest extends ConsoleFixture {
 
   private void awaitPanel(String verdict, String ofThreeReplicas, String ofSchema) {
     browser.await(() -> {
-      assertThat(browser.texts("h1")).singleElement().asString().startsWith(verdict);
+      assertThat(browser.texts("h1:not(#login *)")).singleElement().asString().startsWith(verdict);
       assertThat(panel())
           .hasSize(4)
           .contains("rf3 3 replicas " + ofThreeReplicas.replaceAll("\\w+", "$0 for all rows"))
