@@ -117,7 +117,7 @@ class S3BackupTest {
       try (TestCluster cluster =
           new TestCluster(directory.resolve("new")).with(settings).startNodes(1)) {
         String listed = cluster.tool(0, "backup", "list");
-        assertThat(listed).contains("complete").doesNotContain("monday");
+        assertThat(listed).contains("another cluster", "unverified").doesNotContain("monday");
         String name = listed.lines().toList().getLast().replaceFirst(" .*", "");
         assertThat(cluster.tool(0, "backup", "verify", name)).contains("is intact");
         assertThat(cluster.tool(0, "restore", name)).contains("restored the backup schedule");
