@@ -1,8 +1,10 @@
 package io.quorate.tools;
 
+import io.quorate.admin.api.AdminRoute;
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
-import io.quorate.admin.api.ClusterAnswers.Status;
-import io.quorate.admin.api.OwnershipAnswers.Changes;
+import io.quorate.admin.api.NodeAnswers;
+import io.quorate.admin.api.OwnershipAnswers;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.real.PemFiles;
 import io.quorate.tools.cli.AdminClient;
@@ -85,7 +87,7 @@ final class KubernetesCommands {
   @Command(description = "Prints the zone of a machine. A pod cannot see this label otherwise.")
   void zone(@Parameters(paramLabel = "MACHINE") String machine) throws IOException {
     Map<String, String> labels =
-        api().get("/api/v1/nodes/" + machine, Machine.class).metadata().labels();
+        api().send(AdminRoute.get("/api/v1/nodes/" + machine, Machine.class)).metadata().labels();
     String zone = labels == null ? null : labels.get(ZONE_LABEL);
     if (zone == null) {
       throw new CommandFailed(
@@ -106,7 +108,7 @@ final class KubernetesCommands {
     List<NodeStatus> nodes;
     try {
       List<AdminClient> seeds = IntStream.range(0, SEEDS).mapToObj(hosts).map(clients).toList();
-      nodes = firstReady(seeds).get("/v1/status", Status.class).nodes();
+      nodes = firstReady(seeds).send(ClusterAnswers.STATUS).nodes();
     } catch (CommandFailed silent) {
       // An upgrade may be the cure for a cluster that does not answer. It must not remove a pod.
       if (!isKnown("kubernetes.default") || isKnown(hosts.apply(replicas))) {
@@ -135,12 +137,12 @@ final class KubernetesCommands {
   /** A node that has left cannot start again, so a silent pod has nothing left to hand over. */
   static boolean hasLeftAndRuns(AdminClient pod) {
     try {
-      pod.ask("GET", "/health/live", Map.of());
+      pod.ask(NodeAnswers.LIVE, Map.of());
     } catch (CommandFailed silent) {
       return false;
     }
     return Set.of("DRAINING", "DECOMMISSIONED")
-        .contains(pod.get("/v1/transition", Changes.class).state());
+        .contains(pod.send(OwnershipAnswers.CHANGES).state());
   }
 
   /** A node that starts or is cut off may not know all nodes, whose pods would just be removed. */
@@ -148,7 +150,7 @@ final class KubernetesCommands {
     List<String> reasons = new ArrayList<>();
     for (AdminClient pod : pods) {
       try {
-        AdminClient.Answer answer = pod.ask("GET", "/health/ready", Map.of());
+        AdminClient.Answer answer = pod.ask(NodeAnswers.READY, Map.of());
         if (answer.isOk()) {
           return pod;
         }

@@ -1,5 +1,6 @@
 package io.quorate.tools;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.Json;
 import io.quorate.admin.api.Json.Named;
 import io.quorate.tools.cli.AdminClient;
@@ -72,8 +73,10 @@ final class PodRestarts {
   /** Evicts at most one pod. Returns a line for the log, or null if the restart is complete. */
   @Nullable String step(AdminClient api) {
     StatefulSet set =
-        api.get(
-            "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + name, StatefulSet.class);
+        api.send(
+            AdminRoute.get(
+                "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + name,
+                StatefulSet.class));
     if (!Objects.equals(set.status().observedGeneration(), set.metadata().generation())) {
       return "waiting until Kubernetes has read the new StatefulSet";
     }
@@ -82,7 +85,9 @@ final class PodRestarts {
         "app.kubernetes.io/name=quorate,app.kubernetes.io/component=node,"
             + "app.kubernetes.io/instance="
             + name;
-    List<Pod> pods = api.get(path, Map.of("labelSelector", labels), Pods.class).items();
+    List<Pod> pods =
+        api.send(AdminRoute.get(path, Pods.class, "labelSelector"), Map.of("labelSelector", labels))
+            .items();
     List<String> down = pods.stream().filter(pod -> !pod.isReady()).map(Pod::name).toList();
     int replicas = set.spec().replicas();
     boolean isWhole =

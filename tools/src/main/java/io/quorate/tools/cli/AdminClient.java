@@ -1,9 +1,10 @@
 package io.quorate.tools.cli;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Status;
 import io.quorate.admin.api.Json;
-import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.environment.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
@@ -85,7 +86,7 @@ public final class AdminClient {
 
   /** Returns this client, if it reaches a certain node: {@link #at} only guesses the port. */
   public AdminClient requireNode(UUID hostId) {
-    if (!get("/v1/info", InfoAnswer.class).hostId().equals(hostId)) {
+    if (!send(NodeAnswers.INFO).hostId().equals(hostId)) {
       throw new CommandFailed(
           "another node answers at "
               + new Endpoint(host, port)
@@ -110,28 +111,18 @@ public final class AdminClient {
     }
   }
 
-  /** Sends {@code GET path} and returns the answer, a record of {@code io.quorate.admin.api}. */
-  public <T> T get(String path, Class<T> type) {
-    return get(path, Map.of(), type);
+  /** Sends a request, and returns its answer. */
+  public <T> T send(AdminRoute<T> route) {
+    return send(route, Map.of());
   }
 
-  public <T> T get(String path, Map<String, String> parameters, Class<T> type) {
-    return parse(get(path, parameters), type);
+  public <T> T send(AdminRoute<T> route, Map<String, String> parameters) {
+    return parse(text(route, parameters), route.answer());
   }
 
-  /** Returns the body of the response to {@code GET path}. */
-  public String get(String path, Map<String, String> parameters) {
-    return ok(ask("GET", path, parameters));
-  }
-
-  /** Sends {@code POST path} and returns the answer. */
-  public <T> T post(String path, Map<String, String> parameters, Class<T> type) {
-    return parse(post(path, parameters), type);
-  }
-
-  /** Sends {@code POST path} and returns the body of the response. */
-  public String post(String path, Map<String, String> parameters) {
-    return ok(ask("POST", path, parameters));
+  /** Sends a request, and returns the body of the response. */
+  public String text(AdminRoute<?> route, Map<String, String> parameters) {
+    return ok(ask(route, parameters));
   }
 
   /** Parses a response body as JSON. */
@@ -161,6 +152,17 @@ public final class AdminClient {
    *
    * @throws CommandFailed when the node cannot be reached or does not answer in time
    */
+  public Answer ask(AdminRoute<?> route, Map<String, String> parameters) {
+    if (!route.parameters().containsAll(parameters.keySet())) { // the node would ignore it
+      throw new IllegalArgumentException(route + " does not take " + parameters.keySet());
+    }
+    return route.path().endsWith("*")
+        ? ask(
+            route.method(), route.path().replace("*", parameters.getOrDefault("id", "")), Map.of())
+        : ask(route.method(), route.path(), parameters);
+  }
+
+  /** Like the other method, for any method and path. */
   public Answer ask(String method, String path, Map<String, String> parameters) {
     return ask(method, path, parameters, null);
   }

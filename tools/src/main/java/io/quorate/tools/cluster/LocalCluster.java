@@ -1,8 +1,12 @@
 package io.quorate.tools.cluster;
 
+import io.quorate.admin.api.AdminRoute;
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.OwnershipAnswers;
 import io.quorate.admin.api.OwnershipAnswers.Changes;
 import io.quorate.environment.Endpoint;
 import io.quorate.node.config.NodeConfig;
@@ -394,12 +398,12 @@ public final class LocalCluster {
    * Returns the answer of a node; null as JSON if it refuses the login. The start then relies on
    * the health checks alone, because further attempts would slow down the logins of the user.
    */
-  private <T> @Nullable T ask(NodeDirectory node, String path, Class<T> type) {
+  private <T> @Nullable T ask(NodeDirectory node, AdminRoute<T> route) {
     if (!isDenied) {
       AdminClient admin = node.admin();
-      AdminClient.Answer answer = admin.ask("GET", path, Map.of());
+      AdminClient.Answer answer = admin.ask(route, Map.of());
       if (!answer.isDenied()) {
-        return admin.parse(admin.ok(answer), type);
+        return admin.parse(admin.ok(answer), route.answer());
       }
       isDenied = true;
     }
@@ -408,7 +412,7 @@ public final class LocalCluster {
 
   private String fetching(NodeDirectory node) {
     try {
-      Changes changes = ask(node, "/v1/transition", Changes.class);
+      Changes changes = ask(node, OwnershipAnswers.CHANGES);
       Progress fetching = changes == null ? null : changes.fetching();
       return fetching == null ? "" : " (" + Amounts.piecesAndTrouble(fetching) + ")";
     } catch (CommandFailed notYet) {
@@ -422,7 +426,7 @@ public final class LocalCluster {
       if (!node.readiness().isOk()) {
         return false;
       }
-      InfoAnswer info = ask(node, "/v1/info", InfoAnswer.class);
+      InfoAnswer info = ask(node, NodeAnswers.INFO);
       return info == null || node.isHostId(info.hostId().toString());
     } catch (CommandFailed notYet) {
       return false;
@@ -465,7 +469,7 @@ public final class LocalCluster {
 
   private long upCount(NodeDirectory node) {
     try {
-      Status status = ask(node, "/v1/status", Status.class);
+      Status status = ask(node, ClusterAnswers.STATUS);
       return status == null ? 0 : status.nodes().stream().filter(NodeStatus::isUp).count();
     } catch (CommandFailed notYet) {
       return 0;

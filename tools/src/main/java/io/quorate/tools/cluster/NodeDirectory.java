@@ -1,5 +1,6 @@
 package io.quorate.tools.cluster;
 
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.environment.FileFailure;
@@ -218,7 +219,7 @@ public final class NodeDirectory {
             config.addresses().listen(),
             config.addresses().adminPort(),
             (int) ADMIN_LIMIT.toMillis())
-        .ask("GET", "/health/ready", Map.of("for", "clients"));
+        .ask(NodeAnswers.READY, Map.of("for", "clients"));
   }
 
   /** Returns the files that the configuration names for a port; none if it is not this node's. */

@@ -1,6 +1,6 @@
 package io.quorate.tools.cluster;
 
-import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
@@ -100,9 +100,7 @@ final class Ports {
   private static @Nullable String clusterAt(String host, int adminPort) {
     try {
       String data =
-          new AdminClient(host, adminPort, ANSWER_MILLIS)
-              .get("/v1/info", InfoAnswer.class)
-              .dataDirectory();
+          new AdminClient(host, adminPort, ANSWER_MILLIS).send(NodeAnswers.INFO).dataDirectory();
       Path node = Path.of(data).getParent();
       Path cluster = node == null ? null : node.getParent();
       String used = host + ":" + adminPort + " is used by ";

@@ -1,11 +1,13 @@
 package io.quorate.tools.drill;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Status;
 import io.quorate.admin.api.Json;
 import io.quorate.admin.api.Json.Inline;
-import io.quorate.admin.api.NodeAnswers.EncryptionStatus;
-import io.quorate.admin.api.RestoreAnswers.Backdated;
+import io.quorate.admin.api.NodeAnswers;
+import io.quorate.admin.api.RestoreAnswers;
+import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
 import io.quorate.admin.api.SnapshotAnswers.BackupStatus;
 import io.quorate.admin.api.SnapshotAnswers.Backups;
@@ -202,9 +204,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
         new AdminClient(contact.host(), contact.adminPort(), ANSWER_MILLIS, credentials);
     awaitFirstBackup(live);
     Backup backup = choose(live);
-    if (keyFile == null
-        && keyCommand == null
-        && live.get("/v1/encryption", EncryptionStatus.class).enabled()) {
+    if (keyFile == null && keyCommand == null && live.send(NodeAnswers.ENCRYPTION).enabled()) {
       throw new CommandFailed("the backups are encrypted: give --key-file or --key-command");
     }
     PrintWriter progress = spec.commandLine().getErr();
@@ -222,7 +222,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
       double seconds = (System.nanoTime() - begun) / 1e9;
       int code = report(backup, seconds, compare(live, node, backup, progress));
       try {
-        live.post("/v1/backup/drilled", Map.of());
+        live.send(SnapshotAnswers.DRILLED);
       } catch (CommandFailed refused) {
         progress.println("the time of this drill is not in the metrics: " + refused.getMessage());
       }
@@ -251,7 +251,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
   /** A new cluster gets its schedule and its drill at almost the same time. */
   private void awaitFirstBackup(AdminClient live) throws InterruptedException {
     for (int second = 0; wanted == null && second < FIRST_BACKUP_SECONDS; second++) {
-      BackupStatus status = live.get("/v1/backup/status", BackupStatus.class);
+      BackupStatus status = live.send(SnapshotAnswers.BACKUP_STATUS);
       boolean isDue =
           status.schedule() != null && status.schedule().nextMillis() <= System.currentTimeMillis();
       if (status.newest() != null || (status.running() == null && !isDue)) {
@@ -294,7 +294,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
 
   /** The new node gets all rows, whichever data centres the keyspaces name. */
   private static void createKeyspaces(AdminClient live, Backup backup, NodeDirectory node) {
-    FoundBackup found = live.get("/v1/backup", Map.of("name", backup.name()), FoundBackup.class);
+    FoundBackup found = live.send(SnapshotAnswers.FIND_BACKUP, Map.of("name", backup.name()));
     try (Session session = connect(node)) {
       for (String keyspace : found.keyspaces()) {
         session.execute(
@@ -316,7 +316,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
   }
 
   private Backup choose(AdminClient live) {
-    Backups found = live.get("/v1/backups", Backups.class);
+    Backups found = live.send(SnapshotAnswers.BACKUPS);
     ListedBackup chosen =
         found.backups().stream()
             // The backup of another cluster is chosen only by its name.
@@ -332,8 +332,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
                         : "there is no complete backup "
                             + wanted
                             + ": see 'nodetool backup list'"));
-    BackupManifest manifest =
-        live.get("/v1/backup/manifest", Map.of("name", chosen.backup()), BackupManifest.class);
+    BackupManifest manifest = live.send(SnapshotAnswers.MANIFEST, Map.of("name", chosen.backup()));
     return new Backup(chosen.backup(), place(found), chosen.createdMillis(), manifest.tables());
   }
 
@@ -370,7 +369,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
   private Map<String, RowComparison.Counts> compare(
       AdminClient live, NodeDirectory restored, Backup backup, PrintWriter progress) {
     String nativeAddress = "";
-    Status status = live.get("/v1/status", Status.class);
+    Status status = live.send(ClusterAnswers.STATUS);
     for (NodeStatus node : status.nodes()) {
       if (node.hostId().equals(status.hostId())) {
         nativeAddress = node.nativeAddress().toString();
@@ -422,7 +421,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
                   least,
                   admin
                       .requireNode(node.hostId())
-                      .get("/v1/backup/backdated", question, Backdated.class)
+                      .send(RestoreAnswers.BACKDATED, question)
                       .leastMicros());
         } catch (CommandFailed unknown) {
           least = Long.MIN_VALUE;

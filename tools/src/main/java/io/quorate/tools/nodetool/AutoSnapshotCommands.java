@@ -1,7 +1,9 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.AutoSnapshot;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.Amounts;
@@ -22,7 +24,6 @@ import picocli.CommandLine.Parameters;
 /** {@code nodetool autosnapshot}. Each command concerns all nodes. */
 @Command(name = "autosnapshot", description = "Undoes a TRUNCATE or DROP.")
 final class AutoSnapshotCommands extends NodeToolCommand {
-  private static final String PATH = "/v1/auto-snapshots";
   private static final int ANSWER_MILLIS = 60_000;
   private static final String NAMES = "a snapshot, or the keyspace or table of the statement";
 
@@ -115,7 +116,7 @@ final class AutoSnapshotCommands extends NodeToolCommand {
     }
     Map<String, String> parameters = name == null ? Map.of("all", "true") : Map.of("name", name);
     AutoSnapshot[] cleared =
-        askAll(node -> node.post(PATH + "/clear", parameters, AutoSnapshot[].class));
+        askAll(node -> node.send(SnapshotAnswers.CLEAR_AUTO_SNAPSHOTS, parameters));
     if (cleared.length == 0 && !all && failures.isEmpty()) {
       throw new CommandFailed(
           "there is no auto snapshot of " + name + "; see 'nodetool autosnapshot list'");
@@ -128,13 +129,13 @@ final class AutoSnapshotCommands extends NodeToolCommand {
   }
 
   private AutoSnapshot[] find() {
-    return askAll(node -> node.get(PATH, AutoSnapshot[].class));
+    return askAll(node -> node.send(SnapshotAnswers.AUTO_SNAPSHOTS));
   }
 
   /** Adds up the answers of all nodes, oldest snapshot first. */
   private AutoSnapshot[] askAll(Function<AdminClient, AutoSnapshot[]> request) {
     AdminClient contacted = nodetool().node();
-    Status status = contacted.get("/v1/status", Status.class);
+    Status status = contacted.send(ClusterAnswers.STATUS);
     nodes = 0;
     failures.clear();
     Map<String, AutoSnapshot> sums = new TreeMap<>();

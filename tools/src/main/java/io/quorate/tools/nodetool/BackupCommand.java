@@ -1,8 +1,9 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
+import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
 import io.quorate.admin.api.SnapshotAnswers.BackupStatus;
-import io.quorate.admin.api.SnapshotAnswers.Backups;
 import io.quorate.admin.api.SnapshotAnswers.FailedBackup;
 import io.quorate.admin.api.SnapshotAnswers.Verified;
 import io.quorate.admin.api.TaskAnswers.Task;
@@ -66,19 +67,18 @@ final class BackupCommand extends NodeToolCommand {
     parameters.put("name", wanted);
     parameters.put("partial", Boolean.toString(partial));
     AdminClient node = nodetool().node();
-    BackupStatus begun = node.post("/v1/backup", parameters, BackupStatus.class);
+    BackupStatus begun = node.send(SnapshotAnswers.BACKUP, parameters);
     BackupStatus status = awaitEnd(wanted, begun);
     FailedBackup failure = status.failure();
     boolean isNew = begun.running() == null || !Objects.equals(failure, begun.failure());
     if (failure != null && failure.backup().equals(wanted) && isNew) {
       throw new CommandFailed("backup " + wanted + " has failed: " + failure.reason());
     }
-    if (node.get("/v1/backups", Backups.class).backups().stream()
+    if (node.send(SnapshotAnswers.BACKUPS).backups().stream()
         .noneMatch(one -> one.backup().equals(wanted))) {
       throw new CommandFailed("backup " + wanted + " was cancelled");
     }
-    BackupManifest made =
-        node.get("/v1/backup/manifest", Map.of("name", wanted), BackupManifest.class);
+    BackupManifest made = node.send(SnapshotAnswers.MANIFEST, Map.of("name", wanted));
     return nodetool().print(made, manifest -> BackupReports.made(manifest, status.directory()));
   }
 
@@ -96,7 +96,7 @@ final class BackupCommand extends NodeToolCommand {
       }
       Pause.millis(PAUSE_MILLIS, "interrupted; the backup continues, see 'nodetool backup status'");
       try {
-        status = nodetool().node().get("/v1/backup/status", BackupStatus.class);
+        status = nodetool().node().send(SnapshotAnswers.BACKUP_STATUS);
       } catch (CommandFailed e) {
         throw new CommandFailed(
             e.getMessage() + "; the backup continues, see 'nodetool backup status' on another node",
@@ -106,13 +106,13 @@ final class BackupCommand extends NodeToolCommand {
     return status;
   }
 
-  private BackupStatus command(String action, Map<String, String> parameters) {
-    return nodetool().node().post("/v1/backup/" + action, parameters, BackupStatus.class);
+  private BackupStatus command(AdminRoute<BackupStatus> route, Map<String, String> parameters) {
+    return nodetool().node().send(route, parameters);
   }
 
   @Command(description = "Shows the schedule, the running backup, and the last failure.")
   int status() {
-    return nodetool().show("/v1/backup/status", BackupStatus.class, BackupReports::status);
+    return nodetool().show(SnapshotAnswers.BACKUP_STATUS, BackupReports::status);
   }
 
   @Command(description = "Lists the backups in the store.")
@@ -124,7 +124,7 @@ final class BackupCommand extends NodeToolCommand {
               description = NodeTool.EXPORT_DIRECTORY)
           String directory) {
     return nodetool()
-        .show("/v1/backups", Map.of("directory", directory), Backups.class, BackupReports::list);
+        .show(SnapshotAnswers.BACKUPS, Map.of("directory", directory), BackupReports::list);
   }
 
   @Command(
@@ -182,7 +182,7 @@ final class BackupCommand extends NodeToolCommand {
       parameters.put("every_seconds", "0");
     }
     parameters.put("yes", Boolean.toString(isConfirmed));
-    return nodetool().print(command("schedule", parameters), BackupReports::status);
+    return nodetool().print(command(SnapshotAnswers.SCHEDULE, parameters), BackupReports::status);
   }
 
   private static void addIfAbsent(
@@ -206,7 +206,8 @@ final class BackupCommand extends NodeToolCommand {
         BackupLease.ifPossible(nodetool().node(), backup, directory, commandLine().getErr())) {
       task =
           nodetool()
-              .awaitSuccess("/v1/backup/verify", Map.of("name", backup, "directory", directory));
+              .awaitSuccess(
+                  SnapshotAnswers.VERIFY_BACKUP, Map.of("name", backup, "directory", directory));
     }
     Verified result = TaskWatch.result(task, Verified.class);
     nodetool().print(result, BackupReports::verified);
@@ -222,13 +223,17 @@ final class BackupCommand extends NodeToolCommand {
                   "delete even the last complete backup, or one that a restore is reading")
           boolean force) {
     BackupStatus status =
-        command("delete", Map.of("name", backup, "force", Boolean.toString(force)));
+        command(
+            SnapshotAnswers.DELETE_BACKUP,
+            Map.of("name", backup, "force", Boolean.toString(force)));
     return nodetool().print(status, any -> "backup " + backup + " is deleted\n");
   }
 
   @Command(description = "Cancels the running backup.")
   int cancel() {
-    return nodetool().print(command("cancel", Map.of()), any -> "the backup is cancelled\n");
+    return nodetool()
+        .print(
+            command(SnapshotAnswers.CANCEL_BACKUP, Map.of()), any -> "the backup is cancelled\n");
   }
 
   @Command(
@@ -241,7 +246,7 @@ final class BackupCommand extends NodeToolCommand {
   int takeOver(@Option(names = "--yes", description = CONFIRMS) boolean isConfirmed) {
     return nodetool()
         .print(
-            command("take-over", Map.of("yes", Boolean.toString(isConfirmed))),
+            command(SnapshotAnswers.TAKE_OVER, Map.of("yes", Boolean.toString(isConfirmed))),
             BackupReports::status);
   }
 }

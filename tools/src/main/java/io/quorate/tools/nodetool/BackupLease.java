@@ -1,5 +1,7 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
+import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.PrintWriter;
@@ -16,7 +18,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class BackupLease implements AutoCloseable {
   private static final long RENEWAL_SECONDS = 60;
-  private static final String TAKE = "/v1/backup/lease";
   private static final String UNPROTECTED = "the backup is not protected from deletion: ";
 
   private final AdminClient node;
@@ -50,15 +51,18 @@ public final class BackupLease implements AutoCloseable {
   }
 
   private void take() {
-    node.post(TAKE, parameters);
+    node.send(SnapshotAnswers.LEASE, parameters);
     ScheduledFuture<?> _ =
         renewals.scheduleWithFixedDelay(
-            () -> post(TAKE, UNPROTECTED), RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
+            () -> send(SnapshotAnswers.LEASE, UNPROTECTED),
+            RENEWAL_SECONDS,
+            RENEWAL_SECONDS,
+            TimeUnit.SECONDS);
   }
 
-  private void post(String path, String consequenceOfFailure) {
+  private void send(AdminRoute<?> route, String consequenceOfFailure) {
     try {
-      node.post(path, parameters);
+      node.send(route, parameters);
     } catch (CommandFailed failure) {
       progress.println(consequenceOfFailure + failure.getMessage());
     }
@@ -68,7 +72,7 @@ public final class BackupLease implements AutoCloseable {
   public void close() {
     if (!renewals.isShutdown()) {
       renewals.close();
-      post("/v1/backup/end-lease", "for ten minutes, deleting the backup needs --force: ");
+      send(SnapshotAnswers.END_LEASE, "for ten minutes, deleting the backup needs --force: ");
     }
   }
 }

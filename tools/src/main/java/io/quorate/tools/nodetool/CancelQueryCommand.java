@@ -1,6 +1,7 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.admin.api.ClusterAnswers.Combined;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.RunningQuery;
 import io.quorate.tools.cli.CommandFailed;
 import java.util.Map;
@@ -23,7 +24,7 @@ final class CancelQueryCommand extends NodeToolCommand {
     Combined answer =
         nodetool()
             .node(NodeRows.ANSWER_MILLIS)
-            .post("/v1/cluster/cancel-query", Map.of("id", id), Combined.class);
+            .send(NodeAnswers.CANCEL_QUERY.ofCluster(), Map.of("id", id));
     NodeRows<RunningQuery> found = NodeRows.of(answer, RunningQuery.class);
     if (found.rows().isEmpty()) {
       throw new CommandFailed(

@@ -1,6 +1,6 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.admin.api.OwnershipAnswers.Plan;
+import io.quorate.admin.api.OwnershipAnswers;
 import io.quorate.tools.cli.Launcher;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +29,7 @@ final class ClusterCommands extends NodeToolCommand {
           @Nullable String change) {
     return nodetool()
         .act(
-            "/v1/transition/cancel",
+            OwnershipAnswers.CANCEL_CHANGE,
             change == null ? Map.of() : Map.of("change", change),
             "cancelled; the nodes remove the fetched rows automatically");
   }
@@ -47,7 +47,7 @@ final class ClusterCommands extends NodeToolCommand {
     if (change != null) {
       parameters.put("change", change);
     }
-    return nodetool().act("/v1/transition/skip", parameters, "not waiting for " + dead);
+    return nodetool().act(OwnershipAnswers.SKIP_NODE, parameters, "not waiting for " + dead);
   }
 
   @Command(
@@ -78,7 +78,7 @@ final class ClusterCommands extends NodeToolCommand {
       parameters.put("node", String.join(",", nodes));
     }
     place.addTo(parameters);
-    return nodetool().show("/v1/transition/plan", parameters, Plan.class, OwnershipReports::plan);
+    return nodetool().show(OwnershipAnswers.PLAN, parameters, OwnershipReports::plan);
   }
 
   @Command(description = "Runs a decommission, removenode or move.")
@@ -103,7 +103,7 @@ final class ClusterCommands extends NodeToolCommand {
         refuseNodes(kind, nodes);
         Map<String, String> parameters = new LinkedHashMap<>();
         place.addTo(parameters);
-        return nodetool().begin("/v1/move", parameters, noWait, "moved");
+        return nodetool().begin(OwnershipAnswers.MOVE, parameters, noWait, "moved");
       case "join":
         throw misuse(
             "a node joins when it is started, with a node of this cluster among its 'seeds'"

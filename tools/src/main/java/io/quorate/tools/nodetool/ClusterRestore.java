@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.RestoreAnswers;
 import io.quorate.admin.api.RestoreAnswers.RestoreStatus;
 import io.quorate.admin.api.RestoreAnswers.Restored;
 import io.quorate.tools.cli.AdminClient;
@@ -15,7 +16,6 @@ import java.util.Set;
 
 /** Begins a restore, and follows it. The nodes go on with it if this command ends. */
 public final class ClusterRestore {
-  static final String STATUS = "/v1/restore/status";
 
   private static final long FIRST_PAUSE_MILLIS = 20;
   private static final long MAX_PAUSE_MILLIS = 500;
@@ -42,7 +42,7 @@ public final class ClusterRestore {
 
   /** Restores with the parameters of {@code POST /v1/restore}. */
   Restored restore(Map<String, String> parameters) {
-    RestoreStatus status = node.post("/v1/restore", parameters, RestoreStatus.class);
+    RestoreStatus status = node.send(RestoreAnswers.RESTORE, parameters);
     long pauseMillis = FIRST_PAUSE_MILLIS;
     show(status);
     while (!status.awaited().isEmpty()) {
@@ -61,7 +61,7 @@ public final class ClusterRestore {
   private RestoreStatus statusOf(long number) {
     RestoreStatus status;
     try {
-      status = node.get(STATUS, RestoreStatus.class);
+      status = node.send(RestoreAnswers.RESTORE_STATUS);
     } catch (CommandFailed failure) {
       throw new CommandFailed(failure.getMessage() + "; " + GOES_ON, failure);
     }

@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Repair;
 import io.quorate.admin.api.ClusterAnswers.Status;
@@ -65,7 +66,7 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
    * @param parameters of each request: empty, or the keyspace whose shares are wanted
    */
   static ClusterStatus ask(AdminClient contacted, Map<String, String> parameters) {
-    Status own = contacted.get("/v1/status", parameters, Status.class);
+    Status own = contacted.send(ClusterAnswers.STATUS, parameters);
     List<Answer> answers = new ArrayList<>();
     String address = "";
     List<NodeStatus> others = new ArrayList<>();
@@ -126,7 +127,7 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
 
   private static Answer ask(NodeStatus node, AdminClient client, Map<String, String> parameters) {
     try {
-      Status status = client.get("/v1/status", parameters, Status.class);
+      Status status = client.send(ClusterAnswers.STATUS, parameters);
       return status.hostId().equals(node.hostId())
           ? new Answer(node.hostId(), node.address().toString(), status, null)
           : none(node, "another node answers at this address");

@@ -3,6 +3,7 @@ package io.quorate.tools.nodetool;
 import static io.quorate.tools.nodetool.StatementsCommand.detail;
 
 import io.quorate.admin.api.ClusterAnswers.Combined;
+import io.quorate.admin.api.ConsistencyAnswers;
 import io.quorate.admin.api.ConsistencyAnswers.ConsistencyReport;
 import io.quorate.admin.api.ConsistencyAnswers.Guarantee;
 import io.quorate.admin.api.ConsistencyAnswers.LevelChange;
@@ -49,7 +50,7 @@ final class ConsistencyCommand extends NodeToolCommand {
     Combined answer =
         nodetool()
             .node(NodeRows.ANSWER_MILLIS)
-            .get("/v1/cluster/consistency", parameters, Combined.class);
+            .send(ConsistencyAnswers.CONSISTENCY.ofCluster(), parameters);
     return nodetool().print(answer, _ -> report(answer, !table.isEmpty()));
   }
 

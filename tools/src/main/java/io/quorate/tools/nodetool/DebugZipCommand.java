@@ -1,10 +1,18 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.ConsistencyAnswers;
+import io.quorate.admin.api.HistoryAnswers;
 import io.quorate.admin.api.Json;
-import io.quorate.admin.api.NodeAnswers.InfoAnswer;
-import io.quorate.admin.api.TableAnswers.TableSchema;
+import io.quorate.admin.api.NodeAnswers;
+import io.quorate.admin.api.OverviewAnswers;
+import io.quorate.admin.api.OwnershipAnswers;
+import io.quorate.admin.api.RingAnswers;
+import io.quorate.admin.api.TableAnswers;
+import io.quorate.admin.api.TaskAnswers;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.IOException;
@@ -45,22 +53,27 @@ import picocli.CommandLine.Parameters;
 final class DebugZipCommand extends NodeToolCommand {
   private static final int ANSWER_MILLIS = 10_000;
 
-  private static final List<String> OF_CLUSTER =
-      List.of("overview", "describecluster", "ring", "statements", "consistency");
-
-  private static final List<String> OF_EACH_NODE =
+  private static final List<AdminRoute<?>> OF_CLUSTER =
       List.of(
-          "status",
-          "settings",
-          "raft",
-          "gossip",
-          "transition",
-          "threads",
-          "tables",
-          "tasks",
-          "compactionstats",
-          "compactionhistory",
-          "proxyhistograms");
+          OverviewAnswers.OVERVIEW,
+          ClusterAnswers.DESCRIPTION,
+          ClusterAnswers.RING,
+          OverviewAnswers.STATEMENTS,
+          ConsistencyAnswers.CONSISTENCY);
+
+  private static final List<AdminRoute<?>> OF_EACH_NODE =
+      List.of(
+          ClusterAnswers.STATUS,
+          NodeAnswers.SETTINGS,
+          RingAnswers.RAFT,
+          ClusterAnswers.GOSSIP,
+          OwnershipAnswers.CHANGES,
+          NodeAnswers.THREADS,
+          TableAnswers.TABLES,
+          TaskAnswers.TASKS,
+          TaskAnswers.COMPACTIONS,
+          TaskAnswers.COMPACTION_HISTORY,
+          TableAnswers.PROXY_HISTOGRAMS);
 
   private static final List<String> PERIODS = List.of("10m", "1h", "1d");
   private static final Map<String, String> ALL_EVENTS = Map.of("count", "1000");
@@ -83,15 +96,15 @@ final class DebugZipCommand extends NodeToolCommand {
   @Override
   public Integer call() {
     AdminClient contacted = nodetool().node(ANSWER_MILLIS);
-    Status status = contacted.get("/v1/status", Status.class);
+    Status status = contacted.send(ClusterAnswers.STATUS);
     int answered = 0;
     try (ZipOutputStream zip =
         new ZipOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW))) {
-      add(zip, "schema.cql", () -> contacted.get("/v1/schema", TableSchema.class).cql());
-      for (String name : OF_CLUSTER) {
-        add(zip, name + ".json", () -> withoutKeys(contacted, name));
+      add(zip, "schema.cql", () -> contacted.send(TableAnswers.SCHEMA).cql());
+      for (AdminRoute<?> route : OF_CLUSTER) {
+        add(zip, route.name() + ".json", () -> withoutKeys(contacted, route));
       }
-      add(zip, "events.json", () -> contacted.get("/v1/cluster/events", ALL_EVENTS));
+      add(zip, "events.json", () -> contacted.text(HistoryAnswers.EVENTS.ofCluster(), ALL_EVENTS));
       for (NodeStatus node : status.nodes()) {
         answered += addNode(zip, node, contacted.at(node, status, ANSWER_MILLIS)) ? 1 : 0;
       }
@@ -116,25 +129,25 @@ final class DebugZipCommand extends NodeToolCommand {
     // A node that replaces a dead one may have its address.
     Supplier<String> info =
         () -> {
-          if (!client.get("/v1/info", InfoAnswer.class).hostId().equals(node.hostId())) {
+          if (!client.send(NodeAnswers.INFO).hostId().equals(node.hostId())) {
             throw new CommandFailed("another node answers at this address");
           }
-          return withoutKeys(client, "info");
+          return withoutKeys(client, NodeAnswers.INFO);
         };
     if (!add(zip, directory + "info.json", info)) {
       return false;
     }
-    for (String name : OF_EACH_NODE) {
-      add(zip, directory + name + ".json", () -> withoutKeys(client, name));
+    for (AdminRoute<?> route : OF_EACH_NODE) {
+      add(zip, directory + route.name() + ".json", () -> withoutKeys(client, route));
     }
     for (String period : PERIODS) {
       add(
           zip,
           directory + "history-" + period + ".json",
-          () -> client.get("/v1/history", Map.of("period", period)));
+          () -> client.text(HistoryAnswers.HISTORY, Map.of("period", period)));
     }
-    add(zip, directory + "events.json", () -> client.get("/v1/events", ALL_EVENTS));
-    add(zip, directory + "metrics.txt", () -> client.get("/metrics", Map.of()));
+    add(zip, directory + "events.json", () -> client.text(HistoryAnswers.EVENTS, ALL_EVENTS));
+    add(zip, directory + "metrics.txt", () -> client.text(NodeAnswers.METRICS, Map.of()));
     return true;
   }
 
@@ -153,8 +166,8 @@ final class DebugZipCommand extends NodeToolCommand {
     return true;
   }
 
-  private static String withoutKeys(AdminClient node, String name) {
-    Object answer = node.get("/v1/" + name, Object.class);
+  private static String withoutKeys(AdminClient node, AdminRoute<?> route) {
+    Object answer = node.send(route.as(Object.class));
     removeKeys(answer);
     return Json.writeIndented(answer) + "\n";
   }

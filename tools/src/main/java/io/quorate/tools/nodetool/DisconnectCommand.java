@@ -1,6 +1,8 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.ClusterAnswers.Combined;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.Affected;
 import io.quorate.environment.Endpoint;
 import io.quorate.tools.cli.CommandFailed;
@@ -44,9 +46,8 @@ final class DisconnectCommand extends NodeToolCommand {
 
   @Override
   public Integer call() {
-    String path = unblocks ? "/v1/cluster/unblock" : "/v1/cluster/disconnect";
-    Combined answer =
-        nodetool().node(NodeRows.ANSWER_MILLIS).post(path, parameters(), Combined.class);
+    AdminRoute<?> route = unblocks ? NodeAnswers.UNBLOCK : NodeAnswers.DISCONNECT;
+    Combined answer = nodetool().node(NodeRows.ANSWER_MILLIS).send(route.ofCluster(), parameters());
     NodeRows<Affected> affected = NodeRows.of(answer, Affected.class);
     nodetool().print(answer, _ -> affected.missing() + report(affected));
     return affected.isComplete() ? 0 : 1;

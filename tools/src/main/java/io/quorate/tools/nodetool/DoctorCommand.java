@@ -2,6 +2,7 @@ package io.quorate.tools.nodetool;
 
 import static io.quorate.tools.cli.Amounts.bytes;
 
+import io.quorate.admin.api.CheckupAnswers;
 import io.quorate.admin.api.CheckupAnswers.Checkup;
 import io.quorate.admin.api.CheckupAnswers.NodeSizes;
 import io.quorate.admin.api.OverviewAnswers.SeenProblem;
@@ -39,11 +40,11 @@ final class DoctorCommand extends NodeToolCommand {
 
   @Override
   public Integer call() {
-    Checkup all = nodetool().node().get("/v1/checkup", Checkup.class);
+    Checkup all = nodetool().node().send(CheckupAnswers.CHECKUP);
     if (all.checkedNodes() < all.nodes()) {
       // A node has a second to answer, and may need longer for its first checkup.
       Pause.millis(SECOND_TRY_MILLIS);
-      all = nodetool().node().get("/v1/checkup", Checkup.class);
+      all = nodetool().node().send(CheckupAnswers.CHECKUP);
     }
     int allCount = all.problems().size();
     List<SeenProblem> problems =

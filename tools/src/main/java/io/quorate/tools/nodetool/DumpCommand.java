@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.TableAnswers;
 import io.quorate.admin.api.TableAnswers.TableDefinition;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
@@ -123,8 +124,7 @@ final class DumpCommand extends NodeToolCommand {
       }
       parameters.put("id", id.group());
     }
-    TableDefinition answer =
-        nodetool().node().get("/v1/tables/definition", parameters, TableDefinition.class);
+    TableDefinition answer = nodetool().node().send(TableAnswers.DEFINITION, parameters);
     return MetadataCodec.decodeSchema(Base64.getDecoder().decode(answer.schema())).stream()
         .flatMap(keyspace -> keyspace.tables().values().stream())
         .findFirst()

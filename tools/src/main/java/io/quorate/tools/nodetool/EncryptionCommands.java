@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.EncryptionStatus;
 import io.quorate.admin.api.NodeAnswers.KeyState;
 import io.quorate.admin.api.NodeAnswers.KeyUse;
@@ -18,18 +19,18 @@ final class EncryptionCommands extends NodeToolCommand {
 
   @Command(description = "Shows the keys and the files that use them.")
   int status() {
-    return nodetool().show("/v1/encryption", EncryptionStatus.class, EncryptionCommands::report);
+    return nodetool().show(NodeAnswers.ENCRYPTION, EncryptionCommands::report);
   }
 
   @Command(description = "Reloads the keys and switches all files to the newest.")
   int rotate() {
-    Task task = nodetool().awaitSuccess("/v1/encryption/rotate", Map.of());
+    Task task = nodetool().awaitSuccess(NodeAnswers.ROTATE_KEY, Map.of());
     return nodetool().print(task, done -> done.outcome() + "\n");
   }
 
   @Command(description = "Encrypts the remaining plaintext SSTables.")
   int rewrite() {
-    return nodetool().work("/v1/encryption/rewrite", "encrypted", List.of(new HashMap<>()));
+    return nodetool().work(NodeAnswers.ENCRYPT, "encrypted", List.of(new HashMap<>()));
   }
 
   private static String report(EncryptionStatus status) {

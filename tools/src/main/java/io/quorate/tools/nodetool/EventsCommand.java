@@ -1,6 +1,7 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.admin.api.ClusterAnswers.MissingNode;
+import io.quorate.admin.api.HistoryAnswers;
 import io.quorate.admin.api.HistoryAnswers.Event;
 import io.quorate.tools.cli.TextTable;
 import java.time.Instant;
@@ -36,9 +37,8 @@ final class EventsCommand extends NodeToolCommand {
   public Integer call() {
     return nodetool()
         .show(
-            "/v1/cluster/events",
+            HistoryAnswers.EVENTS.ofCluster().as(Events.class),
             Map.of("kind", kind, "text", text, "count", Integer.toString(count)),
-            Events.class,
             EventsCommand::report);
   }
 

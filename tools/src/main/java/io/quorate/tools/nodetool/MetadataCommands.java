@@ -1,9 +1,8 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.admin.api.RingAnswers.Recovered;
+import io.quorate.admin.api.RingAnswers;
 import io.quorate.admin.api.RingAnswers.Survey;
 import io.quorate.tools.cli.CommandFailed;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -14,7 +13,7 @@ import picocli.CommandLine.Option;
 final class MetadataCommands extends NodeToolCommand {
   @Command(description = "Shows each node's view of the ring.")
   int status() {
-    return nodetool().show("/v1/metadata", Survey.class, MetadataReports::status);
+    return nodetool().show(RingAnswers.SURVEY, MetadataReports::status);
   }
 
   @Command(
@@ -26,10 +25,9 @@ final class MetadataCommands extends NodeToolCommand {
       @Option(names = "--yes", description = "proceed; the lost voters can never rejoin")
           boolean isCertain) {
     if (isCertain) {
-      return nodetool()
-          .act("/v1/metadata/recover", Map.of(), Recovered.class, MetadataReports::recovered);
+      return nodetool().show(RingAnswers.RECOVER, MetadataReports::recovered);
     }
-    Survey status = nodetool().node().get("/v1/metadata", Survey.class);
+    Survey status = nodetool().node().send(RingAnswers.SURVEY);
     if (!status.majorityLost()) {
       throw new CommandFailed("there is nothing to recover: " + status.because());
     }

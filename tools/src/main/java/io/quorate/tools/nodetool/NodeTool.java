@@ -1,23 +1,18 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.admin.api.ClusterAnswers.Description;
-import io.quorate.admin.api.ClusterAnswers.GossipState;
+import io.quorate.admin.api.AdminRoute;
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.RingToken;
 import io.quorate.admin.api.Json;
-import io.quorate.admin.api.NodeAnswers.ClientList;
-import io.quorate.admin.api.NodeAnswers.DeletedHints;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.InfoAnswer;
-import io.quorate.admin.api.NodeAnswers.PendingHints;
-import io.quorate.admin.api.NodeAnswers.Threads;
-import io.quorate.admin.api.NodeAnswers.Versions;
+import io.quorate.admin.api.OwnershipAnswers;
 import io.quorate.admin.api.OwnershipAnswers.Begun;
-import io.quorate.admin.api.OwnershipAnswers.Changes;
-import io.quorate.admin.api.RingAnswers.RaftState;
-import io.quorate.admin.api.RingAnswers.Transfer;
-import io.quorate.admin.api.TableAnswers.RequestDistributions;
+import io.quorate.admin.api.RingAnswers;
+import io.quorate.admin.api.TableAnswers;
 import io.quorate.admin.api.TaskAnswers.StartedTasks;
 import io.quorate.admin.api.TaskAnswers.Task;
-import io.quorate.admin.api.TransactionAnswers.TransactionLoad;
+import io.quorate.admin.api.TransactionAnswers;
 import io.quorate.environment.Endpoint;
 import io.quorate.node.config.AccessConfig;
 import io.quorate.tools.cli.AdminClient;
@@ -276,32 +271,19 @@ public final class NodeTool implements Callable<Integer> {
     return output == Output.JSON;
   }
 
-  /** Sends {@code GET path}, and prints the answer as JSON or as a report. */
-  <T> int show(String path, Class<T> type, Function<? super T, String> report) {
-    return show(path, Map.of(), type, report);
+  /** Sends a request, and prints the answer as JSON or as a report. */
+  <T> int show(AdminRoute<T> route, Function<? super T, String> report) {
+    return show(route, Map.of(), report);
   }
 
   <T> int show(
-      String path,
-      Map<String, String> parameters,
-      Class<T> type,
-      Function<? super T, String> report) {
-    String body = node().get(path, parameters);
-    return print(printsJson() ? body : report.apply(node().parse(body, type)));
+      AdminRoute<T> route, Map<String, String> parameters, Function<? super T, String> report) {
+    String body = node().text(route, parameters);
+    return print(printsJson() ? body : report.apply(node().parse(body, route.answer())));
   }
 
-  /** Sends {@code POST path}, and prints the answer as JSON or as a report. */
-  <T> int act(
-      String path,
-      Map<String, String> parameters,
-      Class<T> type,
-      Function<? super T, String> report) {
-    String body = node().post(path, parameters);
-    return print(printsJson() ? body : report.apply(node().parse(body, type)));
-  }
-
-  int act(String path, Map<String, String> parameters, String done) {
-    return act(path, parameters, Object.class, answer -> done + "\n");
+  int act(AdminRoute<Object> route, Map<String, String> parameters, String done) {
+    return show(route, parameters, _ -> done + "\n");
   }
 
   <T> int print(T answer, Function<T, String> report) {
@@ -324,12 +306,12 @@ public final class NodeTool implements Callable<Integer> {
   }
 
   /** Starts tasks on tables and waits until they are over. Fails if one of them failed. */
-  int work(String path, String done, List<Map<String, String>> requests) {
+  int work(AdminRoute<StartedTasks> route, String done, List<Map<String, String>> requests) {
     List<Long> ids = new ArrayList<>();
     int tables = 0;
     for (Map<String, String> parameters : requests) {
       parameters.put("wait", "false");
-      StartedTasks begun = node().post(path, parameters, StartedTasks.class);
+      StartedTasks begun = node().send(route, parameters);
       ids.addAll(begun.tasks());
       tables += Objects.requireNonNullElse(begun.tables(), begun.tasks().size());
     }
@@ -353,8 +335,8 @@ public final class NodeTool implements Callable<Integer> {
   }
 
   /** Starts one task and waits until it is over. Fails if the task failed. */
-  Task awaitSuccess(String path, Map<String, String> parameters) {
-    Task task = awaitEnd(node().post(path, parameters, StartedTasks.class).tasks()).getFirst();
+  Task awaitSuccess(AdminRoute<StartedTasks> route, Map<String, String> parameters) {
+    Task task = awaitEnd(node().send(route, parameters).tasks()).getFirst();
     if (!task.isDone()) {
       throw new CommandFailed(Objects.toString(task.outcome(), task.work().state()));
     }
@@ -390,6 +372,11 @@ public final class NodeTool implements Callable<Integer> {
     return parameters;
   }
 
+  /** Returns the request parameters for the keyspace of {@code KEYSPACE[.TABLE]}, or for none. */
+  private static Map<String, String> keyspace(@Nullable String name) {
+    return name == null ? Map.of() : Map.of("keyspace", name.split("\\.", 2)[0]);
+  }
+
   @Command(description = "Shows help for a command.")
   int help(@Parameters(arity = "0..*", paramLabel = "COMMAND") @Nullable List<String> words) {
     CommandLine line = spec.commandLine();
@@ -418,23 +405,19 @@ public final class NodeTool implements Callable<Integer> {
   /** Shows the state of the cluster, as all nodes see it. */
   int showCluster(@Nullable String keyspace, Function<ClusterStatus, String> report) {
     AdminClient node = node(ClusterStatus.ANSWER_MILLIS);
-    return print(ClusterStatus.ask(node, tables(keyspace, null)), report);
+    return print(ClusterStatus.ask(node, keyspace(keyspace)), report);
   }
 
   @Command(description = "Shows the token ring.")
   int ring(
       @Parameters(arity = "0..1", paramLabel = "KEYSPACE") @Nullable String keyspace,
       @Mixin ResolveOption names) {
-    return show(
-        "/v1/ring",
-        tables(keyspace, null),
-        RingToken[].class,
-        ring -> Reports.ring(ring, names::shown));
+    return show(ClusterAnswers.RING, keyspace(keyspace), ring -> Reports.ring(ring, names::shown));
   }
 
   @Command(description = "Shows a keyspace's token ranges and replicas.")
   int describering(@Parameters(paramLabel = "KEYSPACE") String keyspace) {
-    return show("/v1/ring", Map.of("keyspace", keyspace), RingToken[].class, Reports::ranges);
+    return show(ClusterAnswers.RING, Map.of("keyspace", keyspace), Reports::ranges);
   }
 
   private record InfoWithTokens(@Json.Inline InfoAnswer info, List<String> tokens) {}
@@ -446,11 +429,11 @@ public final class NodeTool implements Callable<Integer> {
               description = "also list its tokens")
           boolean listsTokens) {
     if (!listsTokens) {
-      return show("/v1/info", InfoAnswer.class, Reports::info);
+      return show(NodeAnswers.INFO, Reports::info);
     }
-    InfoAnswer info = node().get("/v1/info", InfoAnswer.class);
+    InfoAnswer info = node().send(NodeAnswers.INFO);
     List<String> tokens =
-        Stream.of(node().get("/v1/ring", RingToken[].class))
+        Stream.of(node().send(ClusterAnswers.RING))
             .filter(token -> token.hostId().equals(info.hostId()))
             .map(RingToken::token)
             .toList();
@@ -461,54 +444,52 @@ public final class NodeTool implements Callable<Integer> {
 
   @Command(description = "Shows garbage collections since startup.")
   int gcstats() {
-    return print(ServiceReports.collectors(node().get("/metrics", Map.of())), ServiceReports::gc);
+    return print(
+        ServiceReports.collectors(node().text(NodeAnswers.METRICS, Map.of())), ServiceReports::gc);
   }
 
   @Command(description = "Shows coordinator latencies since startup.")
   int proxyhistograms() {
-    return show("/v1/proxyhistograms", RequestDistributions.class, HistogramReports::requests);
+    return show(TableAnswers.PROXY_HISTOGRAMS, HistogramReports::requests);
   }
 
   @Command(description = "Shows a node's version.")
   int version() {
     return show(
-        "/v1/version",
-        Versions.class,
+        NodeAnswers.VERSION,
         answer ->
             "ReleaseVersion: " + answer.releaseVersion() + "\nQuorate: " + answer.version() + "\n");
   }
 
   @Command(description = "Shows client connections and applications.")
   int clientstats() {
-    return show("/v1/clients", ClientList.class, ServiceReports::clients);
+    return show(NodeAnswers.CLIENTS, ServiceReports::clients);
   }
 
   @Command(description = "Shows transaction outcomes, waits and hot rows.")
   int transactions() {
-    return show("/v1/transactions", TransactionLoad.class, TransactionReport::of);
+    return show(TransactionAnswers.TRANSACTIONS, TransactionReport::of);
   }
 
   @Command(description = "Shows shard and thread pool queues.")
   int tpstats(@Mixin FormatOption format) {
-    return format.appliedTo(this).show("/v1/threads", Threads.class, ServiceReports::threads);
+    return format.appliedTo(this).show(NodeAnswers.THREADS, ServiceReports::threads);
   }
 
   @Command(description = "Closes the client port.")
   int disablebinary() {
-    return act("/v1/clients/refuse", Map.of(), "the port for clients is closed");
+    return act(NodeAnswers.REFUSE_CLIENTS, Map.of(), "the port for clients is closed");
   }
 
   @Command(description = "Reopens the client port.")
   int enablebinary() {
-    return act("/v1/clients/accept", Map.of(), "the port for clients is open");
+    return act(NodeAnswers.ACCEPT_CLIENTS, Map.of(), "the port for clients is open");
   }
 
   @Command(description = "Shows whether the client port is open.")
   int statusbinary() {
     return show(
-        "/v1/clients",
-        ClientList.class,
-        answer -> answer.acceptsClients() ? "running\n" : "not running\n");
+        NodeAnswers.CLIENTS, answer -> answer.acceptsClients() ? "running\n" : "not running\n");
   }
 
   @Command(
@@ -519,48 +500,44 @@ public final class NodeTool implements Callable<Integer> {
       })
   int truncatehints(
       @Parameters(arity = "0..1", paramLabel = "HOST_ID|ADDRESS") @Nullable String target) {
-    return act(
-        "/v1/hints/truncate",
+    return show(
+        NodeAnswers.TRUNCATE_HINTS,
         target == null ? Map.of() : Map.of("node", target),
-        DeletedHints.class,
         answer -> "deleted " + SnapshotReports.count(answer.deleted(), "hint") + "\n");
   }
 
   @Command(description = "Shows the cluster name, schema versions and keyspaces.")
   int describecluster() {
-    return show("/v1/describecluster", Description.class, Reports::describeCluster);
+    return show(ClusterAnswers.DESCRIPTION, Reports::describeCluster);
   }
 
   @Command(description = "Shows a node's gossip state.")
   int gossipinfo(@Mixin ResolveOption names) {
-    return show(
-        "/v1/gossip", GossipState[].class, members -> Reports.gossip(members, names::shown));
+    return show(ClusterAnswers.GOSSIP, members -> Reports.gossip(members, names::shown));
   }
 
   @Command(description = "Shows whether gossip is running.")
   int statusgossip() {
     // Draining stops gossip, and every later state follows a drain.
-    boolean runs =
-        Set.of("JOINING", "NORMAL").contains(node().get("/v1/info", InfoAnswer.class).state());
+    boolean runs = Set.of("JOINING", "NORMAL").contains(node().send(NodeAnswers.INFO).state());
     return print(Map.of("running", runs), _ -> runs ? "running\n" : "not running\n");
   }
 
   @Command(description = "Shows each node's suspicion level (phi).")
   int failuredetector() {
-    return show("/v1/gossip", GossipState[].class, Reports::suspicion);
+    return show(ClusterAnswers.GOSSIP, Reports::suspicion);
   }
 
   @Command(description = "Lists the seed nodes.")
   int getseeds() {
     return show(
-        "/v1/seeds",
-        Endpoint[].class,
+        ClusterAnswers.SEEDS,
         seeds -> seeds.length == 0 ? "no seeds\n" : Reports.lines("", List.of(seeds)));
   }
 
   @Command(description = "Lists undelivered hints by target node.")
   int listpendinghints() {
-    return show("/v1/hints", PendingHints[].class, ServiceReports::hints);
+    return show(NodeAnswers.HINTS, ServiceReports::hints);
   }
 
   @Command(
@@ -569,12 +546,12 @@ public final class NodeTool implements Callable<Integer> {
         "Hints are still stored. A restart resumes delivery."
       })
   int pausehandoff() {
-    return act("/v1/hints/delivery", Map.of("paused", "true"), "hint delivery is paused");
+    return act(NodeAnswers.HINT_DELIVERY, Map.of("paused", "true"), "hint delivery is paused");
   }
 
   @Command(description = "Resumes hint delivery.")
   int resumehandoff() {
-    return act("/v1/hints/delivery", Map.of("paused", "false"), "hint delivery is running");
+    return act(NodeAnswers.HINT_DELIVERY, Map.of("paused", "false"), "hint delivery is running");
   }
 
   @Command(description = "Same as 'repair status'.")
@@ -584,17 +561,17 @@ public final class NodeTool implements Callable<Integer> {
 
   @Command(description = "Stops serving requests and flushes.")
   int drain() {
-    return act("/v1/drain", Map.of(), "drained");
+    return act(NodeAnswers.DRAIN, Map.of(), "drained");
   }
 
   @Command(description = "Drains a node and ends its process.")
   int stopdaemon() {
-    return act("/v1/stop", Map.of(), "drained; the process is exiting");
+    return act(NodeAnswers.STOP, Map.of(), "drained; the process is exiting");
   }
 
   @Command(description = "Shows streaming progress.")
   int netstats() {
-    return show("/v1/transition", Changes.class, OwnershipReports::netStats);
+    return show(OwnershipAnswers.CHANGES, OwnershipReports::netStats);
   }
 
   @Command(description = "Streams a live node's rows away and removes it.")
@@ -607,7 +584,8 @@ public final class NodeTool implements Callable<Integer> {
           boolean noWait) {
     TransitionWatch watch = watch();
     if (noWait || !watch.hasLeft()) {
-      Begun begun = watch.begin("/v1/decommission", Map.of("force", Boolean.toString(force)));
+      Begun begun =
+          watch.begin(OwnershipAnswers.DECOMMISSION, Map.of("force", Boolean.toString(force)));
       if (noWait) {
         return print(begun, _ -> STARTED);
       }
@@ -635,7 +613,7 @@ public final class NodeTool implements Callable<Integer> {
     if (keyspace != null) {
       parameters.put("keyspace", keyspace);
     }
-    return showTasks(awaitEnd(node().post("/v1/rebuild", parameters, StartedTasks.class).tasks()));
+    return showTasks(awaitEnd(node().send(OwnershipAnswers.REBUILD, parameters).tasks()));
   }
 
   @Command(
@@ -663,7 +641,8 @@ public final class NodeTool implements Callable<Integer> {
     parameters.put("node", String.join(",", gone));
     parameters.put("force", Boolean.toString(force));
     parameters.put("accept_data_loss", Boolean.toString(acceptDataLoss));
-    return begin("/v1/removenode", parameters, noWait, "removed " + String.join(", ", gone));
+    return begin(
+        OwnershipAnswers.REMOVE_NODES, parameters, noWait, "removed " + String.join(", ", gone));
   }
 
   static final String ACCEPT_DATA_LOSS = "--accept-data-loss";
@@ -674,8 +653,8 @@ public final class NodeTool implements Callable<Integer> {
   private static final String STARTED = "started: 'nodetool cluster status' shows the progress\n";
 
   /** Starts a change of ownership, and waits for its end unless {@code noWait} is set. */
-  int begin(String path, Map<String, String> parameters, boolean noWait, String done) {
-    Begun begun = watch().begin(path, parameters);
+  int begin(AdminRoute<Begun> route, Map<String, String> parameters, boolean noWait, String done) {
+    Begun begun = watch().begin(route, parameters);
     return noWait ? print(begun, _ -> STARTED) : print(watch().awaitEnd(begun), _ -> done + "\n");
   }
 
@@ -694,16 +673,15 @@ public final class NodeTool implements Callable<Integer> {
 
     @Command(description = "Shows the leader, term, log and members.")
     int status() {
-      return nodetool().show("/v1/raft", RaftState.class, MetadataReports::raft);
+      return nodetool().show(RingAnswers.RAFT, MetadataReports::raft);
     }
 
     @Command(description = "Makes the contacted leader hand over to a voter.")
     int transfer(@Parameters(paramLabel = "HOST:PORT") String to) {
       return nodetool()
-          .act(
-              "/v1/raft/transfer",
+          .show(
+              RingAnswers.TRANSFER,
               Map.of("to", to),
-              Transfer.class,
               answer -> "transferring leadership to " + answer.transferringTo() + "\n");
     }
   }

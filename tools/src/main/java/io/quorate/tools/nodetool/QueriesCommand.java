@@ -1,6 +1,7 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.admin.api.ClusterAnswers.Combined;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.RunningQuery;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
@@ -25,7 +26,7 @@ final class QueriesCommand extends NodeToolCommand {
     Combined answer =
         nodetool()
             .node(NodeRows.ANSWER_MILLIS)
-            .get("/v1/cluster/queries", Map.of("count", Integer.toString(count)), Combined.class);
+            .send(NodeAnswers.QUERIES.ofCluster(), Map.of("count", Integer.toString(count)));
     return nodetool().print(answer, _ -> report(NodeRows.of(answer, RunningQuery.class)));
   }
 

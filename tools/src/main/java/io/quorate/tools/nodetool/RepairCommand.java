@@ -1,6 +1,7 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.NodeAnswers;
+import io.quorate.admin.api.TaskAnswers;
 import io.quorate.tools.nodetool.TableCommands.TableArguments;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -70,7 +71,8 @@ final class RepairCommand extends NodeToolCommand {
       parameters.putAll(limits);
     }
     return nodetool()
-        .work(limits.isEmpty() ? "/v1/repair" : "/v1/repair/part", "repaired", requests);
+        .work(
+            limits.isEmpty() ? TaskAnswers.REPAIR : TaskAnswers.REPAIR_PART, "repaired", requests);
   }
 
   /** Returns the parameters that restrict the repair to some tokens or replicas. */
@@ -83,7 +85,7 @@ final class RepairCommand extends NodeToolCommand {
       limits.put("end_token", endToken.toString());
     }
     if (isLocal) {
-      limits.put("datacenters", chosen.node().get("/v1/info", InfoAnswer.class).datacenter());
+      limits.put("datacenters", chosen.node().send(NodeAnswers.INFO).datacenter());
     } else if (!datacenters.isEmpty()) {
       limits.put("datacenters", String.join(",", datacenters));
     }

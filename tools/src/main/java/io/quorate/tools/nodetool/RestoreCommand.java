@@ -1,7 +1,9 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.RestoreAnswers;
 import io.quorate.admin.api.RestoreAnswers.RestorableSpan;
 import io.quorate.admin.api.RestoreAnswers.RestorableTimes;
 import io.quorate.admin.api.RestoreAnswers.RestoreStatus;
@@ -116,8 +118,8 @@ final class RestoreCommand extends NodeToolCommand {
       return nodetool()
           .print(
               cancels
-                  ? node.post("/v1/restore/cancel", Map.of(), RestoreStatus.class)
-                  : node.get(ClusterRestore.STATUS, RestoreStatus.class),
+                  ? node.send(RestoreAnswers.CANCEL_RESTORE)
+                  : node.send(RestoreAnswers.RESTORE_STATUS),
               RestoreCommand::describeStatus);
     }
     if (replaces && (merges || onlyThisNode)) {
@@ -132,7 +134,7 @@ final class RestoreCommand extends NodeToolCommand {
     PrintWriter progress = nodetool().progress();
     if (showsTimes) {
       archiveLastWrites(node, progress);
-      RestorableTimes times = node.get("/v1/restore/times", state, RestorableTimes.class);
+      RestorableTimes times = node.send(RestoreAnswers.RESTORE_TIMES, state);
       return nodetool().print(times, RestoreCommand::describe);
     }
     Restored restored = new ClusterRestore(node, progress).restore(withOptions(state));
@@ -141,14 +143,14 @@ final class RestoreCommand extends NodeToolCommand {
 
   /** Has the nodes upload their logs, so that the restorable times reach up to now. */
   private void archiveLastWrites(AdminClient asked, PrintWriter progress) {
-    Status status = asked.get("/v1/status", Status.class);
+    Status status = asked.send(ClusterAnswers.STATUS);
     for (NodeStatus node : status.nodes()) {
       boolean isAsked = node.hostId().equals(status.hostId());
       if (node.role().equals("witness") || (onlyThisNode && !isAsked)) {
         continue;
       }
       try {
-        asked.at(node, status, NodeTool.ANSWER_MILLIS).post("/v1/archive", Map.of(), Map.class);
+        asked.at(node, status, NodeTool.ANSWER_MILLIS).send(RestoreAnswers.ARCHIVE);
       } catch (CommandFailed failure) {
         progress.println(
             node.address() + " has not archived its last writes: " + failure.getMessage());

@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.cql.system.SettingsTable.Setting;
 import io.quorate.node.config.LogLevels;
 import io.quorate.tools.cli.CommandFailed;
@@ -217,7 +218,7 @@ final class SettingShortcuts {
       @Parameters(arity = "0..1", paramLabel = "NAME") @Nullable String name,
       @Mixin Invocation call) {
     List<Setting> shown =
-        Stream.of(call.node().get("/v1/settings", Setting[].class))
+        Stream.of(call.node().send(NodeAnswers.SETTINGS))
             .filter(each -> GUARDRAIL.matcher(each.name()).matches())
             .filter(each -> name == null || each.name().equals(name))
             .toList();
@@ -238,7 +239,8 @@ final class SettingShortcuts {
 
   @Command(description = "Shows the log levels.")
   static int getlogginglevels(@Mixin Invocation call) {
-    return call.nodetool().show("/v1/loglevels", Map.class, ServiceReports::loggingLevels);
+    return call.nodetool()
+        .show(NodeAnswers.LOG_LEVELS.as(Map.class), ServiceReports::loggingLevels);
   }
 
   @Command(

@@ -1,7 +1,9 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.ChangedSetting;
 import io.quorate.cql.system.SettingsTable.Setting;
 import io.quorate.tools.cli.AdminClient;
@@ -25,7 +27,6 @@ import picocli.CommandLine.Parameters;
 /** {@code nodetool settings}: the keys of {@code quorate.yaml} that can change at run time. */
 @Command(name = "settings", description = "Manages runtime settings.")
 final class SettingsCommands extends NodeToolCommand {
-  private static final String PATH = "/v1/settings";
 
   /** A longer value gets lines of its own, so that the table has at most 80 columns. */
   private static final int VALUE_WIDTH = 11;
@@ -54,7 +55,7 @@ final class SettingsCommands extends NodeToolCommand {
       @Option(names = "--changed", description = "only settings changed at run time")
           boolean onlyChanged) {
     List<Setting> shown =
-        Stream.of(nodetool().node().get(PATH, Setting[].class))
+        Stream.of(nodetool().node().send(NodeAnswers.SETTINGS))
             .filter(each -> !onlyChanged || each.cluster() != null || each.origin().equals("local"))
             .toList();
     return nodetool().print(shown, SettingsCommands::table);
@@ -106,12 +107,12 @@ final class SettingsCommands extends NodeToolCommand {
     if (isConfirmed) {
       parameters.put("yes", "true");
     }
-    return node.post(PATH + (value == null ? "/reset" : "/set"), parameters, ChangedSetting.class);
+    return node.send(value == null ? NodeAnswers.RESET : NodeAnswers.SET, parameters);
   }
 
   /** Returns the present value of a setting on a node. */
   static String value(AdminClient node, String key) {
-    return Stream.of(node.get(PATH, Setting[].class))
+    return Stream.of(node.send(NodeAnswers.SETTINGS))
         .filter(each -> each.name().equals(key))
         .map(Setting::value)
         .findAny()
@@ -123,7 +124,7 @@ final class SettingsCommands extends NodeToolCommand {
     AdminClient contacted = nodetool().node();
     // An invalid value ends the command here, with one message.
     Setting own = post(contacted, key, value, true, isConfirmed).setting();
-    Status status = contacted.get("/v1/status", Status.class);
+    Status status = contacted.send(ClusterAnswers.STATUS);
     Function<NodeStatus, AtNode> change =
         node ->
             node.hostId().equals(status.hostId())

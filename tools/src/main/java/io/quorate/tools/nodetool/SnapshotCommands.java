@@ -1,13 +1,13 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
+import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.Cleared;
 import io.quorate.admin.api.SnapshotAnswers.Contents;
-import io.quorate.admin.api.SnapshotAnswers.Created;
-import io.quorate.admin.api.SnapshotAnswers.Exported;
 import io.quorate.admin.api.SnapshotAnswers.ListedSnapshot;
 import io.quorate.admin.api.SnapshotAnswers.Verified;
+import io.quorate.admin.api.TaskAnswers.StartedTasks;
 import io.quorate.backup.BackupId;
-import io.quorate.sstable.snapshot.SnapshotImport.Imported;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.TimeSpan;
 import io.quorate.tools.nodetool.NodeTool.Invocation;
@@ -94,7 +94,7 @@ final class SnapshotCommands {
     }
     parameters.put("keep", Integer.toString(keep));
     parameters.put("ttl_seconds", Long.toString(ttlSeconds));
-    return chosen.nodetool().act("/v1/snapshot", parameters, Created.class, SnapshotReports::made);
+    return chosen.nodetool().show(SnapshotAnswers.SNAPSHOT, parameters, SnapshotReports::made);
   }
 
   /** Returns the default name of a snapshot or a backup. */
@@ -122,7 +122,7 @@ final class SnapshotCommands {
   }
 
   private static Stream<ListedSnapshot> snapshots(Invocation call) {
-    return Stream.of(call.node().get("/v1/snapshots", ListedSnapshot[].class));
+    return Stream.of(call.node().send(SnapshotAnswers.SNAPSHOTS));
   }
 
   @Command(
@@ -203,7 +203,7 @@ final class SnapshotCommands {
   }
 
   private static Cleared clear(Invocation call, String name) {
-    return call.node().post("/v1/snapshots/clear", Map.of("name", name), Cleared.class);
+    return call.node().send(SnapshotAnswers.CLEAR_SNAPSHOT, Map.of("name", name));
   }
 
   private static String cleared(Cleared answer) {
@@ -215,9 +215,8 @@ final class SnapshotCommands {
     Verified verified =
         work(
             call,
-            "/v1/snapshots/verify",
+            SnapshotAnswers.VERIFY_SNAPSHOT,
             new LinkedHashMap<>(Map.of("name", name)),
-            Verified.class,
             SnapshotReports::verified);
     return verified.problems().isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
   }
@@ -225,12 +224,13 @@ final class SnapshotCommands {
   /** Starts a task on a snapshot, waits until it is over, and prints its result. */
   private static <T> T work(
       Invocation call,
-      String path,
+      AdminRoute<T> route,
       Map<String, String> parameters,
-      Class<T> type,
       Function<T, String> report) {
     parameters.put("wait", "false");
-    T result = TaskWatch.result(call.nodetool().awaitSuccess(path, parameters), type);
+    T result =
+        TaskWatch.result(
+            call.nodetool().awaitSuccess(route.as(StartedTasks.class), parameters), route.answer());
     call.nodetool().print(result, report);
     return result;
   }
@@ -256,7 +256,7 @@ final class SnapshotCommands {
     if (since != null) {
       parameters.put("since", since);
     }
-    work(call, "/v1/snapshots/export", parameters, Exported.class, SnapshotReports::exported);
+    work(call, SnapshotAnswers.EXPORT, parameters, SnapshotReports::exported);
     return CommandLine.ExitCode.OK;
   }
 
@@ -285,7 +285,7 @@ final class SnapshotCommands {
     parameters.put("directory", directory);
     parameters.put("merge", Boolean.toString(merges));
     parameters.put("yes", Boolean.toString(isConfirmed));
-    work(call, "/v1/snapshots/import", parameters, Imported.class, SnapshotReports::imported);
+    work(call, SnapshotAnswers.IMPORT, parameters, SnapshotReports::imported);
     return CommandLine.ExitCode.OK;
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.OverviewAnswers;
 import io.quorate.admin.api.OverviewAnswers.Advice;
 import io.quorate.admin.api.OverviewAnswers.ClientShare;
 import io.quorate.admin.api.OverviewAnswers.PartitionShare;
@@ -58,7 +59,7 @@ final class StatementsCommand extends NodeToolCommand {
     if (count < 1) {
       throw new CommandFailed("-k must be at least 1");
     }
-    StatementList all = nodetool().node(ANSWER_MILLIS).get("/v1/statements", StatementList.class);
+    StatementList all = nodetool().node(ANSWER_MILLIS).send(OverviewAnswers.STATEMENTS);
     List<StatementLoad> shown =
         all.statements().stream()
             .sorted(Comparator.comparingDouble(order::of).reversed())

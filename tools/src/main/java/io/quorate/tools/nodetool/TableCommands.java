@@ -1,17 +1,16 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.admin.api.ClusterAnswers.Description;
-import io.quorate.admin.api.NodeAnswers.InfoAnswer;
-import io.quorate.admin.api.TableAnswers.Endpoints;
+import io.quorate.admin.api.AdminRoute;
+import io.quorate.admin.api.ClusterAnswers;
+import io.quorate.admin.api.NodeAnswers;
+import io.quorate.admin.api.TableAnswers;
 import io.quorate.admin.api.TableAnswers.Flushed;
 import io.quorate.admin.api.TableAnswers.Largest;
-import io.quorate.admin.api.TableAnswers.PartitionFiles;
 import io.quorate.admin.api.TableAnswers.TableDistributions;
 import io.quorate.admin.api.TableAnswers.TableInfo;
 import io.quorate.admin.api.TableAnswers.TopPartition;
 import io.quorate.admin.api.TableAnswers.TopPartitions;
-import io.quorate.admin.api.TaskAnswers.Compactions;
-import io.quorate.admin.api.TaskAnswers.EndedCompaction;
+import io.quorate.admin.api.TaskAnswers;
 import io.quorate.admin.api.TaskAnswers.Task;
 import io.quorate.tools.cli.Pause;
 import io.quorate.tools.nodetool.NodeTool.FormatOption;
@@ -59,7 +58,7 @@ final class TableCommands {
   static int flush(@Mixin TableArguments chosen) {
     int tables = 0;
     for (Map<String, String> request : chosen.requests()) {
-      tables += chosen.node().post("/v1/flush", request, Flushed.class).tables();
+      tables += chosen.node().send(TableAnswers.FLUSH, request).tables();
     }
     return chosen
         .nodetool()
@@ -75,7 +74,7 @@ final class TableCommands {
 
   @Command(description = "Runs a major compaction.")
   static int compact(@Mixin TableArguments chosen) {
-    return chosen.nodetool().work("/v1/compact", "compacted", chosen.requests());
+    return chosen.nodetool().work(TaskAnswers.COMPACT, "compacted", chosen.requests());
   }
 
   @Command(
@@ -84,12 +83,12 @@ final class TableCommands {
         "Nodes also do this automatically."
       })
   static int cleanup(@Mixin TableArguments chosen) {
-    return chosen.nodetool().work("/v1/cleanup", "cleaned", chosen.requests());
+    return chosen.nodetool().work(TaskAnswers.CLEANUP, "cleaned", chosen.requests());
   }
 
   @Command(description = "Checks every block and quarantines damaged files.")
   static int verify(@Mixin TableArguments chosen) {
-    return chosen.nodetool().work("/v1/verify", "verified", chosen.requests());
+    return chosen.nodetool().work(TaskAnswers.VERIFY, "verified", chosen.requests());
   }
 
   @Command(
@@ -98,7 +97,7 @@ final class TableCommands {
         "Unlike Cassandra, takes no snapshot first."
       })
   static int scrub(@Mixin TableArguments chosen) {
-    return chosen.nodetool().work("/v1/scrub", "scrubbed", chosen.requests());
+    return chosen.nodetool().work(TaskAnswers.SCRUB, "scrubbed", chosen.requests());
   }
 
   @Command(
@@ -107,7 +106,9 @@ final class TableCommands {
         "The node serves their tokens again, without these rows or with older values."
       })
   static int acceptloss(@Mixin TableArguments chosen) {
-    return chosen.nodetool().work("/v1/acceptloss", "accepted the losses of", chosen.requests());
+    return chosen
+        .nodetool()
+        .work(TaskAnswers.ACCEPT_LOSS, "accepted the losses of", chosen.requests());
   }
 
   @Command(
@@ -121,19 +122,22 @@ final class TableCommands {
       @Mixin TableArguments chosen) {
     return chosen
         .nodetool()
-        .work("/v1/upgradesstables" + (all ? "/all" : ""), "upgraded", chosen.requests());
+        .work(
+            all ? TaskAnswers.UPGRADE_ALL_SSTABLES : TaskAnswers.UPGRADE_SSTABLES,
+            "upgraded",
+            chosen.requests());
   }
 
   @Command(description = "Shows running and pending compactions.")
   static int compactionstats(@Mixin Invocation call) {
-    return call.nodetool().show("/v1/compactionstats", Compactions.class, Reports::compactionStats);
+    return call.nodetool().show(TaskAnswers.COMPACTIONS, Reports::compactionStats);
   }
 
   @Command(description = "Lists recent compactions.")
   static int compactionhistory(@Mixin FormatOption format, @Mixin Invocation call) {
     return format
         .appliedTo(call.nodetool())
-        .show("/v1/compactionhistory", EndedCompaction[].class, ServiceReports::compactions);
+        .show(TaskAnswers.COMPACTION_HISTORY, ServiceReports::compactions);
   }
 
   @Command(description = "Cancels running tasks of one type.")
@@ -157,14 +161,13 @@ final class TableCommands {
     List<Long> ids =
         id != null
             ? List.of(id)
-            : Stream.of(call.node().get("/v1/tasks", Task[].class))
+            : Stream.of(call.node().send(TaskAnswers.TASKS))
                 .filter(task -> !task.isOver() && kinds.contains(task.work().kind()))
                 .map(Task::id)
                 .toList();
     List<Task> tasks =
         ids.stream()
-            .map(each ->
-                call.node().post("/v1/tasks/cancel", Map.of("id", each.toString()), Task.class))
+            .map(each -> call.node().send(TaskAnswers.CANCEL_TASK, Map.of("id", each.toString())))
             .toList();
     String report = tasks.stream().map(TaskCommands::cancelled).collect(Collectors.joining());
     return call.nodetool()
@@ -206,7 +209,7 @@ final class TableCommands {
 
   @Command(description = "Shows each table's directory.")
   static int datapaths(@Mixin FormatOption format, @Mixin TableArguments chosen) {
-    String data = chosen.node().get("/v1/info", InfoAnswer.class).dataDirectory();
+    String data = chosen.node().send(NodeAnswers.INFO).dataDirectory();
     Map<String, String> paths = new TreeMap<>();
     for (TableInfo table : chosen.tables(chosen.keyspacesOrNames())) {
       paths.put(name(table), data + "/storage/tables/" + table.id());
@@ -256,7 +259,7 @@ final class TableCommands {
             words.isEmpty() ? null : words.getFirst(), words.size() == 2 ? words.getLast() : null);
     parameters.put("count", Integer.toString(isBoth ? count : Integer.MAX_VALUE));
     Pause.millis(millis);
-    TopPartitions answer = call.node().get("/v1/toppartitions", parameters, TopPartitions.class);
+    TopPartitions answer = call.node().send(TableAnswers.TOP_PARTITIONS, parameters);
     ToDoubleFunction<TopPartition> share =
         kinds.contains("READS") ? TopPartition::shareOfReads : TopPartition::shareOfWrites;
     return call.nodetool()
@@ -289,7 +292,7 @@ final class TableCommands {
     return chosen
         .nodetool()
         .print(
-            chosen.fetch("/v1/largest", requests, Largest[].class),
+            chosen.fetch(TableAnswers.LARGEST, requests),
             all -> Reports.largest(all.toArray(Largest[]::new)));
   }
 
@@ -302,15 +305,13 @@ final class TableCommands {
     return chosen
         .nodetool()
         .print(
-            chosen.fetch("/v1/tablehistograms", chosen.requests(), TableDistributions[].class),
+            chosen.fetch(TableAnswers.TABLE_HISTOGRAMS, chosen.requests()),
             all -> HistogramReports.tables(all.toArray(TableDistributions[]::new)));
   }
 
   @Command(description = "Lists a partition's replicas.")
   static int getendpoints(@Mixin PartitionArguments chosen) {
-    return chosen
-        .nodetool()
-        .show("/v1/endpoints", chosen.parameters(), Endpoints.class, Reports::endpoints);
+    return chosen.nodetool().show(TableAnswers.ENDPOINTS, chosen.parameters(), Reports::endpoints);
   }
 
   @Command(description = "Lists the SSTables that contain a partition.")
@@ -326,11 +327,7 @@ final class TableCommands {
     }
     return chosen
         .nodetool()
-        .show(
-            "/v1/sstables",
-            parameters,
-            PartitionFiles.class,
-            answer -> Reports.lines("", answer.sstables()));
+        .show(TableAnswers.SSTABLES, parameters, answer -> Reports.lines("", answer.sstables()));
   }
 
   /** The arguments {@code KEYSPACE TABLE KEY} or {@code KEYSPACE.TABLE KEY}. */
@@ -383,7 +380,7 @@ final class TableCommands {
     }
 
     private boolean isKeyspace(String name) {
-      return node().get("/v1/describecluster", Description.class).keyspaces().containsKey(name);
+      return node().send(ClusterAnswers.DESCRIPTION).keyspaces().containsKey(name);
     }
 
     /**
@@ -409,14 +406,12 @@ final class TableCommands {
 
     /** Fetches the named tables. Fails if one does not exist. */
     List<TableInfo> tables(List<String> names) {
-      return fetch("/v1/tables", requests(names), TableInfo[].class);
+      return fetch(TableAnswers.TABLES, requests(names));
     }
 
     /** Sends each request, and concatenates the answers. */
-    <T> List<T> fetch(String path, List<Map<String, String>> requests, Class<T[]> type) {
-      return requests.stream()
-          .flatMap(each -> Arrays.stream(node().get(path, each, type)))
-          .toList();
+    <T> List<T> fetch(AdminRoute<T[]> route, List<Map<String, String>> requests) {
+      return requests.stream().flatMap(each -> Arrays.stream(node().send(route, each))).toList();
     }
   }
 }

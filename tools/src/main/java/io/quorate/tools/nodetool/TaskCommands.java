@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.TaskAnswers;
 import io.quorate.admin.api.TaskAnswers.Task;
 import io.quorate.tools.cli.AdminClient;
 import java.util.Arrays;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Parameters;
 final class TaskCommands extends NodeToolCommand {
   @Command(description = "Lists running and recent tasks.")
   int list() {
-    return nodetool().show("/v1/tasks", Task[].class, tasks -> Reports.tasks(List.of(tasks)));
+    return nodetool().show(TaskAnswers.TASKS, tasks -> Reports.tasks(List.of(tasks)));
   }
 
   @Command(description = "Waits for one task or all.")
@@ -23,7 +24,7 @@ final class TaskCommands extends NodeToolCommand {
     List<Long> ids =
         id != null
             ? List.of(id)
-            : Arrays.stream(node.get("/v1/tasks", Task[].class))
+            : Arrays.stream(node.send(TaskAnswers.TASKS))
                 .filter(task -> !task.isOver())
                 .map(Task::id)
                 .toList();
@@ -33,11 +34,7 @@ final class TaskCommands extends NodeToolCommand {
   @Command(description = "Cancels a task, discarding unfinished work.")
   int cancel(@Parameters(paramLabel = "ID") long id) {
     return nodetool()
-        .act(
-            "/v1/tasks/cancel",
-            Map.of("id", Long.toString(id)),
-            Task.class,
-            TaskCommands::cancelled);
+        .show(TaskAnswers.CANCEL_TASK, Map.of("id", Long.toString(id)), TaskCommands::cancelled);
   }
 
   /** Formats the answer to a cancellation. The task may still complete or fail. */

@@ -1,6 +1,7 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.admin.api.Json;
+import io.quorate.admin.api.TaskAnswers;
 import io.quorate.admin.api.TaskAnswers.Task;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.Amounts;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Waits for tasks of nodes to end. Shows their progress on a terminal. Used by one thread. */
 final class TaskWatch {
@@ -51,7 +53,7 @@ final class TaskWatch {
   }
 
   private Task task(long id) {
-    return node.get("/v1/tasks/" + id, Task.class);
+    return node.send(TaskAnswers.TASK, Map.of("id", Long.toString(id)));
   }
 
   /** Returns the result of a task that is done. */

@@ -1,6 +1,6 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.admin.api.OverviewAnswers.ClusterOverview;
+import io.quorate.admin.api.OverviewAnswers;
 import io.quorate.environment.Printable;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
@@ -35,13 +35,11 @@ final class TopCommand extends NodeToolCommand {
   @Override
   public Integer call() throws IOException {
     if (once || nodetool().printsJson() || !UserTerminal.isPresent()) {
-      return nodetool().show("/v1/overview", ClusterOverview.class, TopReport::of);
+      return nodetool().show(OverviewAnswers.OVERVIEW, TopReport::of);
     }
     AdminClient node = nodetool().node(ANSWER_MILLIS);
     TopReport.of(
-        node.get(
-            "/v1/overview",
-            ClusterOverview.class)); // an error is printed before the screen is cleared
+        node.send(OverviewAnswers.OVERVIEW)); // an error is printed before the screen is cleared
     try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
       watch(node, terminal);
     }
@@ -68,7 +66,7 @@ final class TopCommand extends NodeToolCommand {
 
   private static String frame(AdminClient node) {
     try {
-      return TopReport.of(node.get("/v1/overview", ClusterOverview.class));
+      return TopReport.of(node.send(OverviewAnswers.OVERVIEW));
     } catch (CommandFailed failure) {
       return String.valueOf(failure.getMessage()) + "\n"; // the node may come back
     }

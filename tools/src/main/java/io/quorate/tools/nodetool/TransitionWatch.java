@@ -1,8 +1,13 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.OverviewAnswers;
 import io.quorate.admin.api.OverviewAnswers.SeenProblem;
+import io.quorate.admin.api.OwnershipAnswers;
 import io.quorate.admin.api.OwnershipAnswers.Begun;
 import io.quorate.admin.api.OwnershipAnswers.Change;
 import io.quorate.admin.api.OwnershipAnswers.Changes;
@@ -46,7 +51,7 @@ final class TransitionWatch {
 
   /** Returns the changes that are in progress, with the progress of each new owner. */
   Changes current() {
-    Changes now = node.get("/v1/transition", Changes.class);
+    Changes now = node.send(OwnershipAnswers.CHANGES);
     return new Changes(
         now.epoch(),
         now.state(),
@@ -85,9 +90,9 @@ final class TransitionWatch {
   /** Returns the progress of a new owner; null when it does not answer. */
   private @Nullable Progress fetching(Endpoint address, long number) {
     try {
-      status = status == null ? node.get("/v1/status", Status.class) : status;
+      status = status == null ? node.send(ClusterAnswers.STATUS) : status;
       Change theirs =
-          of(node.at(address, status, ANSWER_MILLIS).get("/v1/transition", Changes.class), number);
+          of(node.at(address, status, ANSWER_MILLIS).send(OwnershipAnswers.CHANGES), number);
       return theirs == null ? null : theirs.fetching();
     } catch (CommandFailed unknown) {
       return null;
@@ -124,7 +129,7 @@ final class TransitionWatch {
       if (current == null) {
         boolean isDone =
             transition.kind().equals("MOVE")
-                ? hasMoved(node.get("/v1/status", Status.class), subject)
+                ? hasMoved(node.send(ClusterAnswers.STATUS), subject)
                 : !isMember(subject.hostId());
         if (state.equals("NORMAL") && !isDone) {
           throw new CommandFailed(CANCELLED);
@@ -140,11 +145,11 @@ final class TransitionWatch {
   }
 
   /** Starts a change of nodes, after the changes of the replication that are in its way. */
-  Begun begin(String path, Map<String, String> parameters) {
+  Begun begin(AdminRoute<Begun> route, Map<String, String> parameters) {
     Map<String, String> patient = new LinkedHashMap<>(parameters);
     patient.put("may_wait", "true");
     while (true) {
-      Begun answer = node.post(path, patient, Begun.class);
+      Begun answer = node.send(route, patient);
       if (answer.warnings() != null) {
         answer.warnings().forEach(warning -> progress.println("warning: " + warning));
       }
@@ -165,7 +170,7 @@ final class TransitionWatch {
 
   /** Returns whether the node has left the cluster. It may not have stopped serving yet. */
   boolean hasLeft() {
-    InfoAnswer info = node.get("/v1/info", InfoAnswer.class);
+    InfoAnswer info = node.send(NodeAnswers.INFO);
     return switch (info.state()) {
       case "DECOMMISSIONED" -> true;
       // A node that has left is still NORMAL while it records that on its disk.
@@ -194,7 +199,7 @@ final class TransitionWatch {
 
   /** A node that has left cannot start again, so it must not stop before its log is archived. */
   private void checkArchive() {
-    for (SeenProblem each : node.get("/v1/problems", SeenProblem[].class)) {
+    for (SeenProblem each : node.send(OverviewAnswers.PROBLEMS)) {
       if (each.problem().equals(Alert.ARCHIVE_LATE.alert())) {
         throw new CommandFailed(
             "the node has left the cluster, but "
@@ -214,7 +219,7 @@ final class TransitionWatch {
   }
 
   private boolean isMember(UUID hostId) {
-    return node.get("/v1/status", Status.class).nodes().stream()
+    return node.send(ClusterAnswers.STATUS).nodes().stream()
         .anyMatch(member -> member.hostId().equals(hostId));
   }
 }

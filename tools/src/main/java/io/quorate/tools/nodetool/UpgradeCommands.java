@@ -1,10 +1,10 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.Upgrade;
 import io.quorate.admin.monitor.SomeNames;
 import io.quorate.environment.Endpoint;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** {@code nodetool upgrade}. */
@@ -14,14 +14,14 @@ final class UpgradeCommands extends NodeToolCommand {
 
   @Override
   public Integer call() {
-    return nodetool().show("/v1/upgrade", Upgrade.class, UpgradeCommands::report);
+    return nodetool().show(ClusterAnswers.UPGRADE, UpgradeCommands::report);
   }
 
   @Command(
       name = "finalize",
       description = "Enables the new version's features; prevents rollback.")
   int finalizeUpgrade() {
-    return nodetool().act("/v1/upgrade/finalize", Map.of(), Upgrade.class, UpgradeCommands::report);
+    return nodetool().show(ClusterAnswers.FINALIZE, UpgradeCommands::report);
   }
 
   static String report(Upgrade upgrade) {

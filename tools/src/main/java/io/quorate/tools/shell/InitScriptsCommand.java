@@ -1,9 +1,9 @@
 package io.quorate.tools.shell;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.GossipState;
 import io.quorate.admin.api.ClusterAnswers.InitProgress;
 import io.quorate.admin.api.ClusterAnswers.InitState;
-import io.quorate.admin.api.ClusterAnswers.Status;
 import io.quorate.client.SessionBuilder;
 import io.quorate.environment.FileFailure;
 import io.quorate.tools.cli.AdminClient;
@@ -62,7 +62,6 @@ public final class InitScriptsCommand implements Callable<Integer> {
   /** The image creates this file beside the data if it finds the cluster without keyspaces. */
   private static final String DUE_MARKER = "init-due";
 
-  private static final String PATH = "/v1/init-scripts";
   private static final String END = "end";
   private static final Pattern PLACE = Pattern.compile("(.+?)(?::([1-9]\\d{0,8}))?");
   private static final Duration REQUEST_LIMIT = Duration.ofMinutes(1);
@@ -177,7 +176,7 @@ public final class InitScriptsCommand implements Callable<Integer> {
               .onlyContactPoints()
               .connectTimeout(REQUEST_LIMIT)
               .requestTimeout(REQUEST_LIMIT);
-      progress = admin.get(PATH, Map.of("due", Boolean.toString(isDue)), InitProgress.class);
+      progress = admin.send(ClusterAnswers.INIT_PROGRESS, Map.of("due", Boolean.toString(isDue)));
     }
 
     int run() {
@@ -314,11 +313,9 @@ public final class InitScriptsCommand implements Callable<Integer> {
       long deadline = System.nanoTime() + WAIT_LIMIT.toNanos();
       for (String said = ""; ; Pause.millis(POLL_MILLIS)) {
         long heard =
-            Stream.of(admin.get("/v1/gossip", GossipState[].class))
-                .filter(GossipState::alive)
-                .count();
+            Stream.of(admin.send(ClusterAnswers.GOSSIP)).filter(GossipState::alive).count();
         long ready =
-            admin.get("/v1/status", Status.class).nodes().stream()
+            admin.send(ClusterAnswers.STATUS).nodes().stream()
                 .filter(node -> node.isUp() && node.state().equals("RUNNING"))
                 .count();
         long wanted = Math.max(nodes, heard);
@@ -350,13 +347,13 @@ public final class InitScriptsCommand implements Callable<Integer> {
               "place",
               place);
       long deadline = System.nanoTime() + WAIT_LIMIT.toNanos();
-      AdminClient.Answer answer = admin.ask("POST", PATH + "/record", step);
+      AdminClient.Answer answer = admin.ask(ClusterAnswers.RECORD_INIT_STEP, step);
       while (answer.status() == 503 && System.nanoTime() - deadline < 0) {
         Pause.millis(POLL_MILLIS); // the metadata ring has no leader
-        answer = admin.ask("POST", PATH + "/record", step);
+        answer = admin.ask(ClusterAnswers.RECORD_INIT_STEP, step);
       }
       if (answer.status() == 409) {
-        progress = admin.get(PATH, InitProgress.class);
+        progress = admin.send(ClusterAnswers.INIT_PROGRESS);
         return false;
       }
       progress = admin.parse(admin.ok(answer), InitProgress.class);

@@ -3,7 +3,7 @@ package io.quorate.tools.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.LocalLogin;
@@ -59,8 +59,7 @@ class CredentialOptionsTest {
   @Test
   void aTokenDoesNotLeaveThisMachineWithoutTls() {
     ClientCredentials token = new ClientCredentials(null, "", "secret", null);
-    assertThatThrownBy(
-            () -> new AdminClient("192.0.2.1", 7080, 1, token).get("/v1/info", InfoAnswer.class))
+    assertThatThrownBy(() -> new AdminClient("192.0.2.1", 7080, 1, token).send(NodeAnswers.INFO))
         .hasMessage("a token is sent to 192.0.2.1 only with TLS: add --ssl");
   }
 

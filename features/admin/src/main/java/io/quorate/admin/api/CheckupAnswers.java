@@ -1,15 +1,16 @@
 package io.quorate.admin.api;
 
+import static io.quorate.admin.api.AdminRoute.get;
+
 import io.quorate.admin.api.OverviewAnswers.SeenProblem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The answers for {@code nodetool doctor}. */
 public interface CheckupAnswers {
+  AdminRoute<Checkup> CHECKUP = get("/v1/checkup", Checkup.class);
 
   /**
-   * {@code /v1/checkup}.
-   *
    * @param checkedNodes the nodes that have answered
    * @param checkedMachines the nodes that have checked their machines too. A node inside another
    *     program does not

@@ -1,5 +1,8 @@
 package io.quorate.admin.api;
 
+import static io.quorate.admin.api.AdminRoute.get;
+import static io.quorate.admin.api.AdminRoute.post;
+
 import io.quorate.environment.Endpoint;
 import io.quorate.raft.PeerId;
 import java.util.List;
@@ -9,8 +12,30 @@ import org.jspecify.annotations.Nullable;
 
 /** The answers about the cluster, as one node sees it. A status is UP or DOWN. */
 public interface ClusterAnswers {
+  AdminRoute<Status> STATUS = get("/v1/status", Status.class, "keyspace");
+  AdminRoute<RingToken[]> RING = get("/v1/ring", RingToken[].class, "keyspace");
+  AdminRoute<Description> DESCRIPTION = get("/v1/describecluster", Description.class);
+  AdminRoute<GossipState[]> GOSSIP = get("/v1/gossip", GossipState[].class);
+  AdminRoute<Endpoint[]> SEEDS = get("/v1/seeds", Endpoint[].class);
 
-  /** {@code /v1/status}. The host ID, the state and the problems are of the answering node. */
+  /** The current epoch, by a linearizable read. */
+  AdminRoute<Epochs> EPOCHS = get("/v1/epoch", Epochs.class);
+
+  AdminRoute<Upgrade> UPGRADE = get("/v1/upgrade", Upgrade.class);
+
+  /** Enables the features of the new release, for good. */
+  AdminRoute<Upgrade> FINALIZE = post("/v1/upgrade/finalize", Upgrade.class);
+
+  AdminRoute<InitProgress> INIT_PROGRESS = get("/v1/init-scripts", InitProgress.class, "due");
+
+  /** Answers with the status 409 for an old epoch. */
+  AdminRoute<InitProgress> RECORD_INIT_STEP =
+      post("/v1/init-scripts/record", InitProgress.class, "epoch", "state", "run", "place");
+
+  /** Has the status 200 if no script is left to run, and 500 if the scripts have stopped. */
+  AdminRoute<Object> INITIALIZED = get("/health/init", Object.class, "due");
+
+  /** The host ID, the state and the problems are of the answering node. */
   record Status(
       String cluster,
       UUID hostId,
@@ -83,7 +108,7 @@ public interface ClusterAnswers {
   /** A node that was left out of the rounds, and may lack writes. */
   record AbsentNode(UUID hostId, String address, @Nullable Long completeUntilMillis) {}
 
-  /** An element of {@code /v1/ring}. It has replicas if the request names a keyspace. */
+  /** It has replicas if the request names a keyspace. */
   record RingToken(
       String token,
       UUID hostId,
@@ -94,7 +119,6 @@ public interface ClusterAnswers {
       String state,
       @Nullable List<Endpoint> replicas) {}
 
-  /** {@code /v1/describecluster}. */
   record Description(
       String name,
       String partitioner,
@@ -106,8 +130,6 @@ public interface ClusterAnswers {
       Map<String, Map<String, String>> keyspaces) {}
 
   /**
-   * {@code /v1/upgrade}.
-   *
    * @param state {@code MIXED} while the nodes run different versions, {@code UPGRADED} when the
    *     upgrade can be finalized, and otherwise {@code FINAL}
    * @param versions the nodes by the version with which they have last started
@@ -121,8 +143,6 @@ public interface ClusterAnswers {
       List<String> pendingFeatures) {}
 
   /**
-   * {@code /v1/init-scripts}.
-   *
    * @param epoch of the last change; 0 if there was none
    * @param own whether the last change came through the answering node
    * @param place the file that runs, or the {@code FILE:LINE} at which the scripts have stopped
@@ -142,7 +162,7 @@ public interface ClusterAnswers {
     }
   }
 
-  /** An element of {@code /v1/gossip}. The address is empty while it is unknown. */
+  /** The address is empty while it is unknown. */
   record GossipState(
       UUID hostId,
       String address,
@@ -153,7 +173,6 @@ public interface ClusterAnswers {
       long heartbeat,
       List<String> attributes) {}
 
-  /** {@code /v1/epoch}. */
   record Epochs(long epoch, long ownershipEpoch, boolean ownershipIsChanging) {}
 
   /**

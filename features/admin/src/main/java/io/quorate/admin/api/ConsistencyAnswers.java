@@ -1,5 +1,7 @@
 package io.quorate.admin.api;
 
+import static io.quorate.admin.api.AdminRoute.get;
+
 import io.quorate.admin.api.OverviewAnswers.ClientShare;
 import io.quorate.protocol.ConsistencyLevel;
 import java.util.List;
@@ -8,9 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The answers about the consistency levels that clients use. */
 public interface ConsistencyAnswers {
+  /**
+   * The counts of one node. For the cluster, the result is a {@link ConsistencyReport}. A table,
+   * such as {@code shop.carts}, comes with its clients and statements.
+   */
+  AdminRoute<Object> CONSISTENCY = get("/v1/consistency", Object.class, "table");
 
   /**
-   * {@code /v1/cluster/consistency}: the requests to all nodes in the last 30 to 60 minutes.
+   * The requests to all nodes in the last 30 to 60 minutes.
    *
    * @param sampleProbability the setting of the asked node; 0 if it samples no reads
    * @param omittedRequests requests that the nodes had no room to count. The verdicts lack them

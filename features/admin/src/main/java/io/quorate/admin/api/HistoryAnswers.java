@@ -1,14 +1,22 @@
 package io.quorate.admin.api;
 
+import static io.quorate.admin.api.AdminRoute.get;
+
 import io.quorate.environment.Endpoint;
 import java.util.List;
 import java.util.Map;
 
 /** The answers about the past: metrics and events. */
 public interface HistoryAnswers {
+  /** The period is 10m, 1h or 1d. Times are milliseconds since the Unix epoch. */
+  AdminRoute<MetricSeries> HISTORY = get("/v1/history", MetricSeries.class, "period", "until");
+
+  /** The newest event comes first. */
+  AdminRoute<Event[]> EVENTS =
+      get("/v1/events", Event[].class, "kind", "text", "since", "own", "count");
 
   /**
-   * {@code /v1/history}. Each list has one element for each step, the oldest one first.
+   * Each list has one element for each step, the oldest one first.
    *
    * @param firstMillis the start of the first step
    * @param samples the highest number of samples that a node has taken. If it is 0, the metrics
@@ -24,7 +32,7 @@ public interface HistoryAnswers {
       Map<String, List<Double>> metrics) {}
 
   /**
-   * An element of {@code /v1/events}. It has names of nodes and tables, but no keys or values.
+   * It has names of nodes and tables, but no keys or values.
    *
    * @param kind {@code node}, {@code election}, {@code membership}, {@code schema} or {@code
    *     problem}

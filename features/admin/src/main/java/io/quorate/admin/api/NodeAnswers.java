@@ -1,6 +1,10 @@
 package io.quorate.admin.api;
 
+import static io.quorate.admin.api.AdminRoute.get;
+import static io.quorate.admin.api.AdminRoute.post;
+
 import io.quorate.admin.api.Json.Inline;
+import io.quorate.admin.api.TaskAnswers.StartedTasks;
 import io.quorate.cql.system.SettingsTable.Setting;
 import io.quorate.environment.Background;
 import io.quorate.environment.Endpoint;
@@ -17,8 +21,82 @@ import org.jspecify.annotations.Nullable;
 
 /** The answers about one node. */
 public interface NodeAnswers {
+  /** Has the status 200 if this node needs no restart, and otherwise 503. */
+  AdminRoute<Object> LIVE = get("/health/live", Object.class);
 
-  /** {@code /v1/info}. */
+  /**
+   * Has the status 200 if a rolling restart may go on to the next node. With {@code for=clients},
+   * it is enough that this node serves clients, if only at ONE.
+   */
+  AdminRoute<Object> READY = get("/health/ready", Object.class, "for");
+
+  /** Answers in the text format of Prometheus. */
+  AdminRoute<Object> METRICS = get("/metrics", Object.class);
+
+  AdminRoute<InfoAnswer> INFO = get("/v1/info", InfoAnswer.class);
+  AdminRoute<Versions> VERSION = get("/v1/version", Versions.class);
+  AdminRoute<Threads> THREADS = get("/v1/threads", Threads.class);
+  AdminRoute<Object> DRAIN = post("/v1/drain", Object.class);
+  AdminRoute<Object> STOP = post("/v1/stop", Object.class);
+  AdminRoute<PendingHints[]> HINTS = get("/v1/hints", PendingHints[].class);
+  AdminRoute<Object> HINT_DELIVERY = post("/v1/hints/delivery", Object.class, "paused");
+
+  /** Deletes the hints for a node, or for all nodes. */
+  AdminRoute<DeletedHints> TRUNCATE_HINTS = post("/v1/hints/truncate", DeletedHints.class, "node");
+
+  /** The busiest open connections, and whether the port is open. */
+  AdminRoute<ClientList> CLIENTS = get("/v1/clients", ClientList.class, "count");
+
+  /** Closes the port and all connections, until the node restarts. */
+  AdminRoute<Object> REFUSE_CLIENTS = post("/v1/clients/refuse", Object.class);
+
+  AdminRoute<Object> ACCEPT_CLIENTS = post("/v1/clients/accept", Object.class);
+
+  /** The requests that have been running longest. */
+  AdminRoute<RunningQuery[]> QUERIES = get("/v1/queries", RunningQuery[].class, "count");
+
+  AdminRoute<BlockedClients[]> BLOCKED_CLIENTS =
+      get("/v1/blocked-clients", BlockedClients[].class, "count");
+
+  /** This command and the next two exist only {@linkplain AdminRoute#ofCluster for the cluster}. */
+  AdminRoute<RunningQuery[]> CANCEL_QUERY = post("/v1/cancel-query", RunningQuery[].class, "id");
+
+  AdminRoute<Affected[]> DISCONNECT =
+      post(
+          "/v1/disconnect",
+          Affected[].class,
+          "application",
+          "role",
+          "host",
+          "port",
+          "block_seconds");
+  AdminRoute<Affected[]> UNBLOCK =
+      post("/v1/unblock", Affected[].class, "application", "role", "host", "port");
+
+  /** With {@code all=true}, also the settings that need a restart. */
+  AdminRoute<Setting[]> SETTINGS = get("/v1/settings", Setting[].class, "all");
+
+  /**
+   * With {@code local=true}, only for this node. A change that deletes auto snapshots needs {@code
+   * yes=true}.
+   */
+  AdminRoute<ChangedSetting> SET =
+      post("/v1/settings/set", ChangedSetting.class, "name", "value", "local", "yes");
+
+  AdminRoute<ChangedSetting> RESET =
+      post("/v1/settings/reset", ChangedSetting.class, "name", "local", "yes");
+
+  /** All loggers with a level, whatever its origin. */
+  AdminRoute<Object> LOG_LEVELS = get("/v1/loglevels", Object.class);
+
+  AdminRoute<EncryptionStatus> ENCRYPTION = get("/v1/encryption", EncryptionStatus.class);
+
+  /** Reads the keys again, and puts all files under the last one. */
+  AdminRoute<StartedTasks> ROTATE_KEY = post("/v1/encryption/rotate", StartedTasks.class);
+
+  /** Rewrites the SSTables that are not encrypted. It never waits. */
+  AdminRoute<StartedTasks> ENCRYPT = post("/v1/encryption/rewrite", StartedTasks.class, "wait");
+
   record InfoAnswer(
       UUID hostId,
       String state,
@@ -49,10 +127,9 @@ public interface NodeAnswers {
 
   record HintCounts(long stored, long delivered, long refused, long expired, long pending) {}
 
-  /** {@code /v1/version}: the version of Cassandra that drivers see, and Quorate's own. */
+  /** The version of Cassandra that drivers see, and Quorate's own. */
   record Versions(String releaseVersion, String version) {}
 
-  /** {@code /v1/hints/truncate}. */
   record DeletedHints(long deleted) {}
 
   /**
@@ -64,14 +141,13 @@ public interface NodeAnswers {
   record PendingHints(
       UUID hostId, @Nullable Endpoint address, long hints, long bytes, long oldestMillis) {}
 
-  /** {@code /v1/clients}. */
   record ClientList(
       boolean acceptsClients,
       List<ConnectedClient> connections,
       @Nullable List<BlockedClients> blocked) {}
 
   /**
-   * An element of {@code /v1/queries}; see {@link RunningRequest}.
+   * See {@link RunningRequest}.
    *
    * @param partition its key, as in a WHERE clause
    */
@@ -88,7 +164,6 @@ public interface NodeAnswers {
   /** The number of connections that a command has closed, or of blocks that it has lifted. */
   record Affected(int count) {}
 
-  /** {@code /v1/threads}. */
   record Threads(List<ShardLoad> shards, List<Background.Load> threads, long droppedMessages) {}
 
   /** The values are null if the shards have not answered within a second. */
@@ -98,14 +173,11 @@ public interface NodeAnswers {
   record ShardRequests(int connections, int runningRequests, int waitingRequests) {}
 
   /**
-   * {@code /v1/settings/set} and {@code /v1/settings/reset}.
-   *
    * @param setting its state on the answering node; null for a setting of another release
    * @param warning names the nodes that have not confirmed a change for the cluster
    */
   record ChangedSetting(@Nullable Setting setting, @Nullable String warning) {}
 
-  /** {@code /v1/encryption}. */
   record EncryptionStatus(boolean enabled, @Inline @Nullable KeyUse use) {}
 
   record KeyUse(List<KeyState> keys, Map<String, Encryption.Amount> unencrypted) {}

@@ -1,5 +1,7 @@
 package io.quorate.admin.api;
 
+import static io.quorate.admin.api.AdminRoute.get;
+
 import io.quorate.admin.api.Json.Inline;
 import io.quorate.environment.Endpoint;
 import io.quorate.node.clients.ClientIdentity;
@@ -12,10 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The metrics and problems of all nodes, for the console and {@code nodetool top}. */
 public interface OverviewAnswers {
+  AdminRoute<ClusterOverview> OVERVIEW = get("/v1/overview", ClusterOverview.class);
+  AdminRoute<StatementList> STATEMENTS = get("/v1/statements", StatementList.class);
+
+  /** The problems that this node sees, and what to do. */
+  AdminRoute<SeenProblem[]> PROBLEMS = get("/v1/problems", SeenProblem[].class);
 
   /**
-   * {@code /v1/overview}.
-   *
    * @param works null if the answering node was drained
    * @param problems each cause is followed by its symptoms
    */
@@ -67,8 +72,6 @@ public interface OverviewAnswers {
   record LevelShares(String level, double reads, double writes) {}
 
   /**
-   * An element of {@code /v1/problems}.
-   *
    * @param seenBy in the overview: the hosts that report it
    * @param symptomOf in the overview: the name of another problem that is its likely cause
    */
@@ -191,7 +194,7 @@ public interface OverviewAnswers {
   record VoterLog(PeerId voter, @Nullable Long lastIndex) {}
 
   /**
-   * {@code /v1/statements}: the requests to all nodes in the last five to ten minutes.
+   * The requests to all nodes in the last five to ten minutes.
    *
    * @param statements those that have taken most time first
    * @param missingNodes the nodes that have not answered. The sums lack their requests

@@ -1,16 +1,57 @@
 package io.quorate.admin.api;
 
+import static io.quorate.admin.api.AdminRoute.get;
+import static io.quorate.admin.api.AdminRoute.post;
+
 import io.quorate.admin.api.Json.Inline;
+import io.quorate.admin.api.TaskAnswers.StartedTasks;
 import io.quorate.environment.Endpoint;
 import io.quorate.node.ownership.Streaming.Progress;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The answers about changes of ownership. */
+/**
+ * The answers about changes of ownership.
+ *
+ * <p>With {@code may_wait=true}, a change of nodes is not refused because the replication of a
+ * keyspace is still changing. The answer then names that change, and the caller repeats its
+ * request.
+ */
 public interface OwnershipAnswers {
+  AdminRoute<Changes> CHANGES = get("/v1/transition", Changes.class);
 
-  /** {@code /v1/transition}. The progress is of all rows that the answering node fetches. */
+  /** The kind is join, decommission, removenode, replace or move. */
+  AdminRoute<Plan> PLAN =
+      get(
+          "/v1/transition/plan",
+          Plan.class,
+          "kind",
+          "node",
+          "force",
+          "accept_data_loss",
+          "rack",
+          "weight");
+
+  AdminRoute<Begun> DECOMMISSION = post("/v1/decommission", Begun.class, "force", "may_wait");
+
+  /** Moves this node to another rack, or changes its weight. */
+  AdminRoute<Begun> MOVE = post("/v1/move", Begun.class, "rack", "weight", "may_wait");
+
+  /** Removes dead nodes. They are host IDs or addresses, separated by commas. */
+  AdminRoute<Begun> REMOVE_NODES =
+      post("/v1/removenode", Begun.class, "node", "force", "accept_data_loss", "may_wait");
+
+  /** Fetches the rows of this node from a data centre. */
+  AdminRoute<StartedTasks> REBUILD = post("/v1/rebuild", StartedTasks.class, "source", "keyspace");
+
+  /** The change is a number, a node or a keyspace. It is optional if there is only one. */
+  AdminRoute<Object> CANCEL_CHANGE = post("/v1/transition/cancel", Object.class, "change");
+
+  /** Stops waiting for a node. */
+  AdminRoute<Object> SKIP_NODE = post("/v1/transition/skip", Object.class, "node", "change");
+
+  /** The progress is of all rows that the answering node fetches. */
   record Changes(
       long epoch,
       String state,
@@ -66,6 +107,6 @@ public interface OwnershipAnswers {
     }
   }
 
-  /** {@code /v1/transition/plan}. The live nodes must be stopped before the change. */
+  /** The live nodes must be stopped before the change. */
   record Plan(String kind, List<Endpoint> alive, @Inline OwnershipPlan.Preview preview) {}
 }

@@ -1,13 +1,70 @@
 package io.quorate.admin.api;
 
+import static io.quorate.admin.api.AdminRoute.get;
+import static io.quorate.admin.api.AdminRoute.post;
+
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The answers about restores. Times are in UTC, as in {@code 2026-12-18T16:36:23Z}. */
 public interface RestoreAnswers {
+  /** The parameters name a state: a backup, a later time, a scope, and new names for it. */
+  AdminRoute<RestorePlan> RESTORE_PLAN =
+      get(
+          "/v1/restore",
+          RestorePlan.class,
+          "name",
+          "directory",
+          "to",
+          "keyspace",
+          "table",
+          "as_keyspace",
+          "as_table");
+
+  AdminRoute<RestorableTimes> RESTORE_TIMES =
+      get(
+          "/v1/restore/times",
+          RestorableTimes.class,
+          "name",
+          "directory",
+          "to",
+          "keyspace",
+          "table",
+          "as_keyspace",
+          "as_table");
+
+  /** Begins a restore, unless the same one is running. */
+  AdminRoute<RestoreStatus> RESTORE =
+      post(
+          "/v1/restore",
+          RestoreStatus.class,
+          "name",
+          "directory",
+          "to",
+          "keyspace",
+          "table",
+          "as_keyspace",
+          "as_table",
+          "merge",
+          "replace",
+          "partial",
+          "this_node",
+          "roles",
+          "settings",
+          "auto_snapshot",
+          "yes");
+
+  AdminRoute<RestoreStatus> RESTORE_STATUS = get("/v1/restore/status", RestoreStatus.class);
+  AdminRoute<RestoreStatus> CANCEL_RESTORE = post("/v1/restore/cancel", RestoreStatus.class);
+
+  /** Uploads the commit log of this node now. */
+  AdminRoute<Object> ARCHIVE = post("/v1/archive", Object.class);
+
+  AdminRoute<Backdated> BACKDATED =
+      get("/v1/backup/backdated", Backdated.class, "keyspace", "table", "since_millis");
 
   /**
-   * {@code GET /v1/restore}: the state that a restore would bring back.
+   * The state that a restore would bring back.
    *
    * @param time null for the state of the backup
    * @param problems the reasons why it would be incomplete
@@ -25,7 +82,7 @@ public interface RestoreAnswers {
       boolean restoresSettings) {}
 
   /**
-   * {@code GET /v1/restore/status}: the running restore, or the last one.
+   * The running restore, or the last one.
    *
    * @param name the backup or the time that the operator has named
    * @param awaited the nodes that have not completed the step; empty when the restore has ended
@@ -61,7 +118,7 @@ public interface RestoreAnswers {
       List<String> notes,
       List<String> down) {}
 
-  /** {@code GET /v1/restore/times}: the times that can be restored. */
+  /** The times that can be restored. */
   record RestorableTimes(List<RestorableSpan> spans) {}
 
   /**

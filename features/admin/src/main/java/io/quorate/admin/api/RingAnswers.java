@@ -1,5 +1,8 @@
 package io.quorate.admin.api;
 
+import static io.quorate.admin.api.AdminRoute.get;
+import static io.quorate.admin.api.AdminRoute.post;
+
 import io.quorate.admin.api.Json.Inline;
 import io.quorate.raft.PeerId;
 import java.util.List;
@@ -8,8 +11,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The answers about the metadata ring. */
 public interface RingAnswers {
+  AdminRoute<RaftState> RAFT = get("/v1/raft", RaftState.class);
+  AdminRoute<RecentLog> RAFT_LOG = get("/v1/raft/log", RecentLog.class);
 
-  /** {@code /v1/raft}. */
+  /** Transfers the leadership to another voter. */
+  AdminRoute<Transfer> TRANSFER = post("/v1/raft/transfer", Transfer.class, "to");
+
+  AdminRoute<Survey> SURVEY = get("/v1/metadata", Survey.class);
+
+  /** Starts a new ring from the remaining entries, if the majority is lost. */
+  AdminRoute<Recovered> RECOVER = post("/v1/metadata/recover", Recovered.class);
+
   record RaftState(
       PeerId self,
       String ring,
@@ -40,7 +52,7 @@ public interface RingAnswers {
       @Nullable Long lag,
       boolean active) {}
 
-  /** {@code /v1/raft/log}: the last entries, oldest first, and the role at the same moment. */
+  /** The last entries, oldest first, and the role at the same moment. */
   record RecentLog(
       PeerId self,
       String role,
@@ -60,10 +72,9 @@ public interface RingAnswers {
    */
   record DescribedEntry(long index, long term, String change, @Nullable String subject) {}
 
-  /** {@code /v1/raft/transfer}. */
   record Transfer(PeerId transferringTo) {}
 
-  /** {@code /v1/metadata}: the ring on all nodes, and the effects of a recovery. */
+  /** The ring on all nodes, and the effects of a recovery. */
   record Survey(
       String ring,
       boolean majorityLost,
@@ -90,6 +101,5 @@ public interface RingAnswers {
       @Nullable String failure,
       boolean withholdsVote) {}
 
-  /** {@code /v1/metadata/recover}. */
   record Recovered(@Inline Survey survey, List<PeerId> followers) {}
 }

@@ -1,14 +1,103 @@
 package io.quorate.admin.api;
 
+import static io.quorate.admin.api.AdminRoute.get;
+import static io.quorate.admin.api.AdminRoute.post;
+
 import io.quorate.admin.api.Json.Inline;
+import io.quorate.admin.api.TaskAnswers.StartedTasks;
+import io.quorate.sstable.snapshot.SnapshotImport.Imported;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The answers about snapshots and backups. */
 public interface SnapshotAnswers {
+  /** The keyspace may also be a list of keyspaces and tables: {@code shop,bank.accounts}. */
+  AdminRoute<Created> SNAPSHOT =
+      post(
+          "/v1/snapshot",
+          Created.class,
+          "name",
+          "keyspace",
+          "table",
+          "series",
+          "keep",
+          "ttl_seconds",
+          "wait");
 
-  /** {@code /v1/snapshot}. */
+  /** Includes the auto snapshots, whose state is AUTO. */
+  AdminRoute<ListedSnapshot[]> SNAPSHOTS = get("/v1/snapshots", ListedSnapshot[].class);
+
+  AdminRoute<Cleared> CLEAR_SNAPSHOT = post("/v1/snapshots/clear", Cleared.class, "name");
+  AdminRoute<Verified> VERIFY_SNAPSHOT =
+      post("/v1/snapshots/verify", Verified.class, "name", "wait");
+  AdminRoute<Exported> EXPORT =
+      post("/v1/snapshots/export", Exported.class, "name", "directory", "since", "wait");
+
+  /** With {@code epoch}, the node first catches up with the metadata ring. */
+  AdminRoute<Imported> IMPORT =
+      post(
+          "/v1/snapshots/import",
+          Imported.class,
+          "name",
+          "directory",
+          "to",
+          "keyspace",
+          "table",
+          "as_keyspace",
+          "as_table",
+          "epoch",
+          "only_verify",
+          "skip_damaged",
+          "merge",
+          "yes",
+          "wait");
+
+  AdminRoute<AutoSnapshot[]> AUTO_SNAPSHOTS = get("/v1/auto-snapshots", AutoSnapshot[].class);
+
+  /** The name is that of a snapshot, a keyspace or a table. */
+  AdminRoute<AutoSnapshot[]> CLEAR_AUTO_SNAPSHOTS =
+      post("/v1/auto-snapshots/clear", AutoSnapshot[].class, "name", "all");
+
+  AdminRoute<BackupStatus> BACKUP_STATUS = get("/v1/backup/status", BackupStatus.class);
+  AdminRoute<Backups> BACKUPS = get("/v1/backups", Backups.class, "directory");
+  AdminRoute<FoundBackup> FIND_BACKUP =
+      get("/v1/backup", FoundBackup.class, "name", "directory", "keyspace", "table");
+  AdminRoute<BackupManifest> MANIFEST =
+      get("/v1/backup/manifest", BackupManifest.class, "name", "directory");
+  AdminRoute<BackupStatus> BACKUP =
+      post("/v1/backup", BackupStatus.class, "name", "keyspace", "table", "partial");
+  AdminRoute<BackupStatus> CANCEL_BACKUP = post("/v1/backup/cancel", BackupStatus.class);
+
+  /** Changes only the given values. */
+  AdminRoute<BackupStatus> SCHEDULE =
+      post(
+          "/v1/backup/schedule",
+          BackupStatus.class,
+          "every_seconds",
+          "offset_seconds",
+          "keep",
+          "keep_days",
+          "keep_weeks",
+          "keep_months",
+          "yes");
+
+  AdminRoute<StartedTasks> VERIFY_BACKUP =
+      post("/v1/backup/verify", StartedTasks.class, "name", "directory");
+  AdminRoute<BackupStatus> DELETE_BACKUP =
+      post("/v1/backup/delete", BackupStatus.class, "name", "force");
+
+  /** Keeps a backup for ten minutes. */
+  AdminRoute<BackupStatus> LEASE =
+      post("/v1/backup/lease", BackupStatus.class, "name", "directory", "reader");
+
+  AdminRoute<BackupStatus> END_LEASE =
+      post("/v1/backup/end-lease", BackupStatus.class, "name", "directory", "reader");
+  AdminRoute<BackupStatus> TAKE_OVER = post("/v1/backup/take-over", BackupStatus.class, "yes");
+
+  /** Records that a backup could be restored. */
+  AdminRoute<BackupStatus> DRILLED = post("/v1/backup/drilled", BackupStatus.class);
+
   record Created(String snapshot, @Inline Contents contents) {}
 
   /** The time of expiry is 0 for a snapshot that never expires. */
@@ -21,14 +110,12 @@ public interface SnapshotAnswers {
       int files,
       long bytes) {}
 
-  /** An element of {@code /v1/snapshots}. A damaged snapshot has only a name and a state. */
+  /** A damaged snapshot has only a name and a state. */
   record ListedSnapshot(String snapshot, String state, @Inline @Nullable Intact intact) {}
 
   record Intact(@Inline Contents contents, long ownBytes, long newBytes) {}
 
   /**
-   * An element of {@code /v1/auto-snapshots} and {@code /v1/auto-snapshots/clear}.
-   *
    * @param subject the keyspace or table that was dropped or truncated
    * @param nodes the number of nodes that have it: 1, until nodetool adds up the answers
    */
@@ -41,18 +128,13 @@ public interface SnapshotAnswers {
       int nodes,
       long bytes) {}
 
-  /** {@code /v1/snapshots/clear}. */
   record Cleared(String snapshot) {}
 
-  /** {@code /v1/snapshots/verify}. */
   record Verified(String snapshot, List<String> problems) {}
 
-  /** {@code /v1/snapshots/export}. */
   record Exported(String snapshot, int files, long bytes, int copiedFiles, long copiedBytes) {}
 
   /**
-   * {@code /v1/backups}.
-   *
    * @param directory a directory, or {@code s3://bucket/folder}
    */
   record Backups(
@@ -83,7 +165,7 @@ public interface SnapshotAnswers {
       @Nullable String otherCluster) {}
 
   /**
-   * {@code /v1/backup/status}, and the answer to the commands for backups.
+   * The state of the backups, and the answer to their commands.
    *
    * @param newest the newest backup of the whole cluster that is complete
    * @param failure null if the last backup has not failed
@@ -123,7 +205,7 @@ public interface SnapshotAnswers {
 
   record FailedBackup(String backup, long createdMillis, String reason, int failures) {}
 
-  /** {@code GET /v1/backup}. The exports are the host IDs of those that the node finds. */
+  /** The exports are the host IDs of those that the node finds. */
   record FoundBackup(
       String directory,
       @Nullable BackupManifest manifest,
@@ -132,10 +214,7 @@ public interface SnapshotAnswers {
       int tables,
       boolean ownExportSuffices) {}
 
-  /**
-   * {@code /v1/backup/manifest}, and the object that marks a backup as complete. See
-   * docs/snapshot-format.md.
-   */
+  /** The object that marks a backup as complete. See docs/snapshot-format.md. */
   record BackupManifest(
       int version,
       String backup,

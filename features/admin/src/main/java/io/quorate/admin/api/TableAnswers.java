@@ -1,5 +1,8 @@
 package io.quorate.admin.api;
 
+import static io.quorate.admin.api.AdminRoute.get;
+import static io.quorate.admin.api.AdminRoute.post;
+
 import io.quorate.admin.api.Json.Inline;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Histogram;
@@ -9,10 +12,24 @@ import org.jspecify.annotations.Nullable;
 
 /** The answers about tables and their requests. */
 public interface TableAnswers {
+  AdminRoute<TableInfo[]> TABLES = get("/v1/tables", TableInfo[].class, "keyspace", "table");
+  AdminRoute<TableSchema> SCHEMA = get("/v1/schema", TableSchema.class, "keyspace", "table");
+  AdminRoute<TableDefinition> DEFINITION =
+      get("/v1/tables/definition", TableDefinition.class, "id", "keyspace", "table");
+  AdminRoute<Endpoints> ENDPOINTS =
+      get("/v1/endpoints", Endpoints.class, "keyspace", "table", "key", "hex_key");
+  AdminRoute<PartitionFiles> SSTABLES =
+      get("/v1/sstables", PartitionFiles.class, "keyspace", "table", "key", "hex_key");
+  AdminRoute<Flushed> FLUSH = post("/v1/flush", Flushed.class, "keyspace", "table");
+  AdminRoute<TopPartitions> TOP_PARTITIONS =
+      get("/v1/toppartitions", TopPartitions.class, "keyspace", "table", "count");
+  AdminRoute<Largest[]> LARGEST = get("/v1/largest", Largest[].class, "keyspace", "table", "count");
+  AdminRoute<RequestDistributions> PROXY_HISTOGRAMS =
+      get("/v1/proxyhistograms", RequestDistributions.class);
+  AdminRoute<TableDistributions[]> TABLE_HISTOGRAMS =
+      get("/v1/tablehistograms", TableDistributions[].class, "keyspace", "table");
 
   /**
-   * An element of {@code /v1/tables}.
-   *
    * @param size null while the table is being created
    * @param activity likewise
    */
@@ -56,40 +73,33 @@ public interface TableAnswers {
       long tombstones,
       long uncompressedBytes) {}
 
-  /** {@code /v1/endpoints}. The key is in hexadecimal. */
+  /** The key is in hexadecimal. */
   record Endpoints(String token, String key, List<Endpoint> replicas) {}
 
-  /** {@code /v1/sstables}: absolute paths on the node's machine. */
+  /** Absolute paths on the node's machine. */
   record PartitionFiles(List<String> sstables) {}
 
   /**
-   * {@code /v1/tables/definition}.
-   *
    * @param schema the table's keyspace without its other tables, from {@code MetadataCodec}, in
    *     Base64
    */
   record TableDefinition(String schema) {}
 
   /**
-   * {@code /v1/schema}: the statements that create a table, its indexes and views, or all
-   * keyspaces.
+   * The statements that create a table, its indexes and views, or all keyspaces.
    *
    * @param briefCql for one table: the statements without the options that have their default value
    */
   record TableSchema(String cql, @Nullable String briefCql) {}
 
-  /** {@code /v1/flush}. */
   record Flushed(int tables) {}
 
-  /** {@code /v1/toppartitions}. */
   record TopPartitions(long sampledReads, long sampledWrites, List<TopPartition> partitions) {}
 
   record TopPartition(
       String keyspace, String table, String key, double shareOfReads, double shareOfWrites) {}
 
   /**
-   * An element of {@code /v1/largest}.
-   *
    * @param kind {@code partition}, {@code row} or {@code collection}
    * @param key as in a WHERE clause; long values are cut
    * @param column the name of a collection
@@ -105,7 +115,6 @@ public interface TableAnswers {
       long items,
       long tombstones) {}
 
-  /** {@code /v1/proxyhistograms}. */
   record RequestDistributions(
       Distribution readMicros,
       Distribution writeMicros,
@@ -113,7 +122,6 @@ public interface TableAnswers {
       Distribution casReadMicros,
       Distribution casWriteMicros) {}
 
-  /** An element of {@code /v1/tablehistograms}. */
   record TableDistributions(
       String keyspace,
       String table,

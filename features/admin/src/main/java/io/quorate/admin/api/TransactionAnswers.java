@@ -1,12 +1,15 @@
 package io.quorate.admin.api;
 
+import static io.quorate.admin.api.AdminRoute.get;
+
 import java.util.List;
 
 /** The answers about transactions over several partitions. */
 public interface TransactionAnswers {
+  AdminRoute<TransactionLoad> TRANSACTIONS = get("/v1/transactions", TransactionLoad.class);
 
   /**
-   * {@code /v1/transactions}. The counters begin at the start of the node.
+   * The counters begin at the start of the node.
    *
    * @param applied the transactions of this coordinator that have changed rows
    * @param unchanged those that only read, or whose conditions were false

@@ -6,7 +6,9 @@
  *   <li>{@code NodeAnswers}, {@code ClusterAnswers}, {@code OverviewAnswers}, {@code TableAnswers},
  *       {@code TaskAnswers}, {@code HistoryAnswers}, {@code OwnershipAnswers}, {@code RingAnswers},
  *       {@code SnapshotAnswers}, {@code RestoreAnswers} and {@code TransactionAnswers}: the
- *       records, by subject. Each names its route.
+ *       records, by subject, and the routes that answer with them.
+ *   <li>{@link io.quorate.admin.api.AdminRoute}: the method, path, parameters and answer of a
+ *       route.
  *   <li>{@link io.quorate.admin.api.OwnershipPlan}: the preview of a change of ownership.
  * </ul>
  *

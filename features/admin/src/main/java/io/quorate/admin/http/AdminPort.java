@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.history.NodeHistory;
 import io.quorate.admin.monitor.MachineCheck.Inspection;
 import io.quorate.admin.monitor.MonitoredFeature;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The port for administrators: JSON over HTTP, used by {@code nodetool} and by monitoring, and the
- * console for browsers. Each class below handles the requests that its comment lists.
+ * console for browsers. The routes are declared in {@code io.quorate.admin.api}.
  */
 public final class AdminPort {
   /** The time that the reply to {@code POST /v1/stop} gets before its connection closes. */
@@ -60,10 +61,11 @@ public final class AdminPort {
         new AdminServer(
             environment.shards().count(), node.config().addresses().adminHostNames(), access);
     new StatusApi(parts, problems, machine == null ? () -> 0 : machine::lostLogLines).addTo(server);
-    server.post(
-        "/v1/drain", (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
-    server.post(
-        "/v1/stop",
+    server.add(
+        NodeAnswers.DRAIN,
+        (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
+    server.add(
+        NodeAnswers.STOP,
         (request, reply) ->
             drain.accept(() -> {
               reply.accept(AdminServer.Reply.EMPTY);

@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.Json;
 import io.quorate.admin.http.AdminAccess.Caller;
 import io.quorate.environment.Callback;
@@ -238,17 +239,9 @@ public final class AdminServer {
     }
   }
 
-  /**
-   * Registers the handler of {@code GET path}. A path that ends in {@code *} matches any last
-   * segment, which the handler gets as parameter {@code id}.
-   */
-  public void get(String path, Route route) {
-    routes.put("GET " + path, route);
-  }
-
-  /** Registers the handler of {@code POST path}. */
-  public void post(String path, Route route) {
-    routes.put("POST " + path, route);
+  /** Registers the handler of a route. */
+  public void add(AdminRoute<?> route, Route handler) {
+    routes.put(route.toString(), handler);
   }
 
   /** Registers the handler of a method and a path, such as {@code POST /v1/query}. */

@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.CheckupAnswers;
 import io.quorate.admin.api.CheckupAnswers.NodeCheckup;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.monitor.Checklist;
@@ -11,13 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The production checklist, for {@code nodetool doctor}.
- *
- * <pre>
- *   GET  /v1/checkup    the problems of all nodes and of the cluster, and what to change
- * </pre>
- */
+/** The production checklist, for {@code nodetool doctor}. */
 final class CheckupApi {
   private static final int MAX_WAITING = 16;
 
@@ -40,7 +35,7 @@ final class CheckupApi {
         machine == null ? problems.thread() : node.environment().background().serial("checkup");
     AtomicInteger waiting = new AtomicInteger();
     cluster.collect(
-        "/v1/checkup",
+        CheckupAnswers.CHECKUP,
         "own-checkup",
         (request, reply) -> {
           if (waiting.incrementAndGet() > MAX_WAITING) {

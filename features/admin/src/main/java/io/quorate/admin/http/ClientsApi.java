@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.Affected;
 import io.quorate.admin.api.NodeAnswers.ClientList;
 import io.quorate.admin.api.NodeAnswers.RunningQuery;
@@ -23,22 +24,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The CQL clients of this node, and the port that they connect to.
- *
- * <pre>
- *   GET  /v1/clients?count=     the busiest open connections, and whether the port is open
- *   GET  /v1/cluster/clients    the busiest connections of all nodes
- *   POST /v1/clients/refuse     closes the port and all connections, until the node restarts
- *   POST /v1/clients/accept     opens the port again
- *
- *   GET  /v1/queries?count=     the requests that have been running longest; also below /v1/cluster
- *   GET  /v1/blocked-clients    the blocks that are in force; also below /v1/cluster
- *   POST /v1/cluster/cancel-query?id=
- *   POST /v1/cluster/disconnect?application=&amp;role=&amp;host=&amp;port=&amp;block_seconds=
- *   POST /v1/cluster/unblock?application=&amp;role=&amp;host=
- * </pre>
- */
+/** The CQL clients of this node, and the port that they connect to. */
 final class ClientsApi {
   private static final Logger log = LoggerFactory.getLogger(ClientsApi.class);
 
@@ -54,30 +40,29 @@ final class ClientsApi {
 
   void addTo(AdminServer server, ClusterRoutes cluster) {
     cluster.get(
-        "clients",
+        NodeAnswers.CLIENTS,
         this::list,
-        ClientList.class,
         TopRows.by(ClientList::connections, ConnectedClient::requests));
     cluster.get(
-        "queries",
+        NodeAnswers.QUERIES,
         (request, reply) ->
             clients.running(
                 request.count(Integer.MAX_VALUE),
                 running -> reply.accept(Reply.json(describe(running, request)))),
-        RunningQuery[].class,
         TopRows.<RunningQuery[], RunningQuery>by(List::of, RunningQuery::runningMicros));
     cluster.get(
-        "blocked-clients",
+        NodeAnswers.BLOCKED_CLIENTS,
         AdminServer.json(_ -> clients.blocks().all()),
-        BlockedClients[].class,
         TopRows.<BlockedClients[], BlockedClients>by(List::of, BlockedClients::remainingSeconds));
-    cluster.post("cancel-query", RunningQuery[].class, this::cancel);
-    cluster.post("disconnect", Affected[].class, this::disconnect);
-    cluster.post("unblock", Affected[].class, this::unblock);
+    cluster.post(NodeAnswers.CANCEL_QUERY, this::cancel);
+    cluster.post(NodeAnswers.DISCONNECT, this::disconnect);
+    cluster.post(NodeAnswers.UNBLOCK, this::unblock);
     // The node starts and drains on the first shard too, so its state cannot change meanwhile.
-    server.post("/v1/clients/refuse", (request, reply) -> firstShard.execute(() -> refuse(reply)));
-    server.post(
-        "/v1/clients/accept", (request, reply) -> firstShard.execute(() -> reply.accept(accept())));
+    server.add(
+        NodeAnswers.REFUSE_CLIENTS, (request, reply) -> firstShard.execute(() -> refuse(reply)));
+    server.add(
+        NodeAnswers.ACCEPT_CLIENTS,
+        (request, reply) -> firstShard.execute(() -> reply.accept(accept())));
   }
 
   private List<RunningQuery> describe(List<RunningRequest> running, Request request) {

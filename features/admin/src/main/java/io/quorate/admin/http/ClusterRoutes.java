@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.ClusterAnswers.Combined;
 import io.quorate.admin.api.ClusterAnswers.MissingNode;
 import io.quorate.admin.api.ClusterAnswers.OnNode;
@@ -95,19 +96,18 @@ public final class ClusterRoutes {
   }
 
   /**
-   * Adds {@code GET /v1/NAME} and {@code GET /v1/cluster/NAME}.
+   * Adds a route for this node, and {@linkplain AdminRoute#ofCluster that for the cluster}.
    *
-   * @param route answers for this node
-   * @param type the type of the route's answer
+   * @param handler answers for this node
    * @param merge begins the result for a request and a number of nodes
    */
   public <T> void get(
-      String name, Route route, Class<T> type, BiFunction<Request, Integer, Merge<T>> merge) {
-    questions.add(name, route);
-    Topic<T> topic = new Topic<>(name, type);
-    server.get("/v1/" + name, route);
-    server.get(
-        "/v1/cluster/" + name,
+      AdminRoute<T> route, Route handler, BiFunction<Request, Integer, Merge<T>> merge) {
+    questions.add(route.name(), handler);
+    Topic<T> topic = new Topic<>(route.name(), route.answer());
+    server.add(route, handler);
+    server.add(
+        route.ofCluster(),
         (request, reply) -> {
           List<NodeInfo> nodes = chosen(request.parameter("node"));
           Merge<T> merged = merge.apply(request, nodes.size());
@@ -123,17 +123,17 @@ public final class ClusterRoutes {
    *
    * @param command checks the parameters, and returns the action of one node
    */
-  <R extends Record> void post(String name, Class<R[]> type, Function<Request, Action<R>> command) {
-    Route route =
-        (request, reply) -> command.apply(request).run(rows -> reply.accept(Reply.json(rows)));
-    questions.add(name, route);
-    server.post(
-        "/v1/cluster/" + name,
+  <R extends Record> void post(AdminRoute<R[]> route, Function<Request, Action<R>> command) {
+    questions.add(
+        route.name(),
+        (request, reply) -> command.apply(request).run(rows -> reply.accept(Reply.json(rows))));
+    server.add(
+        route.ofCluster(),
         (request, reply) -> {
           Action<R> _ = command.apply(request); // one error, instead of one from each node
           Round<R[]> round =
               new Round<>(
-                  new Topic<>(name, type),
+                  new Topic<>(route.name(), route.answer()),
                   request,
                   chosen(request.parameter("node")),
                   ClusterRoutes.<R>allRows(request),
@@ -161,19 +161,19 @@ public final class ClusterRoutes {
    * Adds a route without parameters whose result needs the answers of all nodes at once.
    *
    * @param name the name of the question between nodes
-   * @param route answers for this node
+   * @param handler answers for this node
    * @param result gets the answers and the permissions of the viewer, on the thread for metrics
    */
-  <T> void collect(
-      String path,
+  <T, A> void collect(
+      AdminRoute<A> route,
       String name,
-      Route route,
+      Route handler,
       Class<T> type,
-      BiFunction<CollectedAnswers<T>, Access, Object> result) {
-    questions.add(name, route);
+      BiFunction<CollectedAnswers<T>, Access, A> result) {
+    questions.add(name, handler);
     Topic<T> topic = new Topic<>(name, type);
-    server.get(
-        path,
+    server.add(
+        route,
         (request, reply) ->
             thread.execute(() -> {
               Map<UUID, T> answers = new TreeMap<>();

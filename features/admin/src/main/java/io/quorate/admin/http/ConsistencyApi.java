@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.ConsistencyAnswers;
 import io.quorate.admin.consistency.ClusterConsistency;
 import io.quorate.admin.consistency.NodeConsistency;
 import io.quorate.admin.consistency.ReportedLevels;
@@ -13,15 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The consistency levels that clients use. The parameter {@code table}, such as {@code shop.carts},
- * asks for one table with its clients and statements.
- *
- * <pre>
- *   GET  /v1/consistency           the counts of this node
- *   GET  /v1/cluster/consistency   the verdicts, from the counts of all nodes
- * </pre>
- */
+/** The consistency levels that clients use. */
 final class ConsistencyApi {
   private final NodeCore node;
   private final NodeConsistency own;
@@ -35,12 +28,11 @@ final class ConsistencyApi {
 
   void addTo(ClusterRoutes cluster) {
     cluster.get(
-        "consistency",
+        ConsistencyAnswers.CONSISTENCY.as(ReportedLevels.class),
         (request, reply) -> {
           UUID only = table(request);
           thread.execute(() -> reply.accept(Reply.json(own.report(only))));
         },
-        ReportedLevels.class,
         (request, _) -> merge(request));
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.http.AdminServer.Reply;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,10 +49,12 @@ final class ConsolePage {
   private final Map<String, Reply> files = new ConcurrentHashMap<>();
 
   void addTo(AdminServer server) {
-    server.get("/", (request, reply) -> reply.accept(file("/console/index.html")));
+    server.add(
+        AdminRoute.get("/", Object.class),
+        (request, reply) -> reply.accept(file("/console/index.html")));
     for (String directory : DIRECTORIES.keySet()) {
-      server.get(
-          directory + "*",
+      server.add(
+          AdminRoute.get(directory + "*", Object.class),
           (request, reply) -> reply.accept(file(directory + request.required("id"))));
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.EncryptionStatus;
 import io.quorate.admin.api.NodeAnswers.KeyState;
 import io.quorate.admin.api.NodeAnswers.KeyUse;
@@ -30,15 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Encryption at rest. The POST requests answer at once, with the IDs of their tasks.
- *
- * <pre>
- *   GET  /v1/encryption           the keys, and the files under each of them
- *   POST /v1/encryption/rotate    reads the keys again, and puts all files under the last one
- *   POST /v1/encryption/rewrite   rewrites the SSTables that are not encrypted
- * </pre>
- */
+/** Encryption at rest. The POST requests answer at once, with the IDs of their tasks. */
 final class EncryptionApi {
   private final NodeCore node;
   private final Encryption encryption;
@@ -71,15 +64,16 @@ final class EncryptionApi {
                       400,
                       "encryption is off: set encryption_key_file or encryption_key_command in"
                           + " quorate.yaml, and restart the node"));
-      server.get("/v1/encryption", AdminServer.json(request -> new EncryptionStatus(false, null)));
-      server.post("/v1/encryption/rotate", off);
-      server.post("/v1/encryption/rewrite", off);
+      server.add(
+          NodeAnswers.ENCRYPTION, AdminServer.json(request -> new EncryptionStatus(false, null)));
+      server.add(NodeAnswers.ROTATE_KEY, off);
+      server.add(NodeAnswers.ENCRYPT, off);
       return;
     }
     EncryptionApi api = new EncryptionApi(node, encryption);
-    server.get("/v1/encryption", (request, reply) -> api.status(reply));
-    server.post("/v1/encryption/rotate", AdminServer.json(request -> api.rotate()));
-    server.post("/v1/encryption/rewrite", AdminServer.json(request -> api.rewrite()));
+    server.add(NodeAnswers.ENCRYPTION, (request, reply) -> api.status(reply));
+    server.add(NodeAnswers.ROTATE_KEY, AdminServer.json(request -> api.rotate()));
+    server.add(NodeAnswers.ENCRYPT, AdminServer.json(request -> api.rewrite()));
   }
 
   private void status(Consumer<Reply> reply) {

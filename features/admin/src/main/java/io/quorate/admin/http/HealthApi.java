@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
 import io.quorate.environment.Shard;
@@ -16,12 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The probes. Each answers the question of its user, with the status 200 or 503.
- *
- * <pre>
- *   GET  /health/live                 this node needs no restart
- *   GET  /health/ready                a rolling restart may go on to the next node
- *   GET  /health/ready?for=clients    this node serves clients, if only at ONE
- * </pre>
  *
  * <p>Safe for concurrent use.
  */
@@ -48,8 +43,8 @@ final class HealthApi {
   }
 
   void addTo(AdminServer server) {
-    server.get("/health/live", (request, reply) -> reply.accept(verdict("live", whyRestart())));
-    server.get("/health/ready", this::ready);
+    server.add(NodeAnswers.LIVE, (request, reply) -> reply.accept(verdict("live", whyRestart())));
+    server.add(NodeAnswers.READY, this::ready);
   }
 
   private static Reply verdict(String word, @Nullable String objection) {

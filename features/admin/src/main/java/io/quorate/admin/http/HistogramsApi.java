@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.TableAnswers;
 import io.quorate.admin.api.TableAnswers.Distribution;
 import io.quorate.admin.api.TableAnswers.RequestDistributions;
 import io.quorate.admin.api.TableAnswers.TableDistributions;
@@ -15,14 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
-/**
- * The distribution of latencies and sizes since the start of the node.
- *
- * <pre>
- *   GET  /v1/proxyhistograms     requests that this node has coordinated
- *   GET  /v1/tablehistograms     requests for tables on this node, and the sizes of partitions
- * </pre>
- */
+/** The distribution of latencies and sizes since the start of the node. */
 final class HistogramsApi {
   private final NodeCore node;
   private final Clients clients;
@@ -33,8 +27,8 @@ final class HistogramsApi {
   }
 
   void addTo(AdminServer server) {
-    server.get("/v1/proxyhistograms", AdminServer.json(request -> requests()));
-    server.get("/v1/tablehistograms", AdminServer.json(this::tables));
+    server.add(TableAnswers.PROXY_HISTOGRAMS, AdminServer.json(request -> requests()));
+    server.add(TableAnswers.TABLE_HISTOGRAMS, AdminServer.json(this::tables));
   }
 
   private RequestDistributions requests() {

@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.HistoryAnswers;
 import io.quorate.admin.api.HistoryAnswers.Event;
 import io.quorate.admin.api.HistoryAnswers.MetricSeries;
 import io.quorate.admin.history.EventFilter;
@@ -20,16 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/**
- * The metrics and the events of the past. Both routes also exist below {@code /v1/cluster}.
- *
- * <pre>
- *   GET  /v1/history?period=&amp;until=                     period is 10m, 1h or 1d
- *   GET  /v1/events?kind=&amp;text=&amp;since=&amp;own=&amp;count=      the newest event first
- * </pre>
- *
- * <p>Times are milliseconds since the Unix epoch.
- */
+/** The metrics and the events of the past. Both routes also exist below {@code /v1/cluster}. */
 final class HistoryApi {
   /** The time after the end of a step in which the nodes take its sample. */
   private static final long SAMPLING_MILLIS = 2_000;
@@ -53,8 +45,8 @@ final class HistoryApi {
   }
 
   void addTo(ClusterRoutes cluster) {
-    cluster.get("history", this::metrics, MetricSeries.class, (request, _) -> sum(request));
-    cluster.get("events", this::events, Event[].class, (request, _) -> union(filter(request)));
+    cluster.get(HistoryAnswers.HISTORY, this::metrics, (request, _) -> sum(request));
+    cluster.get(HistoryAnswers.EVENTS, this::events, (request, _) -> union(filter(request)));
   }
 
   private void metrics(Request request, Consumer<Reply> reply) {

@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.InitProgress;
 import io.quorate.admin.api.ClusterAnswers.InitState;
 import io.quorate.admin.http.AdminServer.Reply;
@@ -21,10 +22,6 @@ import org.jspecify.annotations.Nullable;
  * them, and records each step here before it takes the step.
  *
  * <pre>
- *   GET  /health/init?due=        200 if no script is left to run, 500 if they have stopped
- *   GET  /v1/init-scripts?due=
- *   POST /v1/init-scripts/record?epoch=&amp;state=&amp;run=&amp;place=    409 for an old epoch
- *
  *   {@link ClusterSettings#INIT_SCRIPTS} := previous epoch | state | host ID | run | place
  * </pre>
  *
@@ -42,9 +39,9 @@ final class InitScriptsApi {
   }
 
   void addTo(AdminServer server) {
-    server.get("/health/init", (request, reply) -> reply.accept(health(request)));
-    server.get("/v1/init-scripts", this::show);
-    server.post("/v1/init-scripts/record", this::record);
+    server.add(ClusterAnswers.INITIALIZED, (request, reply) -> reply.accept(health(request)));
+    server.add(ClusterAnswers.INIT_PROGRESS, this::show);
+    server.add(ClusterAnswers.RECORD_INIT_STEP, this::record);
   }
 
   /** A node that is joining may not have the metadata yet. */

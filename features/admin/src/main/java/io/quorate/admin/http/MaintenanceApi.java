@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.TaskAnswers;
 import io.quorate.admin.api.TaskAnswers.Compactions;
 import io.quorate.admin.api.TaskAnswers.EndedCompaction;
 import io.quorate.admin.api.TaskAnswers.StartedTasks;
@@ -39,20 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * Compaction and other tasks on SSTables.
- *
- * <pre>
- *   GET  /v1/tasks  /v1/tasks/&lt;id&gt;  /v1/compactionstats  /v1/compactionhistory
- *   GET  /v1/cluster/compactionhistory
- *   POST /v1/tasks/cancel?id=
- *   POST /v1/compact  /v1/cleanup  /v1/scrub  /v1/verify  /v1/upgradesstables  /v1/acceptloss
- *        ?keyspace=&amp;table=&amp;wait=   with wait=false answers at once with the IDs of the tasks
- *   POST /v1/repair  the same, and primary=true for rows whose first replica is this node
- *   POST /v1/upgradesstables/all  also rewrites the SSTables that are up to date
- *   POST /v1/repair/part?start_token=&amp;end_token=&amp;datacenters=&amp;nodes=&amp;skip_down=
- * </pre>
- */
+/** Compaction and other tasks on SSTables. */
 final class MaintenanceApi {
   private final NodeCore node;
   private final Rebuild rebuild;
@@ -69,35 +57,34 @@ final class MaintenanceApi {
   }
 
   void addTo(AdminServer server, ClusterRoutes cluster) {
-    server.get("/v1/tasks", AdminServer.json(request -> tasks()));
-    server.get("/v1/tasks/*", AdminServer.json(request -> describe(task(request))));
-    server.post("/v1/tasks/cancel", AdminServer.json(this::cancel));
-    server.get("/v1/compactionstats", AdminServer.json(request -> stats()));
+    server.add(TaskAnswers.TASKS, AdminServer.json(request -> tasks()));
+    server.add(TaskAnswers.TASK, AdminServer.json(request -> describe(task(request))));
+    server.add(TaskAnswers.CANCEL_TASK, AdminServer.json(this::cancel));
+    server.add(TaskAnswers.COMPACTIONS, AdminServer.json(request -> stats()));
     cluster.get(
-        "compactionhistory",
+        TaskAnswers.COMPACTION_HISTORY,
         AdminServer.json(this::history),
-        EndedCompaction[].class,
         TopRows.<EndedCompaction[], EndedCompaction>by(List::of, EndedCompaction::endedMillis));
 
-    server.post(
-        "/v1/compact",
+    server.add(
+        TaskAnswers.COMPACT,
         rewriting((table, ended) -> maintenance().compact(table.id(), Callback.ended(ended))));
-    server.post(
-        "/v1/scrub",
+    server.add(
+        TaskAnswers.SCRUB,
         each((table, ended) -> maintenance().scrub(table.id(), Callback.ended(ended))));
-    server.post(
-        "/v1/verify",
+    server.add(
+        TaskAnswers.VERIFY,
         each((table, ended) -> maintenance().verify(table.id(), Callback.ended(ended))));
-    server.post(
-        "/v1/upgradesstables",
+    server.add(
+        TaskAnswers.UPGRADE_SSTABLES,
         each((table, ended) -> maintenance().upgrade(table.id(), Callback.ended(ended))));
-    server.post("/v1/acceptloss", each(damage::acceptLoss));
-    server.post("/v1/cleanup", this::cleanup);
-    server.post(
-        "/v1/upgradesstables/all",
+    server.add(TaskAnswers.ACCEPT_LOSS, each(damage::acceptLoss));
+    server.add(TaskAnswers.CLEANUP, this::cleanup);
+    server.add(
+        TaskAnswers.UPGRADE_ALL_SSTABLES,
         rewriting((table, ended) -> maintenance().upgradeAll(table.id(), Callback.ended(ended))));
-    server.post("/v1/repair", this::repair);
-    server.post("/v1/repair/part", this::repair);
+    server.add(TaskAnswers.REPAIR, this::repair);
+    server.add(TaskAnswers.REPAIR_PART, this::repair);
   }
 
   /** Needs current and durable metadata, for the reasons that {@link Cleanup} gives. */

@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.RingAnswers;
 import io.quorate.admin.api.RingAnswers.ElectionTimer;
 import io.quorate.admin.api.RingAnswers.MemberState;
 import io.quorate.admin.api.RingAnswers.RaftMember;
@@ -35,17 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The metadata ring.
- *
- * <pre>
- *   GET  /v1/raft                 state of this member, other members, and warnings
- *   GET  /v1/raft/log             the last entries of this member's log, in words
- *   POST /v1/raft/transfer?to=    transfers leadership to another voter
- *   GET  /v1/metadata             state of the ring on all nodes, and whether its majority is lost
- *   POST /v1/metadata/recover     if it is, starts a new ring from the remaining entries
- * </pre>
- */
+/** The metadata ring. */
 final class MetadataRingApi {
   /** A repair round adds two entries for each node. The entries before it should be seen too. */
   private static final int LOG_ENTRIES = 60;
@@ -63,16 +54,16 @@ final class MetadataRingApi {
   }
 
   void addTo(AdminServer server) {
-    server.get("/v1/raft", AdminServer.json(request -> raft()));
-    server.get(
-        "/v1/raft/log",
+    server.add(RingAnswers.RAFT, AdminServer.json(request -> raft()));
+    server.add(
+        RingAnswers.RAFT_LOG,
         (request, reply) -> node.ring().raft().tail(LOG_ENTRIES, tail -> reply.accept(log(tail))));
-    server.post("/v1/raft/transfer", this::transfer);
-    server.get(
-        "/v1/metadata",
+    server.add(RingAnswers.TRANSFER, this::transfer);
+    server.add(
+        RingAnswers.SURVEY,
         (request, reply) ->
             recovery.collect(findings -> reply.accept(Reply.json(describe(findings)))));
-    server.post("/v1/metadata/recover", this::recover);
+    server.add(RingAnswers.RECOVER, this::recover);
   }
 
   private RaftState raft() {

@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.OverviewAnswers;
 import io.quorate.admin.api.OverviewAnswers.SeenProblem;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.monitor.AvailabilityWatch;
@@ -13,18 +14,7 @@ import io.quorate.admin.monitor.RequestCounts;
 import io.quorate.node.NodeParts;
 import io.quorate.node.core.NodeCore;
 
-/**
- * The state of the whole cluster in one answer, for people who watch it.
- *
- * <pre>
- *   GET  /                 the console
- *   GET  /console/&lt;file&gt;   its style sheet and its scripts
- *   GET  /webjars/...      its libraries
- *   GET  /v1/overview      the requests that work now, and the metrics of all nodes
- *   GET  /v1/statements    the statements of all nodes, by fingerprint
- *   GET  /v1/problems      problems that this node sees, and what to do
- * </pre>
- */
+/** The state of the whole cluster in one answer, for people who watch it. */
 final class OverviewApi {
   private final NodeCore node;
   private final ProblemWatch problems;
@@ -43,19 +33,19 @@ final class OverviewApi {
   void addTo(AdminServer server, ClusterRoutes cluster) {
     new ConsolePage().addTo(server);
     cluster.collect(
-        "/v1/overview",
+        OverviewAnswers.OVERVIEW,
         "own-metrics",
         (request, reply) -> own.ask(metrics -> reply.accept(Reply.json(metrics))),
         ReportedMetrics.class,
         (heard, _) -> new Overview(node, heard).describe(availability));
     cluster.collect(
-        "/v1/statements",
+        OverviewAnswers.STATEMENTS,
         "own-statements",
         (request, reply) -> statements.askShards(totals -> reply.accept(Reply.json(totals))),
         ReportedStatements.class,
         statements::list);
-    server.get(
-        "/v1/problems",
+    server.add(
+        OverviewAnswers.PROBLEMS,
         AdminServer.json(request ->
             problems.all().stream().map(each -> SeenProblem.of(each, null, null)).toList()));
   }

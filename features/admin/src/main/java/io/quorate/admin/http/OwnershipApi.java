@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.OwnershipAnswers;
 import io.quorate.admin.api.OwnershipAnswers.Begun;
 import io.quorate.admin.api.OwnershipAnswers.Change;
 import io.quorate.admin.api.OwnershipAnswers.Changes;
@@ -45,23 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes of ownership: nodes that join, leave or move, and keyspaces that get another replication.
- *
- * <pre>
- *   GET  /v1/transition                 changes in progress, and what this node fetches for them
- *   GET  /v1/transition/plan?kind=join|decommission|removenode|replace&amp;node=&amp;force=
- *        &amp;accept_data_loss=; also kind=move&amp;rack=&amp;weight=     of this node
- *   POST /v1/decommission?force=        removes this node
- *   POST /v1/move?rack=&amp;weight=         moves this node to another rack, or changes its weight
- *   POST /v1/rebuild?source=&amp;keyspace=    fetches the rows of this node from a data centre
- *   POST /v1/removenode?node=&amp;force=&amp;accept_data_loss=
- *        removes dead nodes; host IDs or addresses, separated by commas
- *   POST /v1/transition/cancel?change=  by number, node or keyspace; optional if there is only one
- *   POST /v1/transition/skip?node=&amp;change=    stops waiting for a node
- * </pre>
- *
- * <p>Changes continue in the background; {@code /v1/transition} shows their progress. With {@code
- * may_wait=true}, a change of nodes is not refused because the replication of a keyspace is still
- * changing. The answer then names that change, and the caller repeats its request.
+ * They continue in the background.
  */
 final class OwnershipApi {
   private final NodeCore node;
@@ -78,16 +63,16 @@ final class OwnershipApi {
   }
 
   void addTo(AdminServer server) {
-    server.get("/v1/transition", AdminServer.json(request -> transition()));
-    server.get("/v1/transition/plan", this::plan);
-    server.post("/v1/decommission", this::decommission);
-    server.post("/v1/move", this::move);
-    server.post("/v1/rebuild", this::rebuild);
-    server.post("/v1/removenode", this::remove);
-    server.post(
-        "/v1/transition/cancel",
+    server.add(OwnershipAnswers.CHANGES, AdminServer.json(request -> transition()));
+    server.add(OwnershipAnswers.PLAN, this::plan);
+    server.add(OwnershipAnswers.DECOMMISSION, this::decommission);
+    server.add(OwnershipAnswers.MOVE, this::move);
+    server.add(OwnershipAnswers.REBUILD, this::rebuild);
+    server.add(OwnershipAnswers.REMOVE_NODES, this::remove);
+    server.add(
+        OwnershipAnswers.CANCEL_CHANGE,
         (request, reply) -> LaterSteps.caughtUp(node, reply, () -> cancel(request, reply)));
-    server.post("/v1/transition/skip", this::skip);
+    server.add(OwnershipAnswers.SKIP_NODE, this::skip);
   }
 
   private Changes transition() {

@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.TableAnswers;
 import io.quorate.admin.api.TableAnswers.Largest;
 import io.quorate.admin.api.TableAnswers.TopPartition;
 import io.quorate.admin.api.TableAnswers.TopPartitions;
@@ -26,11 +27,6 @@ import java.util.stream.Collectors;
 /**
  * The partitions that get most of the requests to this node, and the largest ones.
  *
- * <pre>
- *   GET  /v1/toppartitions?keyspace=&amp;table=&amp;count=
- *   GET  /v1/largest?keyspace=&amp;table=&amp;count=
- * </pre>
- *
  * <p>All routes also exist below {@code /v1/cluster}.
  */
 final class PartitionsApi {
@@ -47,14 +43,12 @@ final class PartitionsApi {
 
   void addTo(ClusterRoutes cluster) {
     cluster.get(
-        "toppartitions",
+        TableAnswers.TOP_PARTITIONS,
         this::partitions,
-        TopPartitions.class,
         TopRows.by(TopPartitions::partitions, each -> each.shareOfReads() + each.shareOfWrites()));
     cluster.get(
-        "largest",
+        TableAnswers.LARGEST,
         AdminServer.json(this::largest),
-        Largest[].class,
         TopRows.<Largest[], Largest>by(List::of, Largest::bytes));
   }
 

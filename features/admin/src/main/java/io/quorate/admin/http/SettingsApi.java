@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.ChangedSetting;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
@@ -21,18 +22,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The {@link NodeSettings} that can change at run time.
- *
- * <pre>
- *   GET  /v1/settings?all=                      with all=true also those that need a restart
- *   POST /v1/settings/set?name=&amp;value=&amp;local=   with local=true for this node only
- *   POST /v1/settings/reset?name=&amp;local=
- *   GET  /v1/loglevels                          all loggers with a level, whatever its origin
- * </pre>
- *
- * <p>A change that deletes auto snapshots needs {@code yes=true}.
- */
+/** The {@link NodeSettings} that can change at run time. */
 final class SettingsApi {
   /** Not {@code metadata_request_timeout_ms}: a value that is too short could not be reset. */
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -46,14 +36,14 @@ final class SettingsApi {
   }
 
   void addTo(AdminServer server) {
-    server.get(
-        "/v1/settings",
+    server.add(
+        NodeAnswers.SETTINGS,
         AdminServer.json(
             request -> request.isTrue("all") ? node.settings().allKeys() : node.settings().all()));
-    server.post(
-        "/v1/settings/set", (request, reply) -> change(request, request.required("value"), reply));
-    server.post("/v1/settings/reset", (request, reply) -> change(request, null, reply));
-    server.get("/v1/loglevels", AdminServer.json(request -> LogLevels.present()));
+    server.add(
+        NodeAnswers.SET, (request, reply) -> change(request, request.required("value"), reply));
+    server.add(NodeAnswers.RESET, (request, reply) -> change(request, null, reply));
+    server.add(NodeAnswers.LOG_LEVELS, AdminServer.json(request -> LogLevels.present()));
   }
 
   private void change(Request request, @Nullable String text, Consumer<Reply> reply) {

@@ -1,10 +1,12 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.Description;
 import io.quorate.admin.api.ClusterAnswers.GossipState;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.RingToken;
 import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.DeletedHints;
 import io.quorate.admin.api.NodeAnswers.HintCounts;
 import io.quorate.admin.api.NodeAnswers.InfoAnswer;
@@ -45,17 +47,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state of this node and of its cluster.
- *
- * <pre>
- *   GET  /metrics
- *   GET  /v1/status?keyspace=  /v1/info  /v1/ring?keyspace=  /v1/describecluster
- *        /v1/gossip  /v1/version  /v1/seeds  /v1/hints
- *   POST /v1/hints/delivery?paused=    pauses or resumes the delivery of hints
- *   POST /v1/hints/truncate?node=      deletes the hints for a node, or for all nodes
- * </pre>
- */
+/** The state of this node and of its cluster. */
 final class StatusApi {
   /** Time limit for updating the metrics of the storage before an answer. */
   private static final long UPDATE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -79,34 +71,34 @@ final class StatusApi {
 
   void addTo(AdminServer server) {
 
-    server.get("/metrics", (request, reply) -> reply.accept(metrics()));
-    server.get(
-        "/v1/status",
+    server.add(NodeAnswers.METRICS, (request, reply) -> reply.accept(metrics()));
+    server.add(
+        ClusterAnswers.STATUS,
         (request, reply) -> {
           Map<UUID, Double> owned = shares(request.parameter("keyspace"));
           afterUpdate(() -> status(owned)).handle(request, reply);
         });
-    server.get("/v1/info", afterUpdate(this::info));
-    server.get("/v1/ring", this::ring);
-    server.get("/v1/describecluster", AdminServer.json(request -> describeCluster()));
-    server.get(
-        "/v1/gossip",
+    server.add(NodeAnswers.INFO, afterUpdate(this::info));
+    server.add(ClusterAnswers.RING, this::ring);
+    server.add(ClusterAnswers.DESCRIPTION, AdminServer.json(request -> describeCluster()));
+    server.add(
+        ClusterAnswers.GOSSIP,
         (request, reply) ->
             node.membership()
                 .report(reports -> reply.accept(AdminServer.Reply.json(gossip(reports)))));
-    server.get(
-        "/v1/version",
+    server.add(
+        NodeAnswers.VERSION,
         AdminServer.json(request -> new Versions(NodeInfo.CASSANDRA_VERSION, ReleaseVersion.OWN)));
-    server.get("/v1/seeds", AdminServer.json(request -> node.config().seeds()));
-    server.get("/v1/hints", AdminServer.json(request -> pendingHints()));
-    server.post(
-        "/v1/hints/delivery",
+    server.add(ClusterAnswers.SEEDS, AdminServer.json(request -> node.config().seeds()));
+    server.add(NodeAnswers.HINTS, AdminServer.json(request -> pendingHints()));
+    server.add(
+        NodeAnswers.HINT_DELIVERY,
         (request, reply) ->
             parts
                 .data()
                 .hints()
                 .setPaused(request.isTrue("paused"), () -> reply.accept(Reply.EMPTY)));
-    server.post("/v1/hints/truncate", this::truncateHints);
+    server.add(NodeAnswers.TRUNCATE_HINTS, this::truncateHints);
   }
 
   private Reply metrics() {

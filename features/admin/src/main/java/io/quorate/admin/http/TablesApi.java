@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.TableAnswers;
 import io.quorate.admin.api.TableAnswers.Endpoints;
 import io.quorate.admin.api.TableAnswers.Flushed;
 import io.quorate.admin.api.TableAnswers.PartitionFiles;
@@ -40,18 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The tables on this node.
- *
- * <pre>
- *   GET  /v1/tables?keyspace=&amp;table=              sizes and latencies of tables
- *   GET  /v1/schema?keyspace=&amp;table=              a table in CQL; by default all keyspaces
- *   GET  /v1/endpoints?keyspace=&amp;table=&amp;key=     replicas of a partition
- *   GET  /v1/sstables?keyspace=&amp;table=&amp;key=      SSTables with a partition
- *   GET  /v1/tables/definition?id=                   the columns, to read an SSTable
- *   POST /v1/flush?keyspace=&amp;table=
- * </pre>
- */
+/** The tables on this node. */
 final class TablesApi {
   private final Executor background;
   private final NodeCore node;
@@ -62,12 +52,12 @@ final class TablesApi {
   }
 
   void addTo(AdminServer server) {
-    server.get("/v1/tables", this::tables);
-    server.get("/v1/endpoints", AdminServer.json(this::endpoints));
-    server.get("/v1/sstables", this::sstables);
-    server.get("/v1/tables/definition", AdminServer.json(this::definition));
-    server.get("/v1/schema", this::schema);
-    server.post("/v1/flush", this::flush);
+    server.add(TableAnswers.TABLES, this::tables);
+    server.add(TableAnswers.ENDPOINTS, AdminServer.json(this::endpoints));
+    server.add(TableAnswers.SSTABLES, this::sstables);
+    server.add(TableAnswers.DEFINITION, AdminServer.json(this::definition));
+    server.add(TableAnswers.SCHEMA, this::schema);
+    server.add(TableAnswers.FLUSH, this::flush);
   }
 
   private void tables(Request request, Consumer<Reply> reply) {

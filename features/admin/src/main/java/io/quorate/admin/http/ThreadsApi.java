@@ -1,5 +1,6 @@
 package io.quorate.admin.http;
 
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.ShardLoad;
 import io.quorate.admin.api.NodeAnswers.ShardRequests;
 import io.quorate.admin.api.NodeAnswers.Threads;
@@ -17,13 +18,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The threads of this node, and the work that waits for them.
- *
- * <pre>
- *   GET  /v1/threads
- * </pre>
- */
+/** The threads of this node, and the work that waits for them. */
 final class ThreadsApi {
   /** Time limit for the answer. A shard that takes longer is reported without metrics. */
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -39,7 +34,7 @@ final class ThreadsApi {
   }
 
   void addTo(AdminServer server) {
-    server.get("/v1/threads", this::threads);
+    server.add(NodeAnswers.THREADS, this::threads);
   }
 
   private void threads(Request request, Consumer<Reply> reply) {

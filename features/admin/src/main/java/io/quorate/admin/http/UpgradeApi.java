@@ -3,6 +3,7 @@ package io.quorate.admin.http;
 import static io.quorate.environment.Procedure.NOTHING;
 import static io.quorate.environment.Procedure.fail;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.Upgrade;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
@@ -23,11 +24,6 @@ import java.util.function.Consumer;
 /**
  * Rolling upgrades. Each node registers its release and its {@link ClusterVersion} when it starts.
  * New features stay off until the operator finalizes the upgrade, so nodes can go back until then.
- *
- * <pre>
- *   GET  /v1/upgrade            the versions of the nodes, and the features that are still off
- *   POST /v1/upgrade/finalize   enables these features, for good
- * </pre>
  */
 final class UpgradeApi {
   private final NodeCore node;
@@ -37,8 +33,8 @@ final class UpgradeApi {
   }
 
   void addTo(AdminServer server) {
-    server.get("/v1/upgrade", AdminServer.json(request -> describe(node.metadata())));
-    server.post("/v1/upgrade/finalize", this::catchUpAndFinalize);
+    server.add(ClusterAnswers.UPGRADE, AdminServer.json(request -> describe(node.metadata())));
+    server.add(ClusterAnswers.FINALIZE, this::catchUpAndFinalize);
   }
 
   static Upgrade describe(ClusterMetadata metadata) {

@@ -1,6 +1,8 @@
 package io.quorate.backup.feature;
 
+import io.quorate.admin.api.RestoreAnswers;
 import io.quorate.admin.api.RestoreAnswers.Backdated;
+import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.Backups;
 import io.quorate.admin.http.AdminServer;
 import io.quorate.admin.http.AdminServer.Reply;
@@ -26,23 +28,6 @@ import java.util.function.Function;
 
 /**
  * The backups of the cluster. Any node takes these requests. The commands answer with the status.
- *
- * <pre>
- *   GET  /v1/backup/status
- *   GET  /v1/backups?directory=
- *   GET  /v1/backup/manifest?name=&amp;directory=
- *   POST /v1/backup?name=&amp;keyspace=&amp;table=&amp;partial=    begins a backup
- *   POST /v1/backup/cancel
- *   POST /v1/backup/schedule?every_seconds=&amp;offset_seconds=&amp;keep=&amp;keep_days=
- *        &amp;keep_weeks=&amp;keep_months=&amp;yes=                changes only the given values
- *   POST /v1/backup/verify?name=&amp;directory=            answers with the ID of a task
- *   POST /v1/backup/delete?name=&amp;force=
- *   POST /v1/backup/lease?name=&amp;directory=&amp;reader=     keeps a backup for ten minutes
- *   POST /v1/backup/end-lease?reader=
- *   POST /v1/backup/take-over?yes=
- *   POST /v1/backup/drilled                            records that a backup could be restored
- *   GET  /v1/backup/backdated?keyspace=&amp;table=&amp;since_millis=     for a restore drill
- * </pre>
  */
 final class BackupControlApi {
   private final NodeCore node;
@@ -62,29 +47,30 @@ final class BackupControlApi {
   }
 
   void addTo(AdminServer server) {
-    server.get("/v1/backup/status", AdminServer.json(request -> backups.status()));
-    server.get("/v1/backups", this::list);
-    server.get("/v1/backup/manifest", this::manifest);
-    server.post("/v1/backup", this::begin);
-    server.post(
-        "/v1/backup/cancel", (request, reply) -> commands(request).cancel(withStatus(reply)));
-    server.post("/v1/backup/schedule", this::schedule);
-    server.post("/v1/backup/verify", this::verify);
-    server.post(
-        "/v1/backup/delete",
+    server.add(SnapshotAnswers.BACKUP_STATUS, AdminServer.json(request -> backups.status()));
+    server.add(SnapshotAnswers.BACKUPS, this::list);
+    server.add(SnapshotAnswers.MANIFEST, this::manifest);
+    server.add(SnapshotAnswers.BACKUP, this::begin);
+    server.add(
+        SnapshotAnswers.CANCEL_BACKUP,
+        (request, reply) -> commands(request).cancel(withStatus(reply)));
+    server.add(SnapshotAnswers.SCHEDULE, this::schedule);
+    server.add(SnapshotAnswers.VERIFY_BACKUP, this::verify);
+    server.add(
+        SnapshotAnswers.DELETE_BACKUP,
         (request, reply) ->
             commands(request)
                 .delete(SnapshotApi.name(request), request.isTrue("force"), withStatus(reply)));
-    server.post("/v1/backup/lease", this::takeLease);
-    server.post(
-        "/v1/backup/end-lease",
+    server.add(SnapshotAnswers.LEASE, this::takeLease);
+    server.add(
+        SnapshotAnswers.END_LEASE,
         (request, reply) -> commands(request).endLease(reader(request), withStatus(reply)));
-    server.post(
-        "/v1/backup/take-over",
+    server.add(
+        SnapshotAnswers.TAKE_OVER,
         (request, reply) -> commands(request).takeOver(request.isTrue("yes"), withStatus(reply)));
-    server.post(
-        "/v1/backup/drilled", (request, reply) -> commands(request).drilled(withStatus(reply)));
-    server.get("/v1/backup/backdated", this::backdated);
+    server.add(
+        SnapshotAnswers.DRILLED, (request, reply) -> commands(request).drilled(withStatus(reply)));
+    server.add(RestoreAnswers.BACKDATED, this::backdated);
   }
 
   private BackupCommands commands(Request request) {

@@ -1,10 +1,13 @@
 package io.quorate.backup.feature;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.Epochs;
+import io.quorate.admin.api.RestoreAnswers;
 import io.quorate.admin.api.RestoreAnswers.RestorableSpan;
 import io.quorate.admin.api.RestoreAnswers.RestorableTimes;
 import io.quorate.admin.api.RestoreAnswers.RestorePlan;
 import io.quorate.admin.api.RestoreAnswers.RestoreStatus;
+import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.FoundBackup;
 import io.quorate.admin.http.AdminServer;
 import io.quorate.admin.http.AdminServer.Reply;
@@ -32,25 +35,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * The requests of {@code nodetool restore}, and of the restore drill.
- *
- * <pre>
- *   POST /v1/restore           begins a restore, unless the same one is running. Further
- *                              parameters: merge, replace, partial, this_node, roles, settings,
- *                              auto_snapshot, yes
- *   GET  /v1/restore/status    the running restore, or the last one
- *   POST /v1/restore/cancel
- *   POST /v1/archive           uploads the commit log of this node now
- *   GET  /v1/restore/times     the times that can be restored
- *   GET  /v1/restore           the state that a restore would bring back
- *   GET  /v1/backup            the exports that this node finds
- *   GET  /v1/epoch             the current epoch, by a linearizable read
- * </pre>
- *
- * <p>These parameters name the state: {@code name} of the backup, {@code directory}, {@code to} for
- * a later time, {@code keyspace} and {@code table}, {@code as_keyspace} and {@code as_table}.
- */
+/** The requests of {@code nodetool restore}, and of the restore drill. */
 final class RestoreApi {
   private final NodeCore node;
   private final RestoreControl restores;
@@ -67,27 +52,29 @@ final class RestoreApi {
   }
 
   void addTo(AdminServer server) {
-    server.post(
-        "/v1/restore",
+    server.add(
+        RestoreAnswers.RESTORE,
         (request, reply) ->
             restores.begin(restoreRequest(request), request.requester(), answer(reply)));
-    server.post(
-        "/v1/restore/cancel",
+    server.add(
+        RestoreAnswers.CANCEL_RESTORE,
         (request, reply) -> restores.cancel(request.requester(), answer(reply)));
-    server.get(
-        "/v1/restore/status",
+    server.add(
+        RestoreAnswers.RESTORE_STATUS,
         (request, reply) -> {
           RestoreStatus status = restores.status(request.role());
           reply.accept(
               status == null ? Reply.error(404, "no restore was begun") : Reply.json(status));
         });
-    server.post(
-        "/v1/archive", (request, reply) -> archiver.uploadNow(() -> reply.accept(Reply.EMPTY)));
-    server.get("/v1/restore/times", reading(this::times));
-    server.get("/v1/restore", reading(this::plan));
-    server.get("/v1/backup", reading(this::describe));
-    server.get(
-        "/v1/epoch", (request, reply) -> LaterSteps.caughtUp(node, reply, () -> epochs(reply)));
+    server.add(
+        RestoreAnswers.ARCHIVE,
+        (request, reply) -> archiver.uploadNow(() -> reply.accept(Reply.EMPTY)));
+    server.add(RestoreAnswers.RESTORE_TIMES, reading(this::times));
+    server.add(RestoreAnswers.RESTORE_PLAN, reading(this::plan));
+    server.add(SnapshotAnswers.FIND_BACKUP, reading(this::describe));
+    server.add(
+        ClusterAnswers.EPOCHS,
+        (request, reply) -> LaterSteps.caughtUp(node, reply, () -> epochs(reply)));
   }
 
   /** Finds the answer to a request in the directory that it names. Blocks. */

@@ -1,5 +1,6 @@
 package io.quorate.backup.feature;
 
+import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.AutoSnapshot;
 import io.quorate.admin.api.SnapshotAnswers.Cleared;
 import io.quorate.admin.api.SnapshotAnswers.Intact;
@@ -48,20 +49,6 @@ import java.util.function.Predicate;
  * Snapshots of this node. A request is answered when it is complete; with {@code wait=false}
  * long-running ones are answered at once with the ID of their task.
  *
- * <pre>
- *   POST /v1/snapshot?name=&amp;keyspace=&amp;table=&amp;series=&amp;keep=&amp;ttl_seconds=
- *        keyspace may also be a list of keyspaces and tables: shop,bank.accounts
- *   GET  /v1/snapshots                    with the auto snapshots, whose state is AUTO
- *   GET  /v1/auto-snapshots
- *   POST /v1/auto-snapshots/clear?name=   of a snapshot, a keyspace or a table; or all=true
- *   POST /v1/snapshots/clear?name=  /v1/snapshots/verify?name=
- *   POST /v1/snapshots/export?name=&amp;directory=&amp;since=
- *   POST /v1/snapshots/import?name=&amp;directory=&amp;keyspace=&amp;table=&amp;epoch=
- *        &amp;only_verify=&amp;skip_damaged=&amp;merge=&amp;yes=, and the parameters of {@link RestoreApi}
- * </pre>
- *
- * <p>With {@code epoch}, this node first catches up with the metadata ring.
- *
  * <p>Directories are relative to the node's {@code backup_directory}, and must be inside it.
  */
 final class SnapshotApi {
@@ -75,17 +62,17 @@ final class SnapshotApi {
   }
 
   void addTo(AdminServer server) {
-    server.post("/v1/snapshot", this::create);
-    server.get("/v1/snapshots", this::list);
-    server.post("/v1/snapshots/clear", this::clear);
-    server.post("/v1/snapshots/verify", this::verify);
-    server.post("/v1/snapshots/export", this::export);
-    server.post("/v1/snapshots/import", this::importFrom);
-    server.get(
-        "/v1/auto-snapshots",
+    server.add(SnapshotAnswers.SNAPSHOT, this::create);
+    server.add(SnapshotAnswers.SNAPSHOTS, this::list);
+    server.add(SnapshotAnswers.CLEAR_SNAPSHOT, this::clear);
+    server.add(SnapshotAnswers.VERIFY_SNAPSHOT, this::verify);
+    server.add(SnapshotAnswers.EXPORT, this::export);
+    server.add(SnapshotAnswers.IMPORT, this::importFrom);
+    server.add(
+        SnapshotAnswers.AUTO_SNAPSHOTS,
         (request, reply) ->
             node.engine().autoSnapshots().list(all -> reply.accept(Reply.json(describeAll(all)))));
-    server.post("/v1/auto-snapshots/clear", this::clearAutoSnapshots);
+    server.add(SnapshotAnswers.CLEAR_AUTO_SNAPSHOTS, this::clearAutoSnapshots);
   }
 
   private void clearAutoSnapshots(Request request, Consumer<Reply> reply) {

@@ -1,5 +1,6 @@
 package io.quorate.paxos.feature;
 
+import io.quorate.admin.api.TransactionAnswers;
 import io.quorate.admin.api.TransactionAnswers.TransactionLoad;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
@@ -49,9 +50,8 @@ final class TransactionWatch implements NodeService {
 
   void addTo(ClusterRoutes cluster) {
     cluster.get(
-        "transactions",
+        TransactionAnswers.TRANSACTIONS,
         this::transactions,
-        TransactionLoad.class,
         TopRows.<TransactionLoad, TransactionLoad>by(
             List::of, TransactionLoad::oldestIntentMicros));
   }

@@ -1,6 +1,6 @@
 package io.quorate.lab.demo;
 
-import io.quorate.admin.api.ClusterAnswers.RingToken;
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.client.Statement;
 import io.quorate.lab.cluster.FaultProxy;
 import io.quorate.lab.cluster.FaultProxy.Link;
@@ -146,7 +146,7 @@ final class Playground implements AutoCloseable {
   /** The nodes choose their tokens when they join. The names follow the tokens, clockwise. */
   private static PlaygroundRing inOrderOfTokens(PlaygroundRing started) {
     Map<String, Long> tokens =
-        Stream.of(started.running().patientAdmin().get("/v1/ring", RingToken[].class))
+        Stream.of(started.running().patientAdmin().send(ClusterAnswers.RING))
             .collect(
                 Collectors.toMap(
                     token -> token.address().toString(), token -> Long.valueOf(token.token())));

@@ -1,8 +1,10 @@
 package io.quorate.lab.demo;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
-import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.PendingHints;
+import io.quorate.admin.api.RingAnswers;
 import io.quorate.admin.api.RingAnswers.RecentLog;
 import io.quorate.client.ConnectionException;
 import io.quorate.client.ResultPage;
@@ -136,9 +138,7 @@ final class PlaygroundNode {
   /** Asks the node for the end of its Raft log; empty if it does not answer. */
   Optional<RecentLog> log() {
     try {
-      return isStopped()
-          ? Optional.empty()
-          : Optional.of(admin.get("/v1/raft/log", RecentLog.class));
+      return isStopped() ? Optional.empty() : Optional.of(admin.send(RingAnswers.RAFT_LOG));
     } catch (CommandFailed noAnswer) {
       return Optional.empty();
     }
@@ -182,11 +182,11 @@ final class PlaygroundNode {
     try {
       figures =
           new Figures(
-              admin.get("/v1/status", Status.class).nodes().stream()
+              admin.send(ClusterAnswers.STATUS).nodes().stream()
                   .filter(NodeStatus::isUp)
                   .map(node -> node.address().toString())
                   .toList(),
-              Stream.of(admin.get("/v1/hints", PendingHints[].class))
+              Stream.of(admin.send(NodeAnswers.HINTS))
                   .collect(Collectors.toMap(each -> "" + each.address(), PendingHints::hints)));
       if (phase == Phase.STARTING) {
         connect();

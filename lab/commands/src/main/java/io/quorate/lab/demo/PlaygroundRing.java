@@ -1,9 +1,12 @@
 package io.quorate.lab.demo;
 
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.DeletedHints;
+import io.quorate.admin.api.RingAnswers;
 import io.quorate.admin.api.RingAnswers.DescribedEntry;
 import io.quorate.admin.api.RingAnswers.ElectionTimer;
 import io.quorate.admin.api.RingAnswers.RecentLog;
+import io.quorate.admin.api.TableAnswers;
 import io.quorate.admin.api.TableAnswers.Endpoints;
 import io.quorate.client.Statement;
 import io.quorate.lab.demo.Playground.Layout;
@@ -148,7 +151,7 @@ final class PlaygroundRing {
   Placement place(RowKey row) {
     requireReady();
     Map<String, String> query = Map.of("keyspace", "shop", "table", row.table(), "key", row.key());
-    Endpoints found = running().patientAdmin().get("/v1/endpoints", query, Endpoints.class);
+    Endpoints found = running().patientAdmin().send(TableAnswers.ENDPOINTS, query);
     return new Placement(
         row,
         found.token(),
@@ -162,7 +165,7 @@ final class PlaygroundRing {
   long deleteHints() {
     return nodes.stream()
         .filter(PlaygroundNode::isRunning)
-        .map(node -> node.patientAdmin().post("/v1/hints/truncate", Map.of(), DeletedHints.class))
+        .map(node -> node.patientAdmin().send(NodeAnswers.TRUNCATE_HINTS))
         .mapToLong(DeletedHints::deleted)
         .sum();
   }
@@ -171,7 +174,7 @@ final class PlaygroundRing {
   void transferLeadership(PlaygroundNode to) {
     for (PlaygroundNode node : nodes) {
       if (node != to && node.log().filter(log -> log.role().equals("LEADER")).isPresent()) {
-        node.patientAdmin().post("/v1/raft/transfer", Map.of("to", to.address()));
+        node.patientAdmin().send(RingAnswers.TRANSFER, Map.of("to", to.address()));
       }
     }
   }

@@ -1,9 +1,9 @@
 package io.quorate.lab.demo;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
-import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.HintCounts;
-import io.quorate.admin.api.NodeAnswers.InfoAnswer;
 import io.quorate.client.ConnectionException;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
@@ -217,11 +217,10 @@ final class Tour implements AutoCloseable {
     try (Session asked = third.session().build()) {
       String before = text(asked, ConsistencyLevel.ONE, id);
       output.claim("old".equals(before), "node 3 at ONE reads '" + before + "': it is stale");
-      long repairs = third.admin(START_LIMIT).get("/v1/info", InfoAnswer.class).readRepairs();
+      long repairs = third.admin(START_LIMIT).send(NodeAnswers.INFO).readRepairs();
       String quorum = text(asked, ConsistencyLevel.QUORUM, id);
       output.claim("new".equals(quorum), "node 3 at QUORUM reads '" + quorum + "'");
-      long repaired =
-          third.admin(START_LIMIT).get("/v1/info", InfoAnswer.class).readRepairs() - repairs;
+      long repaired = third.admin(START_LIMIT).send(NodeAnswers.INFO).readRepairs() - repairs;
       String after = text(asked, ConsistencyLevel.ONE, id);
       output.claim(
           "new".equals(after) && repaired > 0,
@@ -304,13 +303,13 @@ final class Tour implements AutoCloseable {
   private long hints(ToLongFunction<HintCounts> counter) {
     long sum = 0;
     for (NodeDirectory node : List.of(first, second)) {
-      sum += counter.applyAsLong(node.admin(START_LIMIT).get("/v1/info", InfoAnswer.class).hints());
+      sum += counter.applyAsLong(node.admin(START_LIMIT).send(NodeAnswers.INFO).hints());
     }
     return sum;
   }
 
   private static long upCount(NodeDirectory node) {
-    return node.admin(START_LIMIT).get("/v1/status", Status.class).nodes().stream()
+    return node.admin(START_LIMIT).send(ClusterAnswers.STATUS).nodes().stream()
         .filter(NodeStatus::isUp)
         .count();
   }

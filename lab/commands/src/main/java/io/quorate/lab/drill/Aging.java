@@ -1,6 +1,7 @@
 package io.quorate.lab.drill;
 
 import io.quorate.admin.api.Json;
+import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.BackupStatus;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
@@ -107,7 +108,7 @@ final class Aging extends Drill {
   void run(Stage stage) {
     Report report = stage.report();
     AdminClient admin = Stage.admin(stage.nodes().getFirst());
-    admin.post("/v1/backup/schedule", Map.of("every_seconds", "120", "keep", "2"));
+    admin.send(SnapshotAnswers.SCHEDULE, Map.of("every_seconds", "120", "keep", "2"));
     long minutes = TimeUnit.NANOSECONDS.toMinutes(stage.holdNanos());
     if (minutes >= JUDGED_MINUTES) {
       fillHistories(stage);
@@ -127,7 +128,7 @@ final class Aging extends Drill {
       report.progress("growth is judged only from --duration %d on", 60 * JUDGED_MINUTES);
     } else {
       judge(report);
-      BackupStatus backups = admin.get("/v1/backup/status", BackupStatus.class);
+      BackupStatus backups = admin.send(SnapshotAnswers.BACKUP_STATUS);
       report.promise(backups.kept() > 0, "%d scheduled backups are kept", backups.kept());
     }
     if (chart != null) {

@@ -1,5 +1,6 @@
 package io.quorate.lab.drill;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.Description;
 import io.quorate.admin.api.ClusterAnswers.RingToken;
 import io.quorate.lab.cluster.SteadyLoad;
@@ -62,10 +63,10 @@ final class AllKilled extends Drill {
   private static String metadata(NodeDirectory node) {
     AdminClient admin = Stage.admin(node);
     List<String> ring = new ArrayList<>();
-    for (RingToken token : admin.get("/v1/ring", RingToken[].class)) {
+    for (RingToken token : admin.send(ClusterAnswers.RING)) {
       ring.add(token.token() + " " + token.hostId());
     }
-    Description cluster = admin.get("/v1/describecluster", Description.class);
+    Description cluster = admin.send(ClusterAnswers.DESCRIPTION);
     return cluster.keyspaces().toString() + cluster.schemaVersion() + ring;
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.lab.drill;
 
 import io.quorate.admin.api.Json;
+import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.BackupStatus;
 import io.quorate.client.Session;
 import io.quorate.lab.cluster.FaultProxy;
@@ -89,9 +90,9 @@ final class Bank extends Drill {
 
   private static void backUp(Stage stage) {
     AdminClient admin = Stage.admin(stage.nodes().getFirst());
-    admin.post("/v1/backup", Map.of("name", BACKUP), BackupStatus.class);
-    Stage.await(() -> admin.get("/v1/backup/status", BackupStatus.class).running() == null);
-    BackupStatus status = admin.get("/v1/backup/status", BackupStatus.class);
+    admin.send(SnapshotAnswers.BACKUP, Map.of("name", BACKUP));
+    Stage.await(() -> admin.send(SnapshotAnswers.BACKUP_STATUS).running() == null);
+    BackupStatus status = admin.send(SnapshotAnswers.BACKUP_STATUS);
     if (status.running() != null || status.failure() != null) {
       throw new CommandFailed("the backup is not complete: " + status);
     }

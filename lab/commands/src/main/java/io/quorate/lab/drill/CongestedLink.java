@@ -2,7 +2,7 @@ package io.quorate.lab.drill;
 
 import static io.quorate.protocol.ConsistencyLevel.LOCAL_QUORUM;
 
-import io.quorate.admin.api.OverviewAnswers.SeenProblem;
+import io.quorate.admin.api.OverviewAnswers;
 import io.quorate.client.Session;
 import io.quorate.lab.cluster.Bottleneck;
 import io.quorate.lab.cluster.FaultProxy;
@@ -141,7 +141,7 @@ final class CongestedLink extends Drill {
   }
 
   private static boolean doubtsItsClock(NodeDirectory node) {
-    return Stream.of(Stage.admin(node).get("/v1/problems", SeenProblem[].class))
+    return Stream.of(Stage.admin(node).send(OverviewAnswers.PROBLEMS))
         .anyMatch(seen -> seen.problem().equals(Alert.CLOCK_WRONG.alert()));
   }
 }

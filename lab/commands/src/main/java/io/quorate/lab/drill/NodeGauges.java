@@ -1,5 +1,6 @@
 package io.quorate.lab.drill;
 
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.io.File;
@@ -33,7 +34,7 @@ final class NodeGauges {
   /** Returns the figures of a node. It collects the garbage first, which pauses the node. */
   static Map<Vitals.Kind, Double> read(NodeDirectory node) {
     String dump = jcmd(node, "GC.run\nGC.heap_info\nThread.print");
-    String metrics = Stage.admin(node).get("/metrics", Map.of());
+    String metrics = Stage.admin(node).text(NodeAnswers.METRICS, Map.of());
     List<MatchResult> heap = HEAP.matcher(dump).results().toList();
     if (heap.isEmpty()) {
       throw new CommandFailed(

@@ -1,6 +1,8 @@
 package io.quorate.lab.drill;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.GossipState;
+import io.quorate.admin.api.RingAnswers;
 import io.quorate.admin.api.RingAnswers.RaftState;
 import io.quorate.lab.drill.EventLog.EventType;
 import io.quorate.node.config.NodeConfig;
@@ -63,7 +65,7 @@ final class NodeObserver implements AutoCloseable {
   }
 
   private void poll() {
-    for (GossipState peer : admin.get("/v1/gossip", GossipState[].class)) {
+    for (GossipState peer : admin.send(ClusterAnswers.GOSSIP)) {
       String name = names.get(peer.address());
       if (name != null && !name.equals(node.name())) {
         EventType type =
@@ -73,7 +75,7 @@ final class NodeObserver implements AutoCloseable {
         }
       }
     }
-    RaftState raft = admin.get("/v1/raft", RaftState.class);
+    RaftState raft = admin.send(RingAnswers.RAFT);
     String leads = Objects.toString(raft.leader(), "");
     String leaderAndTerm = leads + " in term " + raft.term();
     if (!leads.isEmpty() && !leaderAndTerm.equals(leader)) {

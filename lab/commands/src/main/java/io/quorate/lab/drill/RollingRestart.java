@@ -1,11 +1,11 @@
 package io.quorate.lab.drill;
 
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.lab.cluster.SteadyLoad;
 import io.quorate.lab.drill.EventLog.EventType;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /** Drains, stops and starts each node in turn. No request may fail (F9). */
 final class RollingRestart extends Drill {
@@ -26,7 +26,7 @@ final class RollingRestart extends Drill {
           node.name(),
           node.number() == leader.number() ? ", the metadata leader at the beginning" : "");
       long drained = System.nanoTime();
-      Stage.admin(node).post("/v1/drain", Map.of());
+      Stage.admin(node).send(NodeAnswers.DRAIN);
       long stopped = System.nanoTime();
       stage.cluster().stop(List.of(node));
       long started = System.nanoTime();

@@ -2,7 +2,7 @@ package io.quorate.lab.drill;
 
 import static io.quorate.protocol.ConsistencyLevel.QUORUM;
 
-import io.quorate.admin.api.TransactionAnswers.TransactionLoad;
+import io.quorate.admin.api.TransactionAnswers;
 import io.quorate.client.Session;
 import io.quorate.environment.real.Impairment;
 import io.quorate.lab.cluster.SteadyLoad;
@@ -100,7 +100,7 @@ final class SlowDisk extends Drill {
   }
 
   private static boolean blocksARow(NodeDirectory node) {
-    return !Stage.admin(node).get("/v1/transactions", TransactionLoad.class).partitions().isEmpty();
+    return !Stage.admin(node).send(TransactionAnswers.TRANSACTIONS).partitions().isEmpty();
   }
 
   private static void slowFirst(Stage stage, List<Session> others) {

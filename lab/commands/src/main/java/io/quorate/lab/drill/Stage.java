@@ -1,8 +1,9 @@
 package io.quorate.lab.drill;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
-import io.quorate.admin.api.ClusterAnswers.Status;
-import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.NodeAnswers;
+import io.quorate.admin.api.RingAnswers;
 import io.quorate.admin.api.RingAnswers.RaftState;
 import io.quorate.client.NodeListener;
 import io.quorate.client.PreparedStatement;
@@ -193,7 +194,7 @@ final class Stage implements AutoCloseable {
   }
 
   private static List<RaftState> raftStatus(List<NodeDirectory> asked) {
-    return asked.stream().map(node -> admin(node).get("/v1/raft", RaftState.class)).toList();
+    return asked.stream().map(node -> admin(node).send(RingAnswers.RAFT)).toList();
   }
 
   /**
@@ -243,7 +244,7 @@ final class Stage implements AutoCloseable {
               return true;
             }
             String to = node.config().internode().toString();
-            admin(leader).post("/v1/raft/transfer", Map.of("to", to));
+            admin(leader).send(RingAnswers.TRANSFER, Map.of("to", to));
           } catch (CommandFailed electing) {
             // The next attempt asks the new leader.
           }
@@ -342,7 +343,7 @@ final class Stage implements AutoCloseable {
 
   /** Adds the guarantee that the cluster consists of the running nodes, and of no others. */
   void promiseNoOtherMember() {
-    List<NodeStatus> members = admin(nodes().getFirst()).get("/v1/status", Status.class).nodes();
+    List<NodeStatus> members = admin(nodes().getFirst()).send(ClusterAnswers.STATUS).nodes();
     report.promise(
         members.size() == nodes().size() && members.stream().allMatch(NodeStatus::isUp),
         "the cluster has " + members.size() + " nodes, as before, and all are up");
@@ -439,7 +440,7 @@ final class Stage implements AutoCloseable {
     long pending = 0;
     for (NodeDirectory node : nodes()) {
       try {
-        pending += node.admin().get("/v1/info", InfoAnswer.class).hints().pending();
+        pending += node.admin().send(NodeAnswers.INFO).hints().pending();
       } catch (CommandFailed notYet) {
         return Long.MAX_VALUE;
       }

@@ -3,7 +3,7 @@ package io.quorate.system.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.node.TestTimeout;
 import io.quorate.system.SharedNode;
 import io.quorate.tools.cli.AdminClient;
@@ -19,7 +19,7 @@ class AdminClientTest {
   @Test
   void aNodeWithAnotherIdIsRefused() {
     AdminClient admin = new AdminClient(SharedNode.ADDRESS, 7080, TestTimeout.MILLIS);
-    assertThat(admin.requireNode(admin.get("/v1/info", InfoAnswer.class).hostId())).isSameAs(admin);
+    assertThat(admin.requireNode(admin.send(NodeAnswers.INFO).hostId())).isSameAs(admin);
     assertThatThrownBy(() -> admin.requireNode(new UUID(0, 1)))
         .hasMessage(
             "another node answers at "

@@ -2,8 +2,9 @@ package io.quorate.system.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.admin.api.CheckupAnswers.Checkup;
+import io.quorate.admin.api.CheckupAnswers;
 import io.quorate.admin.api.OverviewAnswers.SeenProblem;
+import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
@@ -83,7 +84,7 @@ class DoctorTest {
     AdminClient admin = admin();
     TestTimeout.await()
         .untilAsserted(() ->
-            assertThat(admin.get("/v1/checkup", Checkup.class).problems())
+            assertThat(admin.send(CheckupAnswers.CHECKUP).problems())
                 .extracting(SeenProblem::problem)
                 .filteredOn(name -> !name.startsWith("Quorate") || name.equals("QuorateNodeDown"))
                 .containsExactlyInAnyOrder(names));
@@ -110,7 +111,7 @@ class DoctorTest {
     run(0, "shell", "-e", "CREATE ROLE web WITH LOGIN = true AND GENERATED PASSWORD");
     run(0, "nodetool", "backup", "first");
     run(0, "nodetool", "backup", "schedule", "--every", "1h", "--keep", "24");
-    admin().post("/v1/backup/drilled", Map.of());
+    admin().send(SnapshotAnswers.DRILLED);
     awaitProblems();
 
     nodes.remove(3).stop();

@@ -2,6 +2,7 @@ package io.quorate.system.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.api.TaskAnswers;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.node.TestTimeout;
@@ -197,7 +198,7 @@ class RunbookTest {
     tool("flush shop c");
     tool("setcompactionthroughput 1");
     Clients.admin(cluster.address(1))
-        .post("/v1/compact", Map.of("keyspace", "shop", "table", "c", "wait", "false"));
+        .send(TaskAnswers.COMPACT, Map.of("keyspace", "shop", "table", "c", "wait", "false"));
     assertThat(tool("stop SCRUB")).contains("no such task");
     assertThat(tool("stop COMPACTION")).contains("cancel");
     TestTimeout.await()

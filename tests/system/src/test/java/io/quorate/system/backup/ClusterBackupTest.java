@@ -6,8 +6,8 @@ import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
-import io.quorate.admin.api.ClusterAnswers.Epochs;
-import io.quorate.admin.api.SnapshotAnswers.FoundBackup;
+import io.quorate.admin.api.ClusterAnswers;
+import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.node.TestTimeout;
 import io.quorate.system.Clients;
 import io.quorate.system.InProcessNode;
@@ -183,16 +183,14 @@ class ClusterBackupTest {
   void aNodeThatOwnsMoreRowsNeedsTheExportsOfTheOthers() {
     node(1).tool(0, "backup", "one", "app");
     AdminClient first = Clients.admin(SUBNET.address(1));
-    assertThat(
-            first.get("/v1/backup", Map.of("name", "one"), FoundBackup.class).ownExportSuffices())
+    assertThat(first.send(SnapshotAnswers.FIND_BACKUP, Map.of("name", "one")).ownExportSuffices())
         .isTrue();
 
     session.execute("DROP TABLE app.t");
     session.execute(
         "ALTER KEYSPACE app WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}");
-    first.get("/v1/epoch", Epochs.class);
-    assertThat(
-            first.get("/v1/backup", Map.of("name", "one"), FoundBackup.class).ownExportSuffices())
+    first.send(ClusterAnswers.EPOCHS);
+    assertThat(first.send(SnapshotAnswers.FIND_BACKUP, Map.of("name", "one")).ownExportSuffices())
         .isFalse();
   }
 

@@ -2,6 +2,8 @@ package io.quorate.system.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.api.RestoreAnswers;
+import io.quorate.admin.api.RingAnswers;
 import io.quorate.admin.api.RingAnswers.RaftState;
 import io.quorate.client.Session;
 import io.quorate.lab.AllCommands;
@@ -52,7 +54,7 @@ class KilledRestoreTest {
       // The suspended node holds up the restore. It must begin before that node counts as down,
       // so it does not wait for the start of a JVM. The command then follows it.
       cluster.forkedNode(slow).suspend(true);
-      Clients.admin(asked).post("/v1/restore", Map.of("name", "one"));
+      Clients.admin(asked).send(RestoreAnswers.RESTORE, Map.of("name", "one"));
       Path output = directory.resolve("output");
       Process nodetool =
           new ProcessBuilder(
@@ -88,7 +90,7 @@ class KilledRestoreTest {
   }
 
   private static RaftState ring(TestCluster cluster) {
-    return Clients.admin(cluster.address(1)).get("/v1/raft", RaftState.class);
+    return Clients.admin(cluster.address(1)).send(RingAnswers.RAFT);
   }
 
   private static String status(String address) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.client.Session;
 import io.quorate.lab.AllCommands;
 import io.quorate.node.TestTimeout;
@@ -78,7 +79,7 @@ class RestoreDrillTest {
   private static double lastDrill() {
     String name = "quorate_restore_drill_timestamp_seconds ";
     return Clients.admin(ADDRESS)
-        .get("/metrics", Map.of())
+        .text(NodeAnswers.METRICS, Map.of())
         .lines()
         .filter(line -> line.startsWith(name))
         .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))

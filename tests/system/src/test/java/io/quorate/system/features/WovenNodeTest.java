@@ -3,6 +3,7 @@ package io.quorate.system.features;
 import static io.quorate.protocol.ConsistencyLevel.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.client.Session;
 import io.quorate.simulation.threads.WeavingAgent;
 import io.quorate.system.Clients;
@@ -148,7 +149,7 @@ class WovenNodeTest {
   private static void operate(ForkedNode node, Session session) {
     for (String command : COMMANDS) {
       node.tool(0, command.split(" "));
-      Clients.admin(node.address()).get("/metrics", Map.of());
+      Clients.admin(node.address()).text(NodeAnswers.METRICS, Map.of());
     }
     session
         .execute(

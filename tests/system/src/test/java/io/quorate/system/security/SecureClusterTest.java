@@ -3,7 +3,7 @@ package io.quorate.system.security;
 import static io.quorate.system.Clients.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.client.Session;
 import io.quorate.system.Clients;
 import io.quorate.system.Subnet;
@@ -133,8 +133,7 @@ class SecureClusterTest {
     ClientCredentials byToken =
         new ClientCredentials(
             null, "", token, new LocalLogin(null, Path.of(ca)).credentials().tls());
-    assertThat(
-            new AdminClient(FIRST, 7080, 30_000, byToken).get("/v1/info", InfoAnswer.class).state())
+    assertThat(new AdminClient(FIRST, 7080, 30_000, byToken).send(NodeAnswers.INFO).state())
         .isEqualTo("NORMAL");
 
     Path certificates = directory.resolve("certificates");

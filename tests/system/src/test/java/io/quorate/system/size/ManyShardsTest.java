@@ -2,6 +2,7 @@ package io.quorate.system.size;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.api.CheckupAnswers;
 import io.quorate.admin.api.CheckupAnswers.Checkup;
 import io.quorate.client.PreparedStatement;
 import io.quorate.client.Session;
@@ -87,7 +88,7 @@ class ManyShardsTest {
     checkRows();
     assertThat(large.log())
         .doesNotContain("OutOfMemory", "OutOfDirectMemory", "a task failed", "may be too small");
-    Checkup checkup = Clients.admin(large.address()).get("/v1/checkup", Checkup.class);
+    Checkup checkup = Clients.admin(large.address()).send(CheckupAnswers.CHECKUP);
     assertThat(checkup.sizes())
         .filteredOn(node -> node.shards() == SHARDS)
         .hasSize(1)

@@ -3,6 +3,7 @@ package io.quorate.system.size;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.quorate.admin.api.TableAnswers;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.environment.FileSystem;
@@ -116,7 +117,7 @@ final class ToolOperations implements Dimension.Database {
 
   @Override
   public void flush() {
-    new AdminClient(ADDRESS, 7080, 600_000).post("/v1/flush", Map.of());
+    new AdminClient(ADDRESS, 7080, 600_000).send(TableAnswers.FLUSH);
   }
 
   @Override

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.InitProgress;
 import io.quorate.system.Clients;
 import io.quorate.system.TestCluster;
@@ -190,7 +191,7 @@ class InitScriptsTest {
     cluster.tool(0, "backup", "first");
     try (TestCluster other = new TestCluster(directory).startNodes(1)) {
       assertThat(other.tool(0, "restore", "first", "--settings")).doesNotContain("init_scripts");
-      assertThat(Clients.admin(other.address(1)).get("/v1/init-scripts", InitProgress.class))
+      assertThat(Clients.admin(other.address(1)).send(ClusterAnswers.INIT_PROGRESS))
           .extracting(InitProgress::epoch)
           .isEqualTo(0L);
     }

@@ -4,6 +4,8 @@ import static java.lang.ProcessBuilder.Redirect.DISCARD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.admin.api.NodeAnswers;
+import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.node.TestTimeout;
 import io.quorate.system.Subnet;
 import io.quorate.tools.cli.AdminClient;
@@ -212,8 +214,8 @@ class LauncherIT {
         }
       }
       AdminClient node = new AdminClient(address, 7080, 10_000);
-      assertThat(node.get("/metrics", Map.of())).contains("quorate_ready 1.0");
-      node.post("/v1/snapshot", Map.of("name", "first"));
+      assertThat(node.text(NodeAnswers.METRICS, Map.of())).contains("quorate_ready 1.0");
+      node.send(SnapshotAnswers.SNAPSHOT, Map.of("name", "first"));
     } finally {
       for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
         if (process.info().commandLine().orElse("").contains(home + "/.quorate/node1/")) {

@@ -7,7 +7,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.admin.api.NodeAnswers.InfoAnswer;
+import io.quorate.admin.api.NodeAnswers;
 import io.quorate.client.Session;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
@@ -171,7 +171,7 @@ class GoldenFilesTest {
   }
 
   private static long pendingHints(TestCluster cluster) {
-    return Clients.admin(cluster.address(1)).get("/v1/info", InfoAnswer.class).hints().pending();
+    return Clients.admin(cluster.address(1)).send(NodeAnswers.INFO).hints().pending();
   }
 
   @ParameterizedTest
