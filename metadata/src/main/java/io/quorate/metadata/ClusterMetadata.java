@@ -7,6 +7,9 @@ import io.quorate.metadata.feed.ChangeFeeds;
 import io.quorate.metadata.feed.PastRings;
 import io.quorate.metadata.repair.HeldRanges;
 import io.quorate.metadata.repair.RepairRounds;
+import io.quorate.metadata.retired.RetiredTables;
+import io.quorate.metadata.retired.StoredKeyspaces;
+import io.quorate.metadata.ring.CanaryTable;
 import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.MissedRanges;
 import io.quorate.metadata.ring.NodeInfo;
@@ -29,8 +32,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -62,11 +67,13 @@ public final class ClusterMetadata {
   private final @Nullable UUID clusterId;
   private final @Nullable Seal seal;
   private final GrantTimes grantTimes;
+  private final RetiredTables retired;
+  private final StoredKeyspaces stored;
   private final SortedMap<UUID, Long> lifetimeLimits;
   private final UUID schemaVersion;
 
   /** Computed at the first use, so that a replay of many changes does not compute it for each. */
-  private volatile @Nullable Map<UUID, TableMetadata> tablesById;
+  private volatile @Nullable TablesById tablesById;
 
   /** The ownership before each change of {@link PastRings}. Computed at the first use. */
   private volatile @Nullable List<Ownership> pastOwners;
@@ -76,6 +83,7 @@ public final class ClusterMetadata {
   /**
    * @param before the previous value, whose ownership is reused if it is the same
    */
+  @SuppressWarnings("ReferenceEquality") // an unchanged part keeps its identity
   private ClusterMetadata(@Nullable ClusterMetadata before, long epoch, Draft draft) {
     this.epoch = epoch;
     this.repairRounds = draft.repairRounds;
@@ -88,6 +96,7 @@ public final class ClusterMetadata {
     this.clusterId = draft.clusterId;
     this.seal = draft.seal;
     this.grantTimes = draft.grantTimes;
+    this.retired = draft.retired;
     this.lifetimeLimits = draft.lifetimeLimits;
     this.version = draft.version;
     this.schemaEpoch = draft.schemaEpoch;
@@ -96,7 +105,11 @@ public final class ClusterMetadata {
 
     this.schemaVersion =
         UUID.nameUUIDFromBytes(("schema " + schemaEpoch).getBytes(StandardCharsets.UTF_8));
-    this.placement = new Placement(before == null ? null : before.placement, topology, keyspaces);
+    StoredKeyspaces earlier = before == null ? StoredKeyspaces.NONE : before.stored;
+    boolean isSame = before != null && before.keyspaces == keyspaces && before.retired == retired;
+    this.stored = isSame ? earlier : earlier.of(keyspaces, retired);
+    this.placement =
+        new Placement(before == null ? null : before.placement, topology, stored.byName());
   }
 
   /** The parts of a new value. They begin as those of {@link #EMPTY}. Not thread-safe. */
@@ -119,6 +132,7 @@ public final class ClusterMetadata {
     public @Nullable UUID clusterId;
     public @Nullable Seal seal;
     public GrantTimes grantTimes = GrantTimes.NONE;
+    public RetiredTables retired = RetiredTables.NONE;
     public SortedMap<UUID, Long> lifetimeLimits = Collections.emptySortedMap();
 
     public ClusterMetadata build(long epoch) {
@@ -148,6 +162,7 @@ public final class ClusterMetadata {
     draft.clusterId = clusterId;
     draft.seal = seal;
     draft.grantTimes = grantTimes;
+    draft.retired = retired;
     draft.lifetimeLimits = lifetimeLimits;
     change.accept(draft);
     return new ClusterMetadata(this, newEpoch, draft);
@@ -183,26 +198,81 @@ public final class ClusterMetadata {
     return found == null ? null : found.table(table);
   }
 
-  public @Nullable TableMetadata table(UUID id) {
-    Map<UUID, TableMetadata> byId = tablesById;
-    if (byId == null) {
-      byId = new HashMap<>();
-      for (KeyspaceMetadata keyspace : keyspaces.values()) {
-        for (TableMetadata table : keyspace.tables().values()) {
-          byId.put(table.id(), table);
-        }
-      }
-      tablesById = byId;
-    }
-    return byId.get(id);
+  public RetiredTables retired() {
+    return retired;
+  }
+
+  /** Returns the keyspaces with all tables that nodes store and replicate, retired ones too. */
+  public Collection<KeyspaceMetadata> storedKeyspaces() {
+    return stored.byName().values();
+  }
+
+  /** Returns one of the {@link #storedKeyspaces}. */
+  public @Nullable KeyspaceMetadata storedKeyspace(String name) {
+    return stored.byName().get(name);
   }
 
   /**
-   * Returns the epoch of a table's last truncation; 0 if there was none. Mutations that were
-   * planned with an earlier epoch have no effect.
+   * Returns a table of the {@link #storedKeyspaces} by the ID of its storage. It may be retired.
+   */
+  public @Nullable TableMetadata table(UUID id) {
+    return tablesById().stored.get(id);
+  }
+
+  /** Returns the table of the schema that has a {@linkplain TableMetadata#publicId public ID}. */
+  public @Nullable TableMetadata namedTable(UUID publicId) {
+    return tablesById().named.get(publicId);
+  }
+
+  /**
+   * Returns whether the ID of a storage is that of a table in the schema, and not a retired one.
+   */
+  public boolean isNamed(UUID id) {
+    TablesById all = tablesById();
+    return all.stored.containsKey(id) && !all.retired.contains(id);
+  }
+
+  /**
+   * Returns whether a table or view of earlier metadata was truncated or dropped since. For a
+   * retired table, returns whether it has expired or has got another name.
+   */
+  public boolean hasLost(TableMetadata earlier) {
+    TableMetadata table = earlier.stored();
+    TableMetadata now = table(table.id());
+    return now == null
+        ? !table.id().equals(CanaryTable.TABLE.id())
+        : !now.name().equals(table.name()) || !now.keyspace().equals(table.keyspace());
+  }
+
+  private record TablesById(
+      Map<UUID, TableMetadata> stored, Map<UUID, TableMetadata> named, Set<UUID> retired) {}
+
+  private TablesById tablesById() {
+    TablesById known = tablesById;
+    if (known == null) {
+      known = new TablesById(new HashMap<>(), new HashMap<>(), new HashSet<>());
+      for (KeyspaceMetadata keyspace : storedKeyspaces()) {
+        for (TableMetadata table : keyspace.tables().values()) {
+          boolean isNamed = table(table.keyspace(), table.name()) != null;
+          if (isNamed) {
+            known.named.put(table.publicId(), table);
+          } else {
+            known.retired.add(table.id());
+          }
+          known.stored.put(table.id(), table);
+        }
+      }
+      tablesById = known;
+    }
+    return known;
+  }
+
+  /**
+   * Returns the epoch of the last truncation that has emptied a table without retiring it; 0 if
+   * there was none. Mutations that were planned with an earlier epoch have no effect.
    */
   public long truncatedAt(TableMetadata table) {
-    KeyspaceMetadata keyspace = keyspaces.get(table.keyspace());
+    KeyspaceMetadata keyspace = storedKeyspace(table.keyspace());
     return keyspace == null ? 0 : keyspace.truncations().getOrDefault(table.id(), 0L);
   }
 
@@ -438,12 +508,12 @@ public final class ClusterMetadata {
   /**
    * Returns the epoch from which on requests must be planned. Replicas refuse older ones: the row
    * may have other replicas now, a tombstone that deletes it may have been purged, transactions may
-   * be paused, or the table may have got a change feed.
+   * be paused, or the table may have got a change feed or be retired.
    */
   public long fence() {
     return Math.max(
         Math.max(topology.ownershipEpoch(), repairRounds.fence()),
-        Math.max(transactions.fence(), feeds.fence()));
+        Math.max(transactions.fence(), Math.max(feeds.fence(), retired.fence())));
   }
 
   /**
@@ -487,7 +557,7 @@ public final class ClusterMetadata {
 
   /** Returns whether there are tables, and therefore maybe rows. */
   public boolean hasTables() {
-    return keyspaces.values().stream().anyMatch(keyspace -> !keyspace.tables().isEmpty());
+    return storedKeyspaces().stream().anyMatch(keyspace -> !keyspace.tables().isEmpty());
   }
 
   /** As {@link Placement#ranges}, and all tokens of a range also have the same purge horizon. */

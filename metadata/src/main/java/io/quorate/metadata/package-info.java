@@ -16,6 +16,7 @@
  * metadata.repair        repair rounds
  * metadata.ring          nodes, tokens and changes of ownership
  * metadata.settings      settings, and the version of the cluster
+ * metadata.retired       truncated and dropped tables, for their undo
  * metadata.roles         roles and permissions
  * metadata.schema        keyspaces, tables, views and types
  * </pre>

@@ -85,6 +85,7 @@ class ArchitectureTest {
       List.of(
           "io.quorate.metadata.schema",
           "io.quorate.metadata.roles",
+          "io.quorate.metadata.retired",
           "io.quorate.metadata.settings",
           "io.quorate.metadata.ring",
           "io.quorate.metadata.repair",

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Declares the {@link Layouts} of keyspaces and their contents. */
 final class SchemaLayouts {
@@ -48,6 +49,7 @@ final class SchemaLayouts {
             .section(1, "dropped", List.of())
             .section(2, "indexes", List.of())
             .section(3, "views", List.of())
+            .section(4, "publicId", null)
             .closed()
             .standingFor(StoredTableMetadata::of, StoredTableMetadata::restored));
 
@@ -151,7 +153,8 @@ final class SchemaLayouts {
       TableOptions options,
       List<DroppedColumn> dropped,
       List<IndexMetadata> indexes,
-      List<ViewMetadata> views) {
+      List<ViewMetadata> views,
+      @Nullable UUID publicId) {
     static StoredTableMetadata of(TableMetadata table) {
       return new StoredTableMetadata(
           table.id(),
@@ -162,12 +165,14 @@ final class SchemaLayouts {
           table.options(),
           table.dropped(),
           table.indexes(),
-          table.viewDefinitions());
+          table.viewDefinitions(),
+          table.publicId().equals(table.id()) ? null : table.publicId());
     }
 
     TableMetadata restored() {
       TableMetadata table =
           new TableMetadata(id, keyspace, name, columns, dropped, nextColumnId, options, indexes);
+      table = publicId == null ? table : table.storedAs(id, publicId);
       return views.isEmpty() ? table : table.withViews(views);
     }
   }

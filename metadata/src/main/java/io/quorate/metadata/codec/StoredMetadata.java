@@ -6,6 +6,8 @@ import io.quorate.metadata.backup.Restore;
 import io.quorate.metadata.feed.ChangeFeeds;
 import io.quorate.metadata.feed.PastRings;
 import io.quorate.metadata.repair.RepairRounds;
+import io.quorate.metadata.retired.LastAccess;
+import io.quorate.metadata.retired.RetiredTables;
 import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.MissedRanges;
 import io.quorate.metadata.ring.NodeInfo;
@@ -51,7 +53,8 @@ record StoredMetadata(
     PastRings rings,
     @Nullable UUID clusterId,
     @Nullable Seal seal,
-    GrantTimes grantTimes) {
+    GrantTimes grantTimes,
+    RetiredTables retired) {
 
   /** The {@link ChangeFeeds} without their rings. */
   record Feeds(
@@ -65,6 +68,7 @@ record StoredMetadata(
     SortedMap<?, ?> none = Collections.emptySortedMap();
     all.bare(Feeds.class, GrantTimes.class);
     all.record(Seal.class).closed();
+    all.record(LastAccess.class).section(1, "masked", null).section(2, "successor", null).closed();
     all.add(
         MissedRanges.class,
         new ListCodec<>(all.of(MissedRanges.Missed.class))
@@ -91,6 +95,7 @@ record StoredMetadata(
         .section(18, "clusterId", null)
         .section(19, "seal", null)
         .section(20, "grantTimes", GrantTimes.NONE)
+        .section(21, "retired", RetiredTables.NONE)
         .closed();
   }
 
@@ -131,7 +136,8 @@ record StoredMetadata(
         metadata.feeds().rings(),
         metadata.clusterId(),
         metadata.seal(),
-        metadata.grantTimes());
+        metadata.grantTimes(),
+        metadata.retired());
   }
 
   /**
@@ -161,6 +167,7 @@ record StoredMetadata(
           draft.clusterId = clusterId;
           draft.seal = seal;
           draft.grantTimes = grantTimes;
+          draft.retired = retired;
           draft.lifetimeLimits = lifetimeLimits;
         });
   }

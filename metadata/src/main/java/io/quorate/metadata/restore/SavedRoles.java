@@ -5,23 +5,13 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
-import io.quorate.metadata.roles.Roles;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /** The parts of the roles that a snapshot of some tables keeps. They have no credentials. */
 public final class SavedRoles {
   private SavedRoles() {}
-
-  /** Returns the roles that have permissions on dropped resources, with nothing but these. */
-  public static List<Role> grants(Roles roles, Predicate<Resource> isDropped) {
-    return roles.all().stream()
-        .map(role -> withOnly(isDropped, role))
-        .filter(role -> !role.permissions().isEmpty())
-        .toList();
-  }
 
   /**
    * Returns the roles that may have access to some keyspaces, with all that decides on it. A
@@ -51,21 +41,11 @@ public final class SavedRoles {
 
   private static Role reader(Role role, Set<String> keyspaces) {
     Role reader =
-        withOnly(it -> it.equals(Resource.ALL_KEYSPACES) || keyspaces.contains(it.keyspace()), role)
+        role.withOnly(it -> it.equals(Resource.ALL_KEYSPACES) || keyspaces.contains(it.keyspace()))
             .withStatus(false, role.isSuperuser());
     for (String inherited : role.memberOf()) {
       reader = reader.withMembership(inherited, true);
     }
     return reader;
-  }
-
-  private static Role withOnly(Predicate<Resource> isKept, Role role) {
-    Role bare = Role.named(role.id(), role.name());
-    for (Resource resource : role.permissions().keySet()) {
-      if (isKept.test(resource)) {
-        bare = bare.withPermissionsOn(resource, role.permissionsOn(resource));
-      }
-    }
-    return bare;
   }
 }

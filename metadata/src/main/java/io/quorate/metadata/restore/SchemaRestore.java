@@ -87,7 +87,7 @@ public final class SchemaRestore {
   public static TableMetadata withMasksOf(TableMetadata original, TableMetadata saved) {
     List<ColumnMetadata> columns = new ArrayList<>();
     for (ColumnMetadata column : saved.columns()) {
-      boolean mayBeRenamed = column.isPrimaryKey() && saved.id().equals(original.id());
+      boolean mayBeRenamed = column.isPrimaryKey() && saved.publicId().equals(original.publicId());
       ColumnMetadata now =
           mayBeRenamed ? counterpart(column, original) : original.column(column.name());
       DroppedColumn drop = original.dropped(column.name());
@@ -327,7 +327,7 @@ public final class SchemaRestore {
    * a mask was dropped on purpose. Returns the table after that step.
    */
   private TableMetadata mask(TableMetadata saved, TableMetadata table) {
-    if (saved.id().equals(table.id())) {
+    if (saved.publicId().equals(table.publicId())) {
       return table;
     }
     List<ColumnMetadata> columns = new ArrayList<>(table.columns());
@@ -379,6 +379,7 @@ public final class SchemaRestore {
             Math.max(table.nextColumnId(), back.id() + 1),
             table.options(),
             table.indexes())
+        .storedAs(table.id(), table.publicId())
         .withViews(table.viewDefinitions());
   }
 

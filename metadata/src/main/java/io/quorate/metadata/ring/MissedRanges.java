@@ -137,6 +137,14 @@ public final class MissedRanges {
     return new MissedRanges(all.stream().filter(each -> !hostIds.contains(each.hostId)).toList());
   }
 
+  /** Returns these ranges, and those of one keyspace once more under another name. */
+  public MissedRanges withCopy(String from, String to) {
+    Stream<Missed> copies =
+        byKeyspace.getOrDefault(from, List.of()).stream()
+            .map(each -> new Missed(each.hostId, to, each.tokens, each.isGained));
+    return new MissedRanges(Stream.concat(all.stream(), copies).toList());
+  }
+
   MissedRanges withoutKeyspace(String name) {
     return new MissedRanges(all.stream().filter(each -> !each.keyspace.equals(name)).toList());
   }

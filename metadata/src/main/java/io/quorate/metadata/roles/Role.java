@@ -2,6 +2,7 @@ package io.quorate.metadata.roles;
 
 import io.quorate.metadata.schema.SchemaSize;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -132,5 +133,23 @@ public record Role(
       bytes += 256 + SchemaSize.of(resource.keyspace()) + SchemaSize.of(resource.name());
     }
     return bytes;
+  }
+
+  /** Returns this role with nothing but its permissions on some resources. */
+  public Role withOnly(Predicate<Resource> isKept) {
+    Role bare = named(id, name);
+    for (Resource resource : permissions.keySet()) {
+      bare =
+          isKept.test(resource) ? bare.withPermissionsOn(resource, permissionsOn(resource)) : bare;
+    }
+    return bare;
+  }
+
+  /** Returns those of some roles that have permissions on some resources, with nothing else. */
+  public static List<Role> grants(Collection<Role> roles, Predicate<Resource> isKept) {
+    return roles.stream()
+        .map(role -> role.withOnly(isKept))
+        .filter(role -> !role.permissions().isEmpty())
+        .toList();
   }
 }

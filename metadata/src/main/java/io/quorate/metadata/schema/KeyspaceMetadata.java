@@ -195,6 +195,11 @@ public record KeyspaceMetadata(
 
   /** Returns an empty keyspace with the name and the options of this one. */
   public KeyspaceMetadata onlyOptions() {
-    return new KeyspaceMetadata(name, replication, durableWrites, commitLogSync);
+    return onlyOptions(name);
+  }
+
+  /** Returns an empty keyspace with another name, and the options of this one. */
+  public KeyspaceMetadata onlyOptions(String newName) {
+    return new KeyspaceMetadata(newName, replication, durableWrites, commitLogSync);
   }
 }

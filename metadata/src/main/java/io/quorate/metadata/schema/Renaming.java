@@ -79,6 +79,7 @@ public final class Renaming {
                         ? index
                         : index.withName(newName + "_" + index.name()))
                 .toList())
+        .storedAs(saved.id(), saved.publicId())
         .withViews(
             saved.viewDefinitions().stream()
                 .map(view ->

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ public final class TableMetadata {
   private static final int MAX_COLUMN_IDS = 1 << 20;
 
   private final UUID id;
+  private final UUID publicId;
   private final String keyspace;
   private final String name;
   private final List<ColumnMetadata> columns;
@@ -96,7 +98,7 @@ public final class TableMetadata {
       int nextColumnId,
       TableOptions options,
       List<IndexMetadata> indexes) {
-    this(id, keyspace, name, columns, dropped, nextColumnId, options, indexes, List.of(), null);
+    this(id, id, keyspace, name, columns, dropped, nextColumnId, options, indexes, List.of(), null);
   }
 
   /**
@@ -105,6 +107,7 @@ public final class TableMetadata {
    */
   private TableMetadata(
       UUID id,
+      UUID publicId,
       String keyspace,
       String name,
       List<ColumnMetadata> columns,
@@ -115,6 +118,7 @@ public final class TableMetadata {
       List<ViewMetadata> views,
       @Nullable TableMetadata stored) {
     this.id = id;
+    this.publicId = publicId;
     this.keyspace = keyspace;
     this.name = name;
     this.dropped = List.copyOf(dropped);
@@ -161,6 +165,7 @@ public final class TableMetadata {
   private TableMetadata asTable(ViewMetadata view) {
     return new TableMetadata(
         view.id(),
+        view.id(),
         keyspace,
         view.name(),
         view.columns(this),
@@ -190,8 +195,14 @@ public final class TableMetadata {
     return bytes;
   }
 
+  /** Returns the ID under which the rows are stored. A {@code TRUNCATE} gives a table a new one. */
   public UUID id() {
     return id;
+  }
+
+  /** Returns the ID that clients see. It stays the same for as long as the table exists. */
+  public UUID publicId() {
+    return publicId;
   }
 
   public String keyspace() {
@@ -350,7 +361,17 @@ public final class TableMetadata {
     extended.add(column);
     int nextId = Math.max(nextColumnId, column.id() + 1);
     return new TableMetadata(
-        id, keyspace, name, extended, dropped, nextId, options, indexes, definitions, null);
+        id,
+        publicId,
+        keyspace,
+        name,
+        extended,
+        dropped,
+        nextId,
+        options,
+        indexes,
+        definitions,
+        null);
   }
 
   /**
@@ -368,27 +389,116 @@ public final class TableMetadata {
         before != null && column.mask() == null ? column.withMaskOf(before.column()) : column;
     gone.add(new DroppedColumn(masked.withConstraints(List.of()), hiddenUpToMicros));
     return new TableMetadata(
-        id, keyspace, name, kept, gone, nextColumnId, options, indexes, definitions, null);
+        id,
+        publicId,
+        keyspace,
+        name,
+        kept,
+        gone,
+        nextColumnId,
+        options,
+        indexes,
+        definitions,
+        null);
+  }
+
+  /** Returns this table with other IDs. */
+  public TableMetadata storedAs(UUID newId, UUID newPublicId) {
+    return new TableMetadata(
+        newId,
+        newPublicId,
+        keyspace,
+        name,
+        columns,
+        dropped,
+        nextColumnId,
+        options,
+        indexes,
+        definitions,
+        null);
+  }
+
+  /** Returns this table under another name. Its types, indexes and views keep theirs. */
+  public TableMetadata named(String newKeyspace, String newName) {
+    return new TableMetadata(
+        id,
+        publicId,
+        newKeyspace,
+        newName,
+        columns,
+        dropped,
+        nextColumnId,
+        options,
+        indexes,
+        definitions,
+        null);
+  }
+
+  /** Returns this table with nothing but its primary key and some further columns. */
+  public TableMetadata withOnly(Predicate<ColumnMetadata> isKept) {
+    return withViews(List.of())
+        .withIndexes(List.of())
+        .withColumns(columns.stream().filter(isKept.or(ColumnMetadata::isPrimaryKey)).toList());
   }
 
   public TableMetadata withOptions(TableOptions newOptions) {
     return new TableMetadata(
-        id, keyspace, name, columns, dropped, nextColumnId, newOptions, indexes, definitions, null);
+        id,
+        publicId,
+        keyspace,
+        name,
+        columns,
+        dropped,
+        nextColumnId,
+        newOptions,
+        indexes,
+        definitions,
+        null);
   }
 
   public TableMetadata withIndexes(List<IndexMetadata> newIndexes) {
     return new TableMetadata(
-        id, keyspace, name, columns, dropped, nextColumnId, options, newIndexes, definitions, null);
+        id,
+        publicId,
+        keyspace,
+        name,
+        columns,
+        dropped,
+        nextColumnId,
+        options,
+        newIndexes,
+        definitions,
+        null);
   }
 
   public TableMetadata withViews(List<ViewMetadata> newViews) {
     return new TableMetadata(
-        id, keyspace, name, columns, dropped, nextColumnId, options, indexes, newViews, null);
+        id,
+        publicId,
+        keyspace,
+        name,
+        columns,
+        dropped,
+        nextColumnId,
+        options,
+        indexes,
+        newViews,
+        null);
   }
 
   public TableMetadata withColumns(List<ColumnMetadata> newColumns) {
     return new TableMetadata(
-        id, keyspace, name, newColumns, dropped, nextColumnId, options, indexes, definitions, null);
+        id,
+        publicId,
+        keyspace,
+        name,
+        newColumns,
+        dropped,
+        nextColumnId,
+        options,
+        indexes,
+        definitions,
+        null);
   }
 
   @Override
@@ -399,6 +509,7 @@ public final class TableMetadata {
     }
     return other instanceof TableMetadata that
         && id.equals(that.id)
+        && publicId.equals(that.publicId)
         && keyspace.equals(that.keyspace)
         && name.equals(that.name)
         && columns.equals(that.columns)

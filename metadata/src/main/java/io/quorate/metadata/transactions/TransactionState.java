@@ -24,6 +24,13 @@ public record TransactionState(SortedSet<UUID> tables, List<TransactionPause> pa
     pauses = List.copyOf(pauses);
   }
 
+  /** Returns this state with a further table that may have intents. */
+  public TransactionState with(UUID table) {
+    SortedSet<UUID> more = new TreeSet<>(tables);
+    more.add(table);
+    return new TransactionState(more, pauses, fence);
+  }
+
   /** Returns the pause of a running backup; null if the backup needs none. */
   public @Nullable TransactionPause pauseOf(RunningBackup backup) {
     return pauses.stream().filter(each -> each.backup() == backup.number()).findAny().orElse(null);

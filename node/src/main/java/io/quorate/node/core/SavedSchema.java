@@ -59,7 +59,7 @@ public record SavedSchema(
       ClusterMetadata metadata,
       SortedMap<String, KeyspaceMetadata> some,
       Predicate<Resource> isDropped) {
-    List<Role> grants = SavedRoles.grants(metadata.roles(), isDropped);
+    List<Role> grants = Role.grants(metadata.roles().all(), isDropped);
     return new SavedSchema(some, null, grants, SavedRoles.readers(metadata, some.keySet()));
   }
 
