@@ -207,7 +207,10 @@ public final class FeedLog implements ChangeRecorder {
         return;
       }
       RangeTombstone deleted = at.rangeTombstone();
-      if (Arrays.compareUnsigned(deleted.end(), FIRST_REGULAR) > 0) {
+      if (Arrays.equals(deleted.end(), RowKeys.after(deleted.start()))) {
+        // A read repair has cut the range down to one row, whose key may be hidden (F13).
+        FeedEntry.writeSlice(value, FIRST_REGULAR, Slice.ALL.end());
+      } else if (Arrays.compareUnsigned(deleted.end(), FIRST_REGULAR) > 0) {
         FeedEntry.writeSlice(value, RowKeys.greater(deleted.start(), FIRST_REGULAR), deleted.end());
       }
     }

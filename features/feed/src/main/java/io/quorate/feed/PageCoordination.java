@@ -5,6 +5,7 @@ import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.read.RangeCoordination;
 import io.quorate.coordinator.replica.MemoryHold;
+import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.ChangePage;
 import io.quorate.coordinator.request.ChangeRead;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
@@ -77,6 +78,11 @@ final class PageCoordination implements NamedRows.Listener {
   private @Nullable Timer stragglers;
   private @Nullable ReplicaRefusal refusal;
   private PageEntries entries = new PageEntries(tails, 1);
+
+  /**
+   * True if a row was left to the entry of a wider deletion, which may be after the heads (F13).
+   */
+  private boolean awaitsClear;
 
   /**
    * @param cursor for a first page, one without positions
@@ -340,8 +346,9 @@ final class PageCoordination implements NamedRows.Listener {
   }
 
   @Override
-  public void delivered(List<ChangePage.Part> parts, int rows, OptionalInt fittingNames) {
-    if (nameOldDeletion(parts)) {
+  public void delivered(List<ChangePage.Part> named, int rows, OptionalInt fittingNames) {
+    List<ChangePage.Part> parts = cursor.permittedSeconds() == 0 ? named : permitted(named);
+    if (parts == null) {
       failed(
           FeedService.invalidCursor(
               "it would name a row that was deleted before the GRANT to this consumer. A replica"
@@ -358,16 +365,22 @@ final class PageCoordination implements NamedRows.Listener {
     scan(from, Math.max(1, read.limits().liveRows() - rows), parts, pace);
   }
 
-  private boolean nameOldDeletion(List<ChangePage.Part> parts) {
-    long seconds = cursor.permittedSeconds();
-    return seconds != 0
-        && parts.stream()
-            .anyMatch(part ->
-                OldDeletions.areIn(
-                    part,
-                    entries.oldestMicros(part.rows().key()),
-                    seconds,
-                    read.limits().nowSeconds()));
+  /** Returns the parts as the consumer may see them (F13); null if its cursor ends (F12). */
+  private @Nullable List<ChangePage.Part> permitted(List<ChangePage.Part> parts) {
+    long now = read.limits().nowSeconds();
+    long horizon = PurgeHorizon.purgedBeforeSeconds(replicas.ring().metadata(), read.table(), now);
+    long purged = Math.clamp(now - read.table().options().gcGraceSeconds(), 0, horizon);
+    List<ChangePage.Part> all = new ArrayList<>(parts.size());
+    for (ChangePage.Part part : parts) {
+      long micros = entries.oldestMicros(part.rows().key());
+      var shown = OldDeletions.permitted(part, micros, cursor.permittedSeconds(), purged, now);
+      if (shown == null) {
+        return null;
+      }
+      awaitsClear |= shown.named().size() < part.named().size();
+      all.add(shown);
+    }
+    return all;
   }
 
   private void scan(RangePosition from, int wanted, List<ChangePage.Part> parts, int pace) {
@@ -437,7 +450,7 @@ final class PageCoordination implements NamedRows.Listener {
             covers ? new TreeSet<>() : lost,
             scan,
             cursor.permittedSeconds());
-    succeed(parts, next, covers && scan == null);
+    succeed(parts, next, covers && scan == null && !awaitsClear);
   }
 
   private void succeed(List<ChangePage.Part> parts, FeedCursor next, boolean isComplete) {

@@ -1,6 +1,6 @@
 /**
  * The change feed. Each node notes the keys that it writes, and a consumer gets the present rows of
- * these keys. The rules F1 to F12 are in {@code docs/internals/change-feed.md}. {@link
+ * these keys. The rules F1 to F13 are in {@code docs/internals/change-feed.md}. {@link
  * io.quorate.feed.FeedFeature} connects it to the node.
  *
  * <p>On each node:

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -52,8 +53,14 @@ final class FeedCluster {
   /** The selectors and the table of the consumer. The copy has the first and the last selector. */
   String source = "k, v FROM ks.t";
 
+  /** The clause after the cursor. */
+  String limit = "";
+
   /** The kind and the selected values of each change so far. */
   final List<String> changes = new ArrayList<>();
+
+  /** The values of {@code [from]}, {@code [to]} and {@code [bounds]} so far. */
+  final List<Object> bounds = new ArrayList<>();
 
   private final CqlClient client = new CqlClient(cluster);
   private final List<Gate> gates = new ArrayList<>();
@@ -182,7 +189,7 @@ final class FeedCluster {
   /** Applies one page to the copy. Returns {@link #COMPLETE}, {@link #INCOMPLETE} or the error. */
   String page(SimulatedHost via) {
     BoundValues values = BoundValues.of(Collections.singletonList(cursor));
-    String cql = "SELECT " + source + where + " CHANGES AFTER ?";
+    String cql = "SELECT " + source + where + " CHANGES AFTER ?" + limit;
     Response response = send(via, cql, QueryParameters.of(ConsistencyLevel.ONE, values)).get();
     if (response instanceof Response.Failure failure) {
       return failure.message();
@@ -196,6 +203,7 @@ final class FeedCluster {
     for (List<Object> row : rows) {
       List<Object> change = row.subList(0, added);
       changes.add(change.toString());
+      row.subList(added + 2, row.size()).stream().filter(Objects::nonNull).forEach(bounds::add);
       copy.compute((Integer) row.get(1), (k, before) -> (Integer) change.getLast());
     }
     cursor = ((ByteBuffer) end.get(added)).array();

@@ -4,10 +4,12 @@ import static io.quorate.metadata.settings.ClusterVersion.LAST_RELEASE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBufUtil;
 import io.quorate.admin.monitor.KeyText;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.cql.read.PagingState;
 import io.quorate.cql.system.OutlierText;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.roles.Access;
@@ -38,6 +40,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** If this breaks, a role learns a masked, expired, deleted or forbidden value. */
@@ -79,6 +82,26 @@ class HiddenValuesTest {
             "A_LATE_INSERT_NAMES_A_DELETED_ROW",
             test -> test.aFeedNamesNoRowWhoseDeletionComesLate(Late.INSERT),
             new Edit("feed.OldDeletions", "last != 0", "false")),
+        mistake(
+            "A_LATE_INSERT_NAMES_A_ROW_UNDER_A_NEW_DELETION",
+            test -> test.aFeedNamesNoRowWhoseInsertComesLate(Way.HINT, null),
+            new Edit("feed.OldDeletions", "gone.containsKey(key)", "false")),
+        mistake(
+            "A_REPAIRED_RANGE_NAMES_A_ROW",
+            HiddenValuesTest::aRepairedRangeNamesNoRow,
+            new Edit("feed.FeedLog", "RowKeys.after(deleted.start())", "RowKeys.LOWEST")),
+        mistake(
+            "A_PAGE_ENDS_AT_A_DELETED_ROW",
+            HiddenValuesTest::aPageDoesNotEndAtADeletedRow,
+            new Edit("feed.NamedRows", "endsAtNewDeletedRow(found.rows)", "false")),
+        mistake(
+            "A_PAGE_IS_COMPLETE_BEFORE_THE_CLEAR",
+            HiddenValuesTest::aPageThatLeavesANameOutIsNotComplete,
+            new Edit("feed.PageCoordination", "!awaitsClear", "true")),
+        mistake(
+            "A_PURGED_DELETION_IS_LEFT_OUT",
+            HiddenValuesTest::aRowWhoseTombstoneIsPurgedIsNamed,
+            new Edit("feed.OldDeletions", "Math.min(last, oldestMicros / 1_000_000)", "last")),
         mistake(
             "A_REPORT_SHOWS_ANY_KEY",
             HiddenValuesTest::aReportShowsAKeyOnlyToAReaderOfItsTable,
@@ -377,6 +400,157 @@ class HiddenValuesTest {
     execute("GRANT SELECT ON ks.w TO anna");
     nodes.role = "anna";
     nodes.source = "k, c, v FROM ks.w";
+  }
+
+  /** The ways in which C gets an insert late. */
+  enum Way {
+    HINT("%s"),
+    MESSAGE("%s USING TIMEOUT 30s"),
+    PAXOS("%s IF NOT EXISTS USING TIMEOUT 30s"),
+    /** Only A gets this insert in time, so the batch log replays it. */
+    BATCH("BEGIN BATCH %s; DELETE FROM ks.t WHERE k = 1; APPLY BATCH");
+
+    final String statement;
+
+    Way(String statement) {
+      this.statement = statement;
+    }
+  }
+
+  /** The wider deletion replaces the tombstone that tells since when the row is gone. */
+  @ParameterizedTest
+  @CsvSource({"HINT,", "HINT, AND c > 3", "MESSAGE, AND c > 3", "PAXOS,", "BATCH, AND c > 3"})
+  void aFeedNamesNoRowWhoseInsertComesLate(Way way, @Nullable String range) {
+    FeedCluster.Gate insert = holdInsertAndGrant(way);
+    execute("DELETE FROM ks.w WHERE k = 2 " + Objects.toString(range, ""));
+    nodes.catchUp(nodes.a);
+    if (way == Way.HINT || way == Way.BATCH) {
+      insert.lose();
+    } else {
+      insert.open();
+    }
+    nodes.run(60_000);
+    String outcome = nodes.page(nodes.a);
+    assertThat(nodes.changes).noneMatch(change -> change.contains("7"));
+    assertThat(outcome).as("the insert has an entry").isEqualTo(FeedCluster.INCOMPLETE);
+    assertThat(nodes.page(nodes.a)).isEqualTo(FeedCluster.COMPLETE);
+  }
+
+  /** The page reads only the late row, so its repair gives C only this part of the range. */
+  @Test
+  void aRepairedRangeNamesNoRow() {
+    FeedCluster.Gate insert = holdInsertAndGrant(Way.MESSAGE);
+    FeedCluster.Gate silence = nodes.silence(nodes.c);
+    FeedCluster.Gate range = nodes.hold(nodes.c, Verb.MUTATION, Verb.READ, Verb.READ_DIGEST);
+    execute("DELETE FROM ks.w USING TIMEOUT 30s WHERE k = 2 AND c > 3");
+    nodes.catchUp(nodes.a);
+    range.lose();
+    silence.lose();
+    insert.open();
+    nodes.run(100);
+    nodes.catchUp(nodes.c);
+    assertThat(nodes.changes).noneMatch(change -> change.contains("7"));
+    assertThat(nodes.bounds.toString()).contains("3").doesNotContain("7");
+    assertThat(nodes.changes)
+        .as("the repair names the whole partition")
+        .filteredOn("[row, 2, 1, 1]"::equals)
+        .hasSize(2);
+  }
+
+  /** C has no deletion of the rows 7 and 8. Its answer reaches the limit at the first of them. */
+  @Test
+  void aPageDoesNotEndAtADeletedRow() {
+    createWideTable("");
+    execute("INSERT INTO ks.w (k, c, v) VALUES (2, 7, 1)");
+    execute("INSERT INTO ks.w (k, c, v) VALUES (2, 8, 1)");
+    nodes.run(130_000);
+    FeedCluster.Gate away =
+        nodes.hold(nodes.c, Verb.MUTATION, Verb.READ, Verb.READ_DIGEST, Verb.READ_FEED);
+    execute("DELETE FROM ks.w WHERE k = 2 AND c IN (7, 8)");
+    grantWideTable();
+    nodes.catchUp(nodes.a);
+    execute("DELETE FROM ks.w WHERE k = 2 AND c > 3");
+    away.lose();
+    execute("INSERT INTO ks.w (k, c, v) VALUES (2, 2, 1)");
+    nodes.limit = " LIMIT 2";
+    nodes.catchUp(nodes.c);
+    assertThat(nodes.bounds.toString()).contains("3").doesNotContain("7", "8");
+  }
+
+  /** The entry of the wider deletion is after the heads, so only the next page has its clear. */
+  @Test
+  void aPageThatLeavesANameOutIsNotComplete() {
+    createWideTable("");
+    grantWideTable();
+    nodes.catchUp(nodes.a);
+    execute("DELETE FROM ks.w WHERE k = 2 AND c = 1");
+    deleteDuringThePage("DELETE FROM ks.w WHERE k = 2");
+    assertThat(nodes.page(nodes.a)).isEqualTo(FeedCluster.INCOMPLETE);
+    assertThat(nodes.page(nodes.a)).isEqualTo(FeedCluster.COMPLETE);
+    assertThat(nodes.changes).containsExactly("[row, 2, 1, 1]", "[clear, 2, null, null]");
+  }
+
+  /**
+   * The deletion of the partition is older than the row, so it has not removed it from the copy.
+   */
+  @Test
+  void aRowWhoseTombstoneIsPurgedIsNamed() {
+    createWideTable(
+        " AND gc_grace_seconds = 20 AND compaction = {'class': 'UnifiedCompactionStrategy',"
+            + " 'only_purge_repaired_tombstones': false}");
+    grantWideTable();
+    nodes.catchUp(nodes.a);
+    execute("DELETE FROM ks.w WHERE k = 2 AND c = 1");
+    nodes.cluster.hosts().forEach(nodes::flush);
+    nodes.run(130_000);
+    UUID table = Objects.requireNonNull(nodes.cluster.metadata().table("ks", "w")).id();
+    for (SimulatedHost host : nodes.cluster.hosts()) {
+      nodes.cluster.node(host).engine().maintenance().compact(table, Callback.ended(() -> {}));
+    }
+    nodes.run(1_000);
+    deleteDuringThePage("DELETE FROM ks.w USING TIMESTAMP 1 WHERE k = 2");
+    assertThat(nodes.page(nodes.a)).isEqualTo(FeedCluster.COMPLETE);
+    assertThat(nodes.changes).containsExactly("[row, 2, 1, 1]", "[delete, 2, 1, null]");
+  }
+
+  /** Lets a statement come between the tails and the rows of the next page. */
+  private void deleteDuringThePage(String statement) {
+    FeedCluster.Gate reads =
+        nodes.hold((_, _, message) -> LostMessages.asks(message, Verb.READ, Verb.READ_DIGEST));
+    nodes.world.after(20_000_000, () -> nodes.send(nodes.a, statement, PLAIN));
+    nodes.world.after(60_000_000, reads::open);
+  }
+
+  private void createWideTable(String options) {
+    execute(
+        "CREATE TABLE ks.w (k int, c int, v int, PRIMARY KEY (k, c)) WITH cdc = true" + options);
+    execute("CREATE ROLE anna WITH LOGIN = true");
+    execute("INSERT INTO ks.w (k, c, v) VALUES (2, 1, 1)");
+  }
+
+  private void grantWideTable() {
+    execute("GRANT SELECT ON ks.w TO anna");
+    nodes.role = "anna";
+    nodes.source = "k, c, v FROM ks.w";
+  }
+
+  /** C gets the deletion of the row (2, 7) before the grant. The gate holds its insert. */
+  private FeedCluster.Gate holdInsertAndGrant(Way way) {
+    createWideTable("");
+    int marker = 0x7a7b7c7d;
+    FeedCluster.Gate gate =
+        nodes.hold((_, to, message) ->
+            (to.equals(nodes.c.name()) || (way == Way.BATCH && to.equals(nodes.b.name())))
+                && LostMessages.asks(message, Verb.MUTATION, Verb.PAXOS)
+                && ByteBufUtil.hexDump(message).contains(Integer.toHexString(marker)));
+    String insert =
+        way.statement.formatted("INSERT INTO ks.w (k, c, v) VALUES (2, 7, " + marker + ")");
+    RaceCluster.lines(nodes.send(nodes.a, insert, QueryParameters.of(ConsistencyLevel.ONE)).get());
+    nodes.run(100);
+    execute("DELETE FROM ks.w WHERE k = 2 AND c = 7");
+    grantWideTable();
+    nodes.catchUp(nodes.a);
+    return gate;
   }
 
   /** C tells its first position, but not the entries after it. */
