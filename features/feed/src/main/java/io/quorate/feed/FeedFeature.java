@@ -96,7 +96,7 @@ public final class FeedFeature implements MonitoredFeature {
 
   @Override
   public void addMetrics(Metrics metrics) {
-    metrics.add(built().status());
+    metrics.add(built().status()::addTo);
   }
 
   @Override

@@ -1,12 +1,8 @@
 package io.quorate.feed;
 
-import io.prometheus.metrics.model.registry.MultiCollector;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.quorate.admin.api.OverviewAnswers.FeedLag;
 import io.quorate.admin.monitor.FeedLags;
+import io.quorate.admin.monitor.Scrape;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
@@ -21,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** The consumers of change feeds, as this node sees them. Safe for concurrent use. */
-public record FeedStatus(NodeCore node, FeedConsumers consumers) implements MultiCollector {
+public record FeedStatus(NodeCore node, FeedConsumers consumers) {
   private static final int MAX_NAMED_TABLES = 10;
 
   /** A consumer that is this far behind may not survive the removal of a second node. */
@@ -84,21 +80,13 @@ public record FeedStatus(NodeCore node, FeedConsumers consumers) implements Mult
         .count();
   }
 
-  @Override
-  public MetricSnapshots collect() {
-    GaugeSnapshot.Builder gauge =
-        GaugeSnapshot.builder()
-            .name("quorate_feed_lag_seconds")
-            .help("Time by which the slowest consumer of a table's change feed is behind");
+  void addTo(Scrape scrape) {
+    String help = "Time by which the slowest consumer of a table's change feed is behind";
     for (FeedLag lag : lags()) {
       if (lag.consumers() > 0) {
-        gauge.dataPoint(
-            GaugeDataPointSnapshot.builder()
-                .value((double) lag.lagSeconds())
-                .labels(Labels.of("keyspace", lag.keyspace(), "table", lag.table()))
-                .build());
+        String[] labels = {"keyspace", lag.keyspace(), "table", lag.table()};
+        scrape.gauge("quorate_feed_lag_seconds", help, (double) lag.lagSeconds(), labels);
       }
     }
-    return MetricSnapshots.of(gauge.build());
   }
 }

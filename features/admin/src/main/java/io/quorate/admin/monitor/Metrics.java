@@ -1,11 +1,5 @@
 package io.quorate.admin.monitor;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.FunctionTimer;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.prometheus.metrics.model.registry.MultiCollector;
 import io.quorate.admin.canary.Canaries;
 import io.quorate.admin.canary.CanaryReport;
 import io.quorate.coordinator.health.Peers;
@@ -19,16 +13,23 @@ import io.quorate.raft.RaftStatus;
 import io.quorate.sstable.EngineStatus;
 import io.quorate.sstable.StorageMetrics;
 import io.quorate.sstable.compaction.CompactionStats;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The metrics of this node for Prometheus. Values are computed when they are scraped. */
 public final class Metrics {
-  private final PrometheusMeterRegistry registry =
-      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private static final Logger LOG = LoggerFactory.getLogger(Metrics.class);
+
+  private final List<Consumer<Scrape>> sources = new CopyOnWriteArrayList<>();
+
   private final NodeParts parts;
   private final NodeCore node;
 
@@ -48,10 +49,10 @@ public final class Metrics {
         "quorate.log.lost.lines",
         "Lines of the log that a blocked or failing output has lost",
         _ -> lostLogLines.getAsLong());
-    ProcessMetrics.addTo(registry, problems.machine());
-    add(new RequestMetrics(parts.clients().server().shardStats()));
-    add(new TableMetrics(node));
-    add(new ProblemMetrics(problems));
+    add(scrape -> ProcessMetrics.addTo(scrape, problems.machine()));
+    add(new RequestMetrics(parts.clients().server().shardStats())::addTo);
+    add(new TableMetrics(node)::addTo);
+    add(new ProblemMetrics(problems)::addTo);
   }
 
   private void clusterMetrics() {
@@ -231,14 +232,11 @@ public final class Metrics {
         "quorate.commitlog.size.bytes",
         "Size of the commit log that a start would replay",
         n -> n.engine().status().commitLogBytes());
-    FunctionTimer.builder(
-            "quorate.flush",
-            node.engine().status(),
-            EngineStatus::flushes,
-            EngineStatus::flushNanos,
-            TimeUnit.NANOSECONDS)
-        .description("Flushes of a table's memtables")
-        .register(registry);
+    timer(
+        "quorate.flush.seconds",
+        "Flushes of a table's memtables",
+        EngineStatus::flushes,
+        EngineStatus::flushNanos);
     counter(
         "quorate.flush.written.bytes",
         "Bytes written by flushes",
@@ -264,11 +262,13 @@ public final class Metrics {
 
   private void diskMetrics() {
     for (Operation operation : Operation.values()) {
-      FunctionCounter.builder(
-              "quorate.disk.errors", node, _ -> parts.watch().files().errors(operation))
-          .tag("operation", operation.name().toLowerCase(Locale.ROOT))
-          .description("Disk operations that failed for another reason than a full disk")
-          .register(registry);
+      add(scrape ->
+          scrape.counter(
+              "quorate.disk.errors",
+              "Disk operations that failed for another reason than a full disk",
+              (double) parts.watch().files().errors(operation),
+              "operation",
+              operation.name().toLowerCase(Locale.ROOT)));
     }
     counter(
         "quorate.disk.full",
@@ -308,14 +308,11 @@ public final class Metrics {
         "quorate.commitlog.poisoned",
         "1 if a sync of the commit log failed; writes are refused until a restart",
         _ -> parts.watch().reports().isPoisoned() ? 1 : 0);
-    FunctionTimer.builder(
-            "quorate.commitlog.sync",
-            node.engine().status(),
-            EngineStatus::commitLogSyncs,
-            EngineStatus::commitLogSyncNanos,
-            TimeUnit.NANOSECONDS)
-        .description("Syncs of the commit log, on which writes wait")
-        .register(registry);
+    timer(
+        "quorate.commitlog.sync.seconds",
+        "Syncs of the commit log, on which writes wait",
+        EngineStatus::commitLogSyncs,
+        EngineStatus::commitLogSyncNanos);
     counter(
         "quorate.storage.work.failed",
         "Flushes and other background tasks that failed",
@@ -362,32 +359,53 @@ public final class Metrics {
     return (node.clock().wallMillis() - createdMillis) / 1_000.0;
   }
 
-  /** Adds a value that may fall. The name has dots, which become underscores. */
+  /**
+   * Adds a value that may fall. The name has dots, which become underscores. If the value cannot be
+   * computed, it is NaN, and the other metrics are still shown.
+   */
   public void gauge(String name, String description, ToDoubleFunction<NodeCore> value) {
-    Gauge.builder(name, node, value).description(description).register(registry);
+    add(scrape -> {
+      double now = Double.NaN;
+      try {
+        now = value.applyAsDouble(node);
+      } catch (RuntimeException e) {
+        LOG.debug("cannot compute the metric {}", name, e);
+      }
+      scrape.gauge(name, description, now);
+    });
   }
 
   /** Adds a value that only rises. Its name gets the ending {@code _total}. */
   public void counter(String name, String description, ToDoubleFunction<NodeCore> value) {
-    FunctionCounter.builder(name, node, value).description(description).register(registry);
+    add(scrape -> scrape.counter(name, description, value.applyAsDouble(node)));
   }
 
   /** Adds the counter for one value of the label {@code result}. */
   public void resultCounter(String name, String result, String description, LongSupplier value) {
-    FunctionCounter.builder(name, node, _ -> (double) value.getAsLong())
-        .tag("result", result)
-        .description(description)
-        .register(registry);
+    add(scrape -> scrape.counter(name, description, (double) value.getAsLong(), "result", result));
+  }
+
+  private void timer(
+      String name,
+      String description,
+      ToLongFunction<EngineStatus> count,
+      ToLongFunction<EngineStatus> nanos) {
+    EngineStatus status = node.engine().status();
+    add(scrape ->
+        scrape.summary(
+            name, description, count.applyAsLong(status), nanos.applyAsLong(status) / 1e9));
   }
 
   /** Adds metrics whose labels change, such as one for each table. */
-  public void add(MultiCollector collector) {
-    registry.getPrometheusRegistry().register(collector);
+  public void add(Consumer<Scrape> source) {
+    sources.add(source);
   }
 
   /** Returns all metrics in the text format of Prometheus. */
   public String scrape() {
-    return registry.scrape();
+    Scrape scrape = new Scrape();
+    sources.forEach(source -> source.accept(scrape));
+    return scrape.text();
   }
 
   private static RaftStatus raft(NodeCore node) {

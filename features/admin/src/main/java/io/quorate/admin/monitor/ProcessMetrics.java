@@ -2,14 +2,8 @@ package io.quorate.admin.monitor;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.FunctionTimer;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.function.ToDoubleFunction;
 
 /**
  * The metrics of the process and of its garbage collections. They have the names that Prometheus
@@ -31,48 +25,46 @@ final class ProcessMetrics {
     return SYSTEM.getAvailableProcessors();
   }
 
-  static void addTo(MeterRegistry registry, MachineWatch watch) {
-    Gauge.builder("process.resident.memory.bytes", watch, MachineWatch::residentBytes)
-        .description("Memory of the process, without the parts that are on disk")
-        .register(registry);
-    FunctionCounter.builder("process.cpu.seconds", SYSTEM, _ -> cpuSeconds())
-        .description("CPU time of the process")
-        .register(registry);
-    addWait(registry, watch, "cpu", MachineWaits::cpu);
-    addWait(registry, watch, "steal", MachineWaits::steal);
-    addWait(registry, watch, "throttled", MachineWaits::throttled);
-    addWait(registry, watch, "disk", MachineWaits::disk);
+  static void addTo(Scrape scrape, MachineWatch watch) {
+    scrape.gauge(
+        "process_resident_memory_bytes",
+        "Memory of the process, without the parts that are on disk",
+        watch.residentBytes());
+    scrape.counter("process_cpu_seconds", "CPU time of the process", cpuSeconds());
+    MachineWaits waits = watch.waits();
+    addWait(scrape, "cpu", waits.cpu());
+    addWait(scrape, "steal", waits.steal());
+    addWait(scrape, "throttled", waits.throttled());
+    addWait(scrape, "disk", waits.disk());
     if (SYSTEM instanceof UnixOperatingSystemMXBean unix) {
-      Gauge.builder("process.open.fds", unix, UnixOperatingSystemMXBean::getOpenFileDescriptorCount)
-          .description("Open files and connections")
-          .register(registry);
-      Gauge.builder("process.max.fds", unix, UnixOperatingSystemMXBean::getMaxFileDescriptorCount)
-          .description("Limit of open files and connections")
-          .register(registry);
+      scrape.gauge("process_open_fds", "Open files and connections", openFiles(unix));
+      scrape.gauge(
+          "process_max_fds",
+          "Limit of open files and connections",
+          (double) unix.getMaxFileDescriptorCount());
     }
     for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-      FunctionTimer.builder(
-              "jvm.gc.collection",
-              collector,
-              GarbageCollectorMXBean::getCollectionCount,
-              GarbageCollectorMXBean::getCollectionTime,
-              TimeUnit.MILLISECONDS)
-          .tag("gc", collector.getName())
-          .description("Garbage collections, and the time that they took")
-          .register(registry);
+      scrape.summary(
+          "jvm_gc_collection_seconds",
+          "Garbage collections, and the time that they took",
+          collector.getCollectionCount(),
+          collector.getCollectionTime() / 1e3,
+          "gc",
+          collector.getName());
     }
   }
 
-  private static void addWait(
-      MeterRegistry registry,
-      MachineWatch watch,
-      String cause,
-      ToDoubleFunction<MachineWaits> seconds) {
-    FunctionCounter.builder(
-            "quorate.machine.wait.seconds", watch, it -> seconds.applyAsDouble(it.waits()))
-        .tag("cause", cause)
-        .description(
-            "Time lost waiting for a core or the disk, sampled every ten seconds; NaN if unknown")
-        .register(registry);
+  private static double openFiles(UnixOperatingSystemMXBean unix) {
+    try {
+      return (double) unix.getOpenFileDescriptorCount();
+    } catch (InternalError e) { // the JDK needs a free descriptor to count them
+      return Double.NaN;
+    }
+  }
+
+  private static void addWait(Scrape scrape, String cause, double seconds) {
+    String help =
+        "Time lost waiting for a core or the disk, sampled every ten seconds; NaN if unknown";
+    scrape.counter("quorate_machine_wait_seconds", help, seconds, "cause", cause);
   }
 }

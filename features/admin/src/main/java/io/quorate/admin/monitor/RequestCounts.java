@@ -1,9 +1,5 @@
 package io.quorate.admin.monitor;
 
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.quorate.admin.consistency.NodeConsistency;
 import io.quorate.admin.consistency.StaleCounts;
 import io.quorate.admin.statements.StatementStats;
@@ -74,26 +70,20 @@ public final class RequestCounts implements RequestObserver {
 
   /** Adds the number of samples of each level and result. */
   public void addMetrics(Metrics metrics) {
-    metrics.add(() -> {
-      CounterSnapshot.Builder samples =
-          CounterSnapshot.builder()
-              .name("quorate_read_samples")
-              .help("Sampled reads whose level can miss a write, by result: stale or fresh");
+    metrics.add(scrape -> {
       // The series of the drivers' default level exists before its first sample.
       Map<ConsistencyLevel, StaleCounts> byLevel = new TreeMap<>(consistency.samplesByLevel());
       byLevel.putIfAbsent(ConsistencyLevel.LOCAL_ONE, StaleCounts.NONE);
-      byLevel.forEach((level, counts) ->
-          samples
-              .dataPoint(point(level, "stale", counts.stale()))
-              .dataPoint(point(level, "fresh", counts.samples() - counts.stale())));
-      return MetricSnapshots.of(samples.build());
+      byLevel.forEach((level, counts) -> {
+        addSamples(scrape, level, "stale", counts.stale());
+        addSamples(scrape, level, "fresh", counts.samples() - counts.stale());
+      });
     });
   }
 
-  private static CounterDataPointSnapshot point(ConsistencyLevel level, String result, long count) {
-    return CounterDataPointSnapshot.builder()
-        .value((double) count)
-        .labels(Labels.of("consistency", level.name(), "result", result))
-        .build();
+  private static void addSamples(Scrape scrape, ConsistencyLevel level, String result, long count) {
+    String help = "Sampled reads whose level can miss a write, by result: stale or fresh";
+    String[] labels = {"consistency", level.name(), "result", result};
+    scrape.counter("quorate_read_samples", help, (double) count, labels);
   }
 }

@@ -1,15 +1,5 @@
 package io.quorate.admin.monitor;
 
-import io.prometheus.metrics.model.registry.MultiCollector;
-import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import io.prometheus.metrics.model.snapshots.SummarySnapshot;
-import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
 import io.quorate.cql.request.RequestKind;
 import io.quorate.environment.Histogram;
 import io.quorate.node.clients.RequestStats;
@@ -24,7 +14,7 @@ import java.util.stream.IntStream;
  * The metrics of client requests and of the event loops, from the statistics of all shards. A kind
  * and level without requests has no series, because each histogram has some forty lines.
  */
-final class RequestMetrics implements MultiCollector {
+final class RequestMetrics {
   /** The first bucket of a series. It includes the lower buckets, and ends at 64 us. */
   private static final int FIRST_BUCKET = Histogram.bucketOf(63);
 
@@ -48,89 +38,58 @@ final class RequestMetrics implements MultiCollector {
     this.shards = shards;
   }
 
-  @Override
-  public MetricSnapshots collect() {
-    Requests requests = new Requests();
+  void addTo(Scrape scrape) {
     for (RequestKind kind : RequestKind.values()) {
       String name = kind.name().toLowerCase(Locale.ROOT);
       for (ConsistencyLevel level : ConsistencyLevel.values()) {
-        requests.add(
-            Labels.of("kind", name, "consistency", level.name()),
-            shards.stream().map(shard -> shard.requests(kind, level)).toList());
+        List<RequestStats> stats =
+            shards.stream().map(shard -> shard.requests(kind, level)).toList();
+        addRequests(scrape, stats, "kind", name, "consistency", level.name());
       }
     }
-    requests.add(
-        Labels.of("kind", "other"), shards.stream().map(ShardStats::otherRequests).toList());
-    return MetricSnapshots.of(
-        requests.durations.build(), requests.errors.build(), hotPartitionRefusals(), delays());
-  }
-
-  private CounterSnapshot hotPartitionRefusals() {
-    long refusals = shards.stream().mapToLong(ShardStats::hotPartitionRefusals).sum();
-    return CounterSnapshot.builder()
-        .name("quorate_hot_partition_refusals")
-        .help("Requests refused, because their partition had too many in flight")
-        .dataPoint(CounterDataPointSnapshot.builder().value((double) refusals).build())
-        .build();
-  }
-
-  /** The series of client requests. */
-  private static final class Requests {
-    final HistogramSnapshot.Builder durations =
-        HistogramSnapshot.builder()
-            .name("quorate_request_duration_seconds")
-            .help("Time from the receipt of a client's request to its answer");
-
-    final CounterSnapshot.Builder errors =
-        CounterSnapshot.builder()
-            .name("quorate_request_errors")
-            .help("Requests of clients that were answered with an error");
-
-    /** Adds the requests of one kind and level, unless there are none. */
-    void add(Labels labels, List<RequestStats> ofShards) {
-      long[] counts = new long[BOUNDS_SECONDS.length];
-      for (RequestStats stats : ofShards) {
-        Histogram micros = stats.micros();
-        for (int i = 0; i < micros.length(); i++) {
-          counts[Math.max(0, i - FIRST_BUCKET)] += micros.count(i);
-        }
-      }
-      if (Arrays.stream(counts).sum() == 0) {
-        return;
-      }
-      double sumNanos = ofShards.stream().mapToDouble(RequestStats::sumNanos).sum();
-      durations.dataPoint(
-          HistogramDataPointSnapshot.builder()
-              .classicHistogramBuckets(ClassicHistogramBuckets.of(BOUNDS_SECONDS, counts))
-              .sum(sumNanos / NANOS_PER_SECOND)
-              .labels(labels)
-              .build());
-      // Also those that are zero: Prometheus does not see an increase in the first value of a
-      // series.
-      for (int i = 0; i < RequestStats.ERRORS.size(); i++) {
-        int group = i;
-        errors.dataPoint(
-            CounterDataPointSnapshot.builder()
-                .value((double) ofShards.stream().mapToLong(stats -> stats.errors(group)).sum())
-                .labels(labels.add("error", RequestStats.ERRORS.get(i)))
-                .build());
-      }
-    }
-  }
-
-  private SummarySnapshot delays() {
-    SummarySnapshot.Builder delays =
-        SummarySnapshot.builder()
-            .name("quorate_shard_delay_seconds")
-            .help("Time that timers of a shard ran late, because the shard was busy");
+    addRequests(scrape, shards.stream().map(ShardStats::otherRequests).toList(), "kind", "other");
+    scrape.counter(
+        "quorate_hot_partition_refusals",
+        "Requests refused, because their partition had too many in flight",
+        (double) shards.stream().mapToLong(ShardStats::hotPartitionRefusals).sum());
     for (int i = 0; i < shards.size(); i++) {
-      delays.dataPoint(
-          SummaryDataPointSnapshot.builder()
-              .count(shards.get(i).timers())
-              .sum(shards.get(i).delayNanos() / NANOS_PER_SECOND)
-              .labels(Labels.of("shard", Integer.toString(i)))
-              .build());
+      scrape.summary(
+          "quorate_shard_delay_seconds",
+          "Time that timers of a shard ran late, because the shard was busy",
+          shards.get(i).timers(),
+          shards.get(i).delayNanos() / NANOS_PER_SECOND,
+          "shard",
+          Integer.toString(i));
     }
-    return delays.build();
+  }
+
+  /** Adds the requests of one kind and level, unless there are none. */
+  private static void addRequests(Scrape scrape, List<RequestStats> ofShards, String... labels) {
+    long[] counts = new long[BOUNDS_SECONDS.length];
+    for (RequestStats stats : ofShards) {
+      Histogram micros = stats.micros();
+      for (int i = 0; i < micros.length(); i++) {
+        counts[Math.max(0, i - FIRST_BUCKET)] += micros.count(i);
+      }
+    }
+    if (Arrays.stream(counts).sum() == 0) {
+      return;
+    }
+    scrape.histogram(
+        "quorate_request_duration_seconds",
+        "Time from the receipt of a client's request to its answer",
+        BOUNDS_SECONDS,
+        counts,
+        ofShards.stream().mapToDouble(RequestStats::sumNanos).sum() / NANOS_PER_SECOND,
+        labels);
+    // Also those that are zero: Prometheus does not see an increase in the first value of a series.
+    for (int i = 0; i < RequestStats.ERRORS.size(); i++) {
+      int group = i;
+      scrape.counter(
+          "quorate_request_errors",
+          "Requests of clients that were answered with an error",
+          (double) ofShards.stream().mapToLong(stats -> stats.errors(group)).sum(),
+          Scrape.with(labels, "error", RequestStats.ERRORS.get(i)));
+    }
   }
 }

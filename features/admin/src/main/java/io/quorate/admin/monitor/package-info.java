@@ -6,7 +6,8 @@
  *       problems.
  *   <li>{@link io.quorate.admin.monitor.Metrics}: the metrics for Prometheus. {@code
  *       RequestMetrics}, {@code TableMetrics}, {@code ProblemMetrics} and {@code ProcessMetrics}
- *       are its parts. {@code MachineWatch} samples the {@code MachineWaits}.
+ *       are its parts, which fill a {@code Scrape}. {@code MachineWatch} samples the {@code
+ *       MachineWaits}.
  *   <li>{@link io.quorate.admin.monitor.ProblemWatch}: finds the problems. {@code LoadProblems}
  *       finds some of them in the {@code Load} between two {@code LoadTotals}. {@code RecentLoad}
  *       is the load of the last seconds. {@code PeerProblems} finds sick nodes and bad links.

@@ -2,8 +2,6 @@ package io.quorate.admin.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.cql.request.RequestKind;
 import io.quorate.node.clients.RequestStats;
 import io.quorate.node.clients.ShardStats;
@@ -23,9 +21,9 @@ class RequestMetricsTest {
   private final ShardStats second = new ShardStats();
 
   private String scrape() {
-    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    registry.getPrometheusRegistry().register(new RequestMetrics(List.of(first, second)));
-    return registry.scrape();
+    Scrape scrape = new Scrape();
+    new RequestMetrics(List.of(first, second)).addTo(scrape);
+    return scrape.text();
   }
 
   private static void answer(ShardStats shard, long micros) {
