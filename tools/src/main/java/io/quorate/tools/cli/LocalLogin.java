@@ -1,6 +1,5 @@
 package io.quorate.tools.cli;
 
-import io.quorate.environment.FileFailure;
 import io.quorate.environment.real.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,11 +19,7 @@ public record LocalLogin(@Nullable Path passwordFile, @Nullable Path ca) {
 
   /** Reads the files. */
   public ClientCredentials credentials() {
-    try {
-      return with(ca == null ? null : PemFiles.clientContext(ca, null));
-    } catch (IOException e) {
-      throw new CommandFailed(FileFailure.describe(e), e);
-    }
+    return CommandFailed.call("", () -> with(ca == null ? null : PemFiles.clientContext(ca, null)));
   }
 
   public ClientCredentials with(@Nullable SSLContext tls) throws IOException {

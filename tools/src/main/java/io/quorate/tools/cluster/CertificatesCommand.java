@@ -1,6 +1,5 @@
 package io.quorate.tools.cluster;
 
-import io.quorate.environment.FileFailure;
 import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.CertifiedKey;
 import io.quorate.tools.cli.CommandFailed;
@@ -74,11 +73,7 @@ public final class CertificatesCommand implements Callable<Integer> {
       Usage.require(
           spec, IDENTITY.matcher(client).matches(), "--client takes a name, not '" + client + "'");
     }
-    try {
-      issue(spec.commandLine().getOut());
-    } catch (IOException e) {
-      throw new CommandFailed(FileFailure.describe(e), e);
-    }
+    CommandFailed.run("", () -> issue(spec.commandLine().getOut()));
     return 0;
   }
 

@@ -41,15 +41,15 @@ record CreatedFiles(Path directory) {
 
   /** Returns the names, oldest first. A line that {@code up} never writes does not count. */
   List<String> names() {
-    try {
-      return Files.exists(file())
-          ? Files.readAllLines(file()).stream()
-              .filter(name -> name.matches("\\.|lock|password|certificates|sample\\.cql|node\\d+"))
-              .distinct()
-              .toList()
-          : List.of();
-    } catch (IOException e) {
-      throw new CommandFailed(FileFailure.describe(e), e);
-    }
+    return CommandFailed.call(
+        "",
+        () ->
+            Files.exists(file())
+                ? Files.readAllLines(file()).stream()
+                    .filter(name ->
+                        name.matches("\\.|lock|password|certificates|sample\\.cql|node\\d+"))
+                    .distinct()
+                    .toList()
+                : List.of());
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.tools.cluster;
 
-import io.quorate.environment.FileFailure;
 import io.quorate.environment.TlsMode;
 import io.quorate.node.config.ConfigFile;
 import io.quorate.node.config.ConfigFile.ConfigException;
@@ -49,11 +48,8 @@ public record InstalledNode(NodeConfig config) {
 
   /** Reads a {@code quorate.yaml}. */
   public static InstalledNode read(Path file) {
-    try {
-      return parse(file, Files.readString(file));
-    } catch (IOException e) {
-      throw new CommandFailed("cannot read the configuration: " + FileFailure.describe(e), e);
-    }
+    return CommandFailed.call(
+        "cannot read the configuration", () -> parse(file, Files.readString(file)));
   }
 
   static InstalledNode parse(Path file, String yaml) {

@@ -113,12 +113,10 @@ public final class LocalCluster {
    * @param user of this process; "?" if it has no name, as in some containers
    */
   static void requireTrustedOwner(Path directory, String user, Map<String, String> variables) {
-    String owner;
-    try {
-      owner = Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).getName();
-    } catch (IOException e) {
-      throw new CommandFailed("cannot read " + directory + ": " + e, e);
-    }
+    String owner =
+        CommandFailed.call(
+            "cannot read " + directory,
+            () -> Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).getName());
     if (!user.equals("?") && !owner.equals(user) && !owner.equals(variables.get("SUDO_USER"))) {
       throw new CommandFailed(
           "the cluster in %s belongs to the user %s: run the command as that user, or elsewhere"

@@ -3,7 +3,6 @@ package io.quorate.tools.cluster;
 import io.quorate.admin.api.NodeAnswers;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
-import io.quorate.environment.FileFailure;
 import io.quorate.environment.TlsMode;
 import io.quorate.environment.real.Impairment;
 import io.quorate.environment.real.PrivateFiles;
@@ -165,19 +164,15 @@ public final class NodeDirectory {
 
   /** Sets the artificial delays. A running node follows if it had such a file at its start. */
   public void impair(Impairment impairment) {
-    try {
-      impairment.write(path.resolve(IMPAIRMENT_FILE));
-    } catch (IOException e) {
-      throw new CommandFailed("cannot set the delays of " + name() + ": " + e, e);
-    }
+    CommandFailed.run(
+        "cannot set the delays of " + name(),
+        () -> impairment.write(path.resolve(IMPAIRMENT_FILE)));
   }
 
   void removeImpairment() {
-    try {
-      Files.deleteIfExists(path.resolve(IMPAIRMENT_FILE));
-    } catch (IOException e) {
-      throw new CommandFailed("cannot remove the delays of " + name() + ": " + e, e);
-    }
+    CommandFailed.run(
+        "cannot remove the delays of " + name(),
+        () -> Files.deleteIfExists(path.resolve(IMPAIRMENT_FILE)));
   }
 
   /** Returns whether the node is running without the delays that it should have. */
@@ -190,11 +185,7 @@ public final class NodeDirectory {
   }
 
   private static String read(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new CommandFailed("cannot read " + file + ": " + e, e);
-    }
+    return CommandFailed.call("cannot read " + file, () -> Files.readString(file));
   }
 
   /** Returns a client for requests that are answered at once. */
@@ -351,11 +342,8 @@ public final class NodeDirectory {
   }
 
   long logLength() {
-    try {
-      return Files.exists(log()) ? Files.size(log()) : 0;
-    } catch (IOException e) {
-      throw new CommandFailed("cannot read " + log() + ": " + e, e);
-    }
+    return CommandFailed.call(
+        "cannot read " + log(), () -> Files.exists(log()) ? Files.size(log()) : 0);
   }
 
   /** Returns the reason why the process exited, from its log after a position. */
@@ -382,19 +370,12 @@ public final class NodeDirectory {
 
   /** Sets the heap for all later starts, as in {@code -Xmx}. */
   void setHeap(String heap) {
-    try {
-      Files.writeString(path.resolve("heap"), heap + "\n");
-    } catch (IOException e) {
-      throw new CommandFailed(FileFailure.describe(e), e);
-    }
+    CommandFailed.run("", () -> Files.writeString(path.resolve("heap"), heap + "\n"));
   }
 
   private String heapOr(String usual) {
     Path file = path.resolve("heap");
-    try {
-      return Files.exists(file) ? Files.readString(file).strip() : usual;
-    } catch (IOException e) {
-      throw new CommandFailed(FileFailure.describe(e), e);
-    }
+    return CommandFailed.call(
+        "", () -> Files.exists(file) ? Files.readString(file).strip() : usual);
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.tools.nodetool;
 
-import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
 import io.quorate.admin.api.SnapshotAnswers.BackupStatus;
@@ -106,10 +105,6 @@ final class BackupCommand extends NodeToolCommand {
     return status;
   }
 
-  private BackupStatus command(AdminRoute<BackupStatus> route, Map<String, String> parameters) {
-    return nodetool().node().send(route, parameters);
-  }
-
   @Command(description = "Shows the schedule, the running backup, and the last failure.")
   int status() {
     return nodetool().show(SnapshotAnswers.BACKUP_STATUS, BackupReports::status);
@@ -182,7 +177,7 @@ final class BackupCommand extends NodeToolCommand {
       parameters.put("every_seconds", "0");
     }
     parameters.put("yes", Boolean.toString(isConfirmed));
-    return nodetool().print(command(SnapshotAnswers.SCHEDULE, parameters), BackupReports::status);
+    return nodetool().show(SnapshotAnswers.SCHEDULE, parameters, BackupReports::status);
   }
 
   private static void addIfAbsent(
@@ -222,18 +217,16 @@ final class BackupCommand extends NodeToolCommand {
               description =
                   "delete even the last complete backup, or one that a restore is reading")
           boolean force) {
-    BackupStatus status =
-        command(
+    return nodetool()
+        .show(
             SnapshotAnswers.DELETE_BACKUP,
-            Map.of("name", backup, "force", Boolean.toString(force)));
-    return nodetool().print(status, any -> "backup " + backup + " is deleted\n");
+            Map.of("name", backup, "force", Boolean.toString(force)),
+            any -> "backup " + backup + " is deleted\n");
   }
 
   @Command(description = "Cancels the running backup.")
   int cancel() {
-    return nodetool()
-        .print(
-            command(SnapshotAnswers.CANCEL_BACKUP, Map.of()), any -> "the backup is cancelled\n");
+    return nodetool().show(SnapshotAnswers.CANCEL_BACKUP, any -> "the backup is cancelled\n");
   }
 
   @Command(
@@ -245,8 +238,9 @@ final class BackupCommand extends NodeToolCommand {
       })
   int takeOver(@Option(names = "--yes", description = CONFIRMS) boolean isConfirmed) {
     return nodetool()
-        .print(
-            command(SnapshotAnswers.TAKE_OVER, Map.of("yes", Boolean.toString(isConfirmed))),
+        .show(
+            SnapshotAnswers.TAKE_OVER,
+            Map.of("yes", Boolean.toString(isConfirmed)),
             BackupReports::status);
   }
 }

@@ -12,12 +12,9 @@ import io.quorate.admin.api.ConsistencyAnswers.ReplicaRole;
 import io.quorate.admin.api.ConsistencyAnswers.StaleShare;
 import io.quorate.admin.api.ConsistencyAnswers.TableConsistency;
 import io.quorate.admin.api.ConsistencyAnswers.WeakestPair;
-import io.quorate.admin.api.Json;
 import io.quorate.admin.api.OverviewAnswers.ClientShare;
 import io.quorate.tools.cli.Amounts;
-import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.TextTable;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.List;
@@ -55,16 +52,7 @@ final class ConsistencyCommand extends NodeToolCommand {
   }
 
   static String report(Combined answer, boolean isOfOneTable) {
-    ConsistencyReport report;
-    try {
-      report = Json.convert(answer.result(), ConsistencyReport.class);
-    } catch (IOException e) {
-      throw new CommandFailed(
-          "the node's answer is invalid: "
-              + e.getMessage()
-              + "; use the nodetool of the node's version",
-          e);
-    }
+    ConsistencyReport report = NodeRows.convert(answer.result(), ConsistencyReport.class);
     String warnings = warnings(answer, report);
     if (report.tables().isEmpty()) {
       return warnings

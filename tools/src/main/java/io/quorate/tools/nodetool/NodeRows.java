@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The answer of a path below {@code /v1/cluster} whose result has rows from several nodes. */
 record NodeRows<R>(Combined answer, List<Sent<R>> rows) {
@@ -20,10 +21,16 @@ record NodeRows<R>(Combined answer, List<Sent<R>> rows) {
 
   static <R> NodeRows<R> of(Combined answer, Class<R> type) {
     List<Sent<R>> rows = new ArrayList<>();
+    for (Object row : convert(answer.result(), Object[].class)) {
+      rows.add(new Sent<>(convert(row, Sender.class).node(), convert(row, type)));
+    }
+    return new NodeRows<>(answer, rows);
+  }
+
+  /** Converts the result of all nodes, or a part of it. */
+  static <T> T convert(@Nullable Object parsed, Class<T> type) {
     try {
-      for (Object row : Json.convert(answer.result(), Object[].class)) {
-        rows.add(new Sent<>(Json.convert(row, Sender.class).node(), Json.convert(row, type)));
-      }
+      return Json.convert(parsed, type);
     } catch (IOException e) {
       throw new CommandFailed(
           "the node's answer is invalid: "
@@ -31,7 +38,6 @@ record NodeRows<R>(Combined answer, List<Sent<R>> rows) {
               + "; use the nodetool of the node's version",
           e);
     }
-    return new NodeRows<>(answer, rows);
   }
 
   boolean isComplete() {

@@ -8,7 +8,6 @@ import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cli.UserTerminal;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,12 +57,8 @@ final class TaskWatch {
 
   /** Returns the result of a task that is done. */
   static <T> T result(Task task, Class<T> type) {
-    try {
-      return Json.convert(task.result(), type);
-    } catch (IOException e) {
-      throw new CommandFailed(
-          "cannot read the result of task " + task.id() + ": " + e.getMessage(), e);
-    }
+    return CommandFailed.call(
+        "cannot read the result of task " + task.id(), () -> Json.convert(task.result(), type));
   }
 
   private static String line(List<Task> tasks) {

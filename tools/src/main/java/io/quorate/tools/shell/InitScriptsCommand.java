@@ -115,16 +115,15 @@ public final class InitScriptsCommand implements Callable<Integer> {
         "name the scripts");
     InstalledNode node = InstalledNode.read(IMAGE_CONFIG);
     Contact contact = node.contactInContainer();
-    try {
-      return new Run(
-              contact,
-              node.loginInContainer(login, contact.adminPort(), System.getenv()),
-              node.loginInContainer(login, contact.nativePort(), System.getenv()),
-              Files.exists(node.config().dataDirectory().resolveSibling(DUE_MARKER)))
-          .run();
-    } catch (IOException e) {
-      throw new CommandFailed(FileFailure.describe(e), e);
-    }
+    return CommandFailed.call(
+        "",
+        () ->
+            new Run(
+                    contact,
+                    node.loginInContainer(login, contact.adminPort(), System.getenv()),
+                    node.loginInContainer(login, contact.nativePort(), System.getenv()),
+                    Files.exists(node.config().dataDirectory().resolveSibling(DUE_MARKER)))
+                .run());
   }
 
   private void say(String line) {

@@ -52,6 +52,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -196,14 +197,9 @@ public final class AdminServer {
     }
   }
 
-  /** Computes the response to a request at once. */
-  public interface Answer {
-    Object to(Request request);
-  }
-
   /** Returns a route that replies with a value as JSON. */
-  public static Route json(Answer answer) {
-    return (request, reply) -> reply.accept(Reply.json(answer.to(request)));
+  public static Route json(Function<Request, ?> answer) {
+    return (request, reply) -> reply.accept(Reply.json(answer.apply(request)));
   }
 
   /**
@@ -242,6 +238,11 @@ public final class AdminServer {
   /** Registers the handler of a route. */
   public void add(AdminRoute<?> route, Route handler) {
     routes.put(route.toString(), handler);
+  }
+
+  /** Registers a route whose answer is computed at once. */
+  public <T> void answer(AdminRoute<T> route, Function<Request, T> answer) {
+    add(route, json(answer));
   }
 
   /** Registers the handler of a method and a path, such as {@code POST /v1/query}. */

@@ -64,16 +64,15 @@ final class EncryptionApi {
                       400,
                       "encryption is off: set encryption_key_file or encryption_key_command in"
                           + " quorate.yaml, and restart the node"));
-      server.add(
-          NodeAnswers.ENCRYPTION, AdminServer.json(request -> new EncryptionStatus(false, null)));
+      server.answer(NodeAnswers.ENCRYPTION, request -> new EncryptionStatus(false, null));
       server.add(NodeAnswers.ROTATE_KEY, off);
       server.add(NodeAnswers.ENCRYPT, off);
       return;
     }
     EncryptionApi api = new EncryptionApi(node, encryption);
     server.add(NodeAnswers.ENCRYPTION, (request, reply) -> api.status(reply));
-    server.add(NodeAnswers.ROTATE_KEY, AdminServer.json(request -> api.rotate()));
-    server.add(NodeAnswers.ENCRYPT, AdminServer.json(request -> api.rewrite()));
+    server.answer(NodeAnswers.ROTATE_KEY, request -> api.rotate());
+    server.answer(NodeAnswers.ENCRYPT, request -> api.rewrite());
   }
 
   private void status(Consumer<Reply> reply) {

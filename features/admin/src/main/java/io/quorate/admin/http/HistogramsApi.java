@@ -27,7 +27,7 @@ final class HistogramsApi {
   }
 
   void addTo(AdminServer server) {
-    server.add(TableAnswers.PROXY_HISTOGRAMS, AdminServer.json(request -> requests()));
+    server.answer(TableAnswers.PROXY_HISTOGRAMS, request -> requests());
     server.add(TableAnswers.TABLE_HISTOGRAMS, AdminServer.json(this::tables));
   }
 

@@ -11,6 +11,7 @@ import io.quorate.admin.http.AdminServer.Request;
 import io.quorate.admin.monitor.OwnMetrics;
 import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Callback;
+import io.quorate.environment.Countdown;
 import io.quorate.environment.FileFailure;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.NodeLookup;
@@ -36,7 +37,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -58,9 +58,9 @@ final class MaintenanceApi {
 
   void addTo(AdminServer server, ClusterRoutes cluster) {
     server.add(TaskAnswers.TASKS, AdminServer.json(request -> tasks()));
-    server.add(TaskAnswers.TASK, AdminServer.json(request -> describe(task(request))));
-    server.add(TaskAnswers.CANCEL_TASK, AdminServer.json(this::cancel));
-    server.add(TaskAnswers.COMPACTIONS, AdminServer.json(request -> stats()));
+    server.answer(TaskAnswers.TASK, request -> describe(task(request)));
+    server.answer(TaskAnswers.CANCEL_TASK, this::cancel);
+    server.answer(TaskAnswers.COMPACTIONS, request -> stats());
     cluster.get(
         TaskAnswers.COMPACTION_HISTORY,
         AdminServer.json(this::history),
@@ -292,15 +292,10 @@ final class MaintenanceApi {
     return (request, reply) -> {
       List<TableMetadata> tables = TablesApi.wanted(node.metadata(), request);
       boolean waits = !"false".equals(request.parameter("wait"));
-      AtomicInteger open = new AtomicInteger(tables.size() + 1);
       List<Long> ids = new ArrayList<>();
       List<StorageTask> begun = new ArrayList<>();
-      Runnable oneEnded =
-          () -> {
-            if (open.decrementAndGet() == 0 && waits) {
-              reply.accept(outcome(begun, ids));
-            }
-          };
+      Runnable answer = waits ? () -> reply.accept(outcome(begun, ids)) : () -> {};
+      Countdown oneEnded = new Countdown(tables.size() + 1, answer);
       for (TableMetadata table : tables) {
         StorageTask work = action.begin(table, oneEnded);
         begun.add(work);

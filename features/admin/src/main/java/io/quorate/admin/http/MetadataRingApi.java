@@ -54,7 +54,7 @@ final class MetadataRingApi {
   }
 
   void addTo(AdminServer server) {
-    server.add(RingAnswers.RAFT, AdminServer.json(request -> raft()));
+    server.answer(RingAnswers.RAFT, request -> raft());
     server.add(
         RingAnswers.RAFT_LOG,
         (request, reply) -> node.ring().raft().tail(LOG_ENTRIES, tail -> reply.accept(log(tail))));

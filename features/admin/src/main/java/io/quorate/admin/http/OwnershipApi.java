@@ -63,7 +63,7 @@ final class OwnershipApi {
   }
 
   void addTo(AdminServer server) {
-    server.add(OwnershipAnswers.CHANGES, AdminServer.json(request -> transition()));
+    server.answer(OwnershipAnswers.CHANGES, request -> transition());
     server.add(OwnershipAnswers.PLAN, this::plan);
     server.add(OwnershipAnswers.DECOMMISSION, this::decommission);
     server.add(OwnershipAnswers.MOVE, this::move);
@@ -464,8 +464,8 @@ final class OwnershipApi {
                 outcome -> {
                   reply.accept(
                       switch (outcome) {
-                        case ChangeOutcome.Applied applied -> Reply.json(done.get());
-                        case ChangeOutcome.Unchanged unchanged -> Reply.json(done.get());
+                        case ChangeOutcome.Applied _, ChangeOutcome.Unchanged _ ->
+                            Reply.json(done.get());
                         case ChangeOutcome.Invalid invalid -> Reply.error(409, invalid.message());
                         case ChangeOutcome.Conflict conflict ->
                             Reply.error(409, "the cluster metadata have changed: try again");

@@ -43,7 +43,7 @@ final class SettingsApi {
     server.add(
         NodeAnswers.SET, (request, reply) -> change(request, request.required("value"), reply));
     server.add(NodeAnswers.RESET, (request, reply) -> change(request, null, reply));
-    server.add(NodeAnswers.LOG_LEVELS, AdminServer.json(request -> LogLevels.present()));
+    server.answer(NodeAnswers.LOG_LEVELS, request -> LogLevels.present());
   }
 
   private void change(Request request, @Nullable String text, Consumer<Reply> reply) {

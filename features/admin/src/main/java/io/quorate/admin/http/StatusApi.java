@@ -80,15 +80,15 @@ final class StatusApi {
         });
     server.add(NodeAnswers.INFO, afterUpdate(this::info));
     server.add(ClusterAnswers.RING, this::ring);
-    server.add(ClusterAnswers.DESCRIPTION, AdminServer.json(request -> describeCluster()));
+    server.answer(ClusterAnswers.DESCRIPTION, request -> describeCluster());
     server.add(
         ClusterAnswers.GOSSIP,
         (request, reply) ->
             node.membership()
                 .report(reports -> reply.accept(AdminServer.Reply.json(gossip(reports)))));
-    server.add(
+    server.answer(
         NodeAnswers.VERSION,
-        AdminServer.json(request -> new Versions(NodeInfo.CASSANDRA_VERSION, ReleaseVersion.OWN)));
+        request -> new Versions(NodeInfo.CASSANDRA_VERSION, ReleaseVersion.OWN));
     server.add(ClusterAnswers.SEEDS, AdminServer.json(request -> node.config().seeds()));
     server.add(NodeAnswers.HINTS, AdminServer.json(request -> pendingHints()));
     server.add(

@@ -37,7 +37,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +52,9 @@ final class TablesApi {
 
   void addTo(AdminServer server) {
     server.add(TableAnswers.TABLES, this::tables);
-    server.add(TableAnswers.ENDPOINTS, AdminServer.json(this::endpoints));
+    server.answer(TableAnswers.ENDPOINTS, this::endpoints);
     server.add(TableAnswers.SSTABLES, this::sstables);
-    server.add(TableAnswers.DEFINITION, AdminServer.json(this::definition));
+    server.answer(TableAnswers.DEFINITION, this::definition);
     server.add(TableAnswers.SCHEMA, this::schema);
     server.add(TableAnswers.FLUSH, this::flush);
   }
@@ -64,10 +63,8 @@ final class TablesApi {
     ClusterMetadata metadata = node.metadata();
     List<TableMetadata> wanted = wanted(metadata, request);
     TableInfo[] infos = new TableInfo[wanted.size()];
-    AtomicInteger open = new AtomicInteger(wanted.size());
-    if (wanted.isEmpty()) {
-      reply.accept(Reply.json(List.of()));
-    }
+    Countdown oneEnded =
+        new Countdown(infos.length + 1, () -> reply.accept(Reply.json(List.of(infos))));
     Map<UUID, TableUse> uses = new HashMap<>();
     node.engine().status().tableUse().forEach(use -> uses.put(use.tableId(), use));
     for (int i = 0; i < infos.length; i++) {
@@ -83,11 +80,10 @@ final class TablesApi {
                 infos[index] =
                     new TableInfo(
                         table.keyspace(), table.name(), table.id(), size(stats), activity);
-                if (open.decrementAndGet() == 0) {
-                  reply.accept(Reply.json(List.of(infos)));
-                }
+                oneEnded.run();
               });
     }
+    oneEnded.run();
   }
 
   private static @Nullable TableSize size(@Nullable TableStats stats) {

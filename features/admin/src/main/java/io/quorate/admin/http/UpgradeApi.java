@@ -33,7 +33,7 @@ final class UpgradeApi {
   }
 
   void addTo(AdminServer server) {
-    server.add(ClusterAnswers.UPGRADE, AdminServer.json(request -> describe(node.metadata())));
+    server.answer(ClusterAnswers.UPGRADE, request -> describe(node.metadata()));
     server.add(ClusterAnswers.FINALIZE, this::catchUpAndFinalize);
   }
 

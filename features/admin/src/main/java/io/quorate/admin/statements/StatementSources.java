@@ -9,7 +9,6 @@ import java.util.List;
  * The times come from a sample, and are too low when many sources have similar shares.
  */
 public record StatementSources(List<ClientTime> clients, List<PartitionTime> partitions) {
-  public static final StatementSources NONE = new StatementSources(List.of(), List.of());
 
   /** The length of each list in a sum. */
   private static final int KEPT = 16;

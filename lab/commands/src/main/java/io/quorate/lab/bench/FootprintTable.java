@@ -2,7 +2,6 @@ package io.quorate.lab.bench;
 
 import io.quorate.admin.api.Json;
 import io.quorate.tools.cli.CommandFailed;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,12 +84,10 @@ record FootprintTable(
 
   /** Parses paragraphs of lines such as {@code Package: zstd}. */
   private static List<Map<String, String>> records(Path list) {
-    String text;
-    try {
-      text = new String(Files.readAllBytes(list), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new CommandFailed("cannot read " + list + ": " + e.getMessage(), e);
-    }
+    String text =
+        CommandFailed.call(
+            "cannot read " + list,
+            () -> new String(Files.readAllBytes(list), StandardCharsets.UTF_8));
     List<Map<String, String>> records =
         Stream.of(text.split("\n\n"))
             .filter(paragraph -> paragraph.startsWith("Package: "))

@@ -358,17 +358,15 @@ final class LastingCommand implements Callable<Integer> {
   private Operation operate(LastingTimeline timeline, String operation, boolean isLast) {
     String[] parts = operation.split("=", 2);
     out().println(parts[0] + " begins");
-    Process process;
-    try {
-      process =
-          new ProcessBuilder("sh", "-c", parts[1])
-              .redirectInput(new File("/dev/null"))
-              .redirectOutput(Redirect.DISCARD)
-              .redirectError(Redirect.INHERIT)
-              .start();
-    } catch (IOException e) {
-      throw new CommandFailed("cannot run " + parts[1] + ": " + e.getMessage(), e);
-    }
+    Process process =
+        CommandFailed.call(
+            "cannot run " + parts[1],
+            () ->
+                new ProcessBuilder("sh", "-c", parts[1])
+                    .redirectInput(new File("/dev/null"))
+                    .redirectOutput(Redirect.DISCARD)
+                    .redirectError(Redirect.INHERIT)
+                    .start());
     Span span;
     String failure = null;
     try {

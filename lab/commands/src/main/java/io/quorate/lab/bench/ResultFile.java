@@ -2,7 +2,6 @@ package io.quorate.lab.bench;
 
 import io.quorate.admin.api.Json;
 import io.quorate.tools.cli.CommandFailed;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +23,6 @@ final class ResultFile {
   }
 
   static void writeText(Path file, String text) {
-    try {
-      Files.writeString(file, text);
-    } catch (IOException e) {
-      throw new CommandFailed("cannot write " + file + ": " + e.getMessage(), e);
-    }
+    CommandFailed.run("cannot write " + file, () -> Files.writeString(file, text));
   }
 }

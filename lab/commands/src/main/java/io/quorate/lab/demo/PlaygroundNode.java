@@ -87,10 +87,6 @@ final class PlaygroundNode {
     return config.internode().toString();
   }
 
-  AdminClient admin() {
-    return admin;
-  }
-
   /** Returns a client for commands that take longer. */
   AdminClient patientAdmin() {
     return directory.admin(REQUEST_LIMIT);

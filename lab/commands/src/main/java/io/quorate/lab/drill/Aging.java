@@ -197,10 +197,8 @@ final class Aging extends Drill {
   }
 
   private void draw(Path file, String title) {
-    try {
-      Files.writeString(file, VitalsChart.svg(title, vitals));
-    } catch (IOException e) {
-      throw new CommandFailed("cannot write the chart " + file + ": " + e, e);
-    }
+    CommandFailed.run(
+        "cannot write the chart " + file,
+        () -> Files.writeString(file, VitalsChart.svg(title, vitals)));
   }
 }

@@ -1,13 +1,11 @@
 package io.quorate.lab.sim;
 
 import io.quorate.admin.api.Json;
-import io.quorate.environment.FileFailure;
 import io.quorate.simulation.lab.DatacenterLab;
 import io.quorate.simulation.lab.DatacenterReport;
 import io.quorate.simulation.lab.Lab;
 import io.quorate.simulation.lab.LabReport;
 import io.quorate.tools.cli.CommandFailed;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,11 +100,7 @@ public final class LabCommand implements Callable<Integer> {
     if (html == null) {
       return;
     }
-    try {
-      Files.writeString(html, page.html());
-    } catch (IOException e) {
-      throw new CommandFailed("cannot write the page: " + FileFailure.describe(e), e);
-    }
+    CommandFailed.run("cannot write the page", () -> Files.writeString(html, page.html()));
     progress("the page is in " + html);
   }
 

@@ -14,7 +14,6 @@ import io.quorate.simulation.Workload;
 import io.quorate.simulation.lab.SizeSimulation;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.Launcher;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -357,10 +356,6 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private static void write(Path file, String text) {
-    try {
-      Files.writeString(file, text);
-    } catch (IOException e) {
-      throw new CommandFailed("cannot write " + file + ": " + e, e);
-    }
+    CommandFailed.run("cannot write " + file, () -> Files.writeString(file, text));
   }
 }
