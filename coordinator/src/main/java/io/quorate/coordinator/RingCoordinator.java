@@ -307,7 +307,7 @@ public final class RingCoordinator implements Coordinator {
 
   /**
    * A truncation does not split a logged batch. The batch fails, so that its entry stays for an
-   * undo, and then begins again as a whole.
+   * undo, and then begins again as a whole. So does a batch that a repair round has overtaken.
    */
   private void writeLogged(
       List<TableMutation> mutations,
@@ -319,7 +319,8 @@ public final class RingCoordinator implements Coordinator {
           boolean isCut =
               mutations.stream()
                   .anyMatch(each -> replicas.isTruncatedSince(epoch, each.table().id()));
-          if (isCut && replicas.nowNanos() - context.deadlineNanos() < 0) {
+          boolean isOvertaken = epoch < ring.metadata().repairRounds().newest().number();
+          if ((isCut || isOvertaken) && replicas.nowNanos() - context.deadlineNanos() < 0) {
             writeLogged(
                 mutations,
                 context,

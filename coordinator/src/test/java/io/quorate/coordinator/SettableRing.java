@@ -8,8 +8,12 @@ import io.quorate.environment.Shard;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.rules.MetadataRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /** The metadata ring as one node sees it. The test decides when the node learns of changes. */
@@ -24,11 +28,23 @@ public final class SettableRing implements MetadataRing {
 
   public SettableRing(Environment environment, ClusterMetadata metadata) {
     this.environment = environment;
-    this.metadata = metadata;
+    this.metadata = withMarks(metadata);
+  }
+
+  /** Marks all tables in the same epoch, because this ring takes no proposals. */
+  private static ClusterMetadata withMarks(ClusterMetadata plain) {
+    SortedSet<UUID> tables = new TreeSet<>();
+    plain.keyspaces().forEach(it -> it.tables().values().forEach(table -> tables.add(table.id())));
+    ClusterMetadata before = plain.at(plain.epoch() - 1, _ -> {});
+    return !tables.isEmpty()
+            && MetadataRules.apply(before, new MetadataChange.MarkTables(tables))
+                instanceof ChangeOutcome.Applied(ClusterMetadata marked)
+        ? plain.at(plain.epoch(), draft -> draft.repairRounds = marked.repairRounds())
+        : plain;
   }
 
   public void adopt(ClusterMetadata newer) {
-    metadata = newer;
+    metadata = withMarks(newer);
     listeners.forEach(listener -> listener.accept(newer));
     for (Waiter waiter : List.copyOf(waiters)) {
       if (waiter.epoch <= newer.epoch()) {

@@ -8,6 +8,7 @@ import io.quorate.metadata.backup.KeptBackup;
 import io.quorate.metadata.backup.Restore;
 import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.repair.HintWait;
+import io.quorate.metadata.repair.MarkedTables;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
@@ -445,6 +446,9 @@ public sealed interface MetadataChange {
    * @param wallSeconds the time to which the clocks have returned
    */
   record RewindRounds(long round, long wallSeconds) implements RoundChange {}
+
+  /** Adds tables to the {@link MarkedTables}. */
+  record MarkTables(SortedSet<UUID> tables) implements RoundChange {}
 
   /** A change of the {@link TransactionState}. One that comes twice or late has no effect. */
   sealed interface TransactionChange extends MetadataChange {

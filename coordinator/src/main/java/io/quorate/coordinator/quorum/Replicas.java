@@ -73,6 +73,7 @@ public final class Replicas {
   private final Internode internode;
   private final LocalReplica local;
   private final Hints hints;
+  private final TableMarks marks;
   private final Predicate<UUID> liveness;
   private final MemoryBudget.Account memory;
   private final MemoryBudget.Account repairMemory;
@@ -105,6 +106,7 @@ public final class Replicas {
     this.internode = internode;
     this.local = local;
     this.hints = hints;
+    this.marks = new TableMarks(ring, clock);
     this.liveness = liveness;
     this.memory = memory;
     this.repairMemory = memory.openSibling();
@@ -164,6 +166,10 @@ public final class Replicas {
 
   public LocalReplica local() {
     return local;
+  }
+
+  public TableMarks marks() {
+    return marks;
   }
 
   public ReplicaWaits waits() {

@@ -11,7 +11,7 @@
  *   <li>{@code CausalRequest}: the quorum of a client with a causal context. {@code SeenReplicas}:
  *       the replicas that this context names.
  *   <li>{@code Hints}: keeps writes for replicas that missed them, each as a {@code
- *       HintedMutation}.
+ *       HintedMutation}. {@code TableMarks}: marks the tables in which a hint may count at ANY.
  *   <li>{@code CoordinationTrace}: adds the steps of a request to its trace.
  *   <li>{@code ReplicaWaits}: slows clients down if the replicas of their level are behind.
  * </ul>

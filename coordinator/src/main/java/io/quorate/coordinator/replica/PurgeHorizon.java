@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A range that has moved is treated in the same way, until its new replicas have been compared.
  *
- * <p>So are all ranges, while the rounds wait for hints and logged batches ({@code HintWait}).
+ * <p>So is a table while it waits for hints and logged batches ({@code HintWait}).
  *
  * <p>So is a table with data that the rounds have not seen: in an auto snapshot, which an undo may
  * bring back, or from an import.
@@ -133,8 +133,8 @@ public final class PurgeHorizon implements PurgeRule {
     List<UUID> hostIds = replicas.stream().map(NodeInfo::hostId).toList();
     return before(
         replicas.isEmpty()
-            ? rounds.commonHorizonSeconds()
-            : rounds.purgeableBeforeSeconds(table.keyspace(), token, hostIds));
+            ? rounds.commonHorizonSeconds(table.id())
+            : rounds.purgeableBeforeSeconds(table, token, hostIds));
   }
 
   /** Returns the wall time before which tombstones of a table may have been purged. */
@@ -207,7 +207,10 @@ public final class PurgeHorizon implements PurgeRule {
     }
     RepairRounds rounds = now.repairRounds();
     String keyspace = table.keyspace();
-    long least = current.leastSeconds.computeIfAbsent(keyspace, name -> leastSeconds(now, name));
+    long common = rounds.commonHorizonSeconds(tableId);
+    long least =
+        Math.min(
+            common, current.leastSeconds.computeIfAbsent(keyspace, it -> leastSeconds(now, it)));
     int grace =
         hasDefaultGrace || table.options().namesGrace() ? table.options().gcGraceSeconds() : 0;
     long keptSince = grace == 0 ? Long.MAX_VALUE : nowSeconds - grace;
@@ -232,7 +235,7 @@ public final class PurgeHorizon implements PurgeRule {
       @Override
       public Purge at(long token) {
         long seconds =
-            least == rounds.commonHorizonSeconds() ? least : horizonSeconds(now, keyspace, token);
+            least == common ? least : Math.min(common, horizonSeconds(now, keyspace, token));
         if (rounds.awaitsImport(tableId, seconds)) {
           return everywhere;
         }

@@ -10,7 +10,10 @@ import io.quorate.sstable.snapshot.RemovedWrites;
 import io.quorate.sstable.snapshot.RemovedWrites.Horizon;
 import io.quorate.sstable.strategy.CompactionSettings;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -105,22 +108,19 @@ public final class WriteCopies {
    */
   public static boolean isBelowHorizon(
       ClusterMetadata metadata, TableMetadata table, Mutation mutation, long plannedEpoch) {
-    RepairRounds rounds = metadata.repairRounds();
-    if (plannedEpoch >= rounds.horizonFence()) {
-      return false; // most copies are recent
-    }
-    return horizon(metadata, table.keyspace(), mutation.token()).hasPassed(mutation, plannedEpoch);
+    long fence = metadata.repairRounds().fence(); // most copies are younger
+    return plannedEpoch < fence
+        && horizon(metadata, table, mutation.token()).hasPassed(mutation, plannedEpoch);
   }
 
-  private static Horizon horizon(ClusterMetadata owners, String keyspace, long token) {
+  private static Horizon horizon(ClusterMetadata owners, TableMetadata table, long token) {
     RepairRounds rounds = owners.repairRounds();
-    long seconds =
-        rounds.purgeableBeforeSeconds(keyspace, token, owners.placement().holders(keyspace, token));
-    return horizon(rounds, seconds);
+    Set<UUID> holders = owners.placement().holders(table.keyspace(), token);
+    return horizon(rounds, table, rounds.purgeableBeforeSeconds(table, token, holders));
   }
 
-  private static Horizon horizon(RepairRounds rounds, long seconds) {
-    return new Horizon(rounds.horizonFence(), TimeUnit.SECONDS.toMicros(seconds));
+  private static Horizon horizon(RepairRounds rounds, TableMetadata table, long seconds) {
+    return new Horizon(rounds.horizonFence(table.id()), TimeUnit.SECONDS.toMicros(seconds));
   }
 
   /**
@@ -149,16 +149,19 @@ public final class WriteCopies {
       }
     }
     NavigableMap<Long, Horizon> horizons = new TreeMap<>();
+    // A table has no only copies from before its mark, so the oldest mark serves all tables.
+    RepairRounds rounds = (after.epoch() > before.epoch() + 1 ? after : before).repairRounds();
+    TableMetadata oldest =
+        Collections.min(tables, Comparator.comparingLong(each -> rounds.horizonFence(each.id())));
     if (after.epoch() > before.epoch() + 1) {
       // This node has caught up by a Raft snapshot, so it knows neither the horizons nor the
       // holders at the statement. No row can have been beyond the present common horizon.
-      RepairRounds rounds = after.repairRounds();
-      horizons.put(Long.MIN_VALUE, horizon(rounds, rounds.commonHorizonSeconds()));
+      horizons.put(
+          Long.MIN_VALUE, horizon(rounds, oldest, rounds.commonHorizonSeconds(oldest.id())));
       return new RemovedWrites(epoch, since, horizons, expired);
     }
-    String keyspace = tables.iterator().next().keyspace();
-    for (TokenRange range : before.rangesOfOneHorizon(keyspace, TokenRange.ALL)) {
-      Horizon horizon = horizon(before, keyspace, range.first());
+    for (TokenRange range : before.rangesOfOneHorizon(oldest.keyspace(), TokenRange.ALL)) {
+      Horizon horizon = horizon(before, oldest, range.first());
       if (horizons.isEmpty() || !horizon.equals(horizons.lastEntry().getValue())) {
         horizons.put(range.first(), horizon);
       }

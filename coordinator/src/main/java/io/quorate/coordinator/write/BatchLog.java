@@ -5,6 +5,7 @@ import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.replica.LocalReplica;
+import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
@@ -15,6 +16,8 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.repair.RepairRound;
+import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
@@ -27,6 +30,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -67,6 +71,9 @@ public final class BatchLog {
   private final BatchReplay replay;
   private volatile @Nullable Retention retention;
 
+  /** True once all entries from before the start were visited. */
+  private volatile boolean wasRead;
+
   /** Keeps the entries of completed batches in the log for a while, as a backup does. */
   public interface Retention {
     /** Returns true if the entry stays. The retention then calls {@link BatchLog#erase} later. */
@@ -98,10 +105,16 @@ public final class BatchLog {
     internode.onRequest(
         Verb.BATCH_STORE,
         BatchEntry::readCopy,
-        (from, epoch, deadline, entry, reply) ->
+        (from, epoch, deadline, entry, reply) -> {
+          requestMarks(entry);
+          if (isOvertaken(entry, true)) {
+            reply.refuse(new ReplicaRefusal("a repair round has overtaken the batch. Try again"));
+          } else {
             store(
                 entry.keptSince(environment.clock().wallMicros()),
-                Callback.of(done -> reply.ok(), reply::refuse)));
+                Callback.of(done -> reply.ok(), reply::refuse));
+          }
+        });
     internode.onOneWay(Verb.BATCH_REMOVE, Removal::read, (from, removal) -> removeHere(removal));
   }
 
@@ -144,18 +157,19 @@ public final class BatchLog {
     }
     NodeInfo self = metadata.node(replicas.localHostId());
     List<NodeInfo> candidates = self == null ? List.of() : candidates(metadata, self);
-    if (candidates.isEmpty()
-        && self != null
-        && level != ConsistencyLevel.ANY
-        && needsCopy(metadata, self)) {
-      answer.failed(noOtherNode());
-      return;
-    }
     long micros = environment.clock().wallMicros();
     UUID partner = candidates.isEmpty() ? null : candidates.getFirst().hostId();
     BatchEntry entry =
         new BatchEntry(
             environment.random().nextUuid(), micros, epoch, encoded, false, partner, micros);
+    boolean isMarked = requestMarks(entry);
+    if (partner == null
+        && self != null
+        && needsCopy(metadata, self)
+        && (level != ConsistencyLevel.ANY || !isMarked)) {
+      answer.failed(noOtherNode());
+      return;
+    }
     // After a failure, or without a quorum, a replay will complete the batch.
     Consumer<List<NodeInfo>> logged =
         asked -> {
@@ -240,6 +254,56 @@ public final class BatchLog {
     local.apply(entry.mutation(), answer.runningFirst(() -> replay.need().stored(entry.id())));
   }
 
+  /** Returns whether all tables of a batch have their marks, and asks for the missing ones. */
+  private boolean requestMarks(BatchEntry entry) {
+    boolean hasAll = true;
+    for (byte[] mutation : entry.decoded()) {
+      hasAll &= replicas.marks().request(Mutation.of(mutation).tableId(), entry.epoch());
+    }
+    return hasAll;
+  }
+
+  /** Returns whether the tables of all entries have their marks. Called on a shard. */
+  public boolean hasAllMarks() {
+    return wasRead && !replicas.marks().proposeWanted();
+  }
+
+  /**
+   * Returns whether the purge has passed a part of a batch that is older than the mark of its table
+   * (rule A19). While two nodes have an entry, one of them marks its tables in time. So the batch
+   * is complete, or it has never been sent. In both cases, no part of it is needed.
+   *
+   * @param whenClosed also asks about the close of the present round, for which the report of this
+   *     node may come too late
+   */
+  private boolean isOvertaken(BatchEntry entry, boolean whenClosed) {
+    ClusterMetadata now = ring.metadata();
+    RepairRounds rounds = now.repairRounds();
+    if (entry.epoch() >= rounds.newest().number()
+        || !rounds.hintWait().isOn()
+        || rounds.marked().roundsUntilComplete() > 0) {
+      return false;
+    }
+    long comingMicros =
+        whenClosed && rounds.newest().step() == RepairRound.Step.CLOSING
+            ? TimeUnit.SECONDS.toMicros(rounds.nextHorizonSeconds())
+            : Long.MIN_VALUE;
+    boolean isPassed = false;
+    for (byte[] bytes : entry.decoded()) {
+      Mutation part = Mutation.of(bytes);
+      TableMetadata table = now.table(part.tableId());
+      if (table == null || entry.epoch() < now.truncatedAt(table)) {
+        return false; // an undo may need the entry
+      }
+      isPassed |=
+          !rounds.marked().had(table.id(), entry.epoch())
+              && (WriteCopies.isBelowHorizon(now, table, part, entry.epoch())
+                  || (part.oldestMicros() < comingMicros
+                      && !rounds.marked().had(table.id(), now.epoch())));
+    }
+    return isPassed;
+  }
+
   /** Returns the entry for a late write. The calling shard owns its token, and must apply it. */
   public Mutation lateWrite(byte[] mutation, long plannedEpoch) {
     BatchEntry entry = BatchEntry.ofLateWrite(environment, mutation, plannedEpoch);
@@ -307,17 +371,26 @@ public final class BatchLog {
             }));
   }
 
-  /** Decodes the entries of a page. A bug on one of them is reported, and skips only that one. */
+  /**
+   * Decodes the entries of a page, and removes those that are {@linkplain #isOvertaken overtaken}.
+   * A bug on one entry is reported, and skips only that one.
+   */
   public void visit(RangeRows page, Consumer<BatchEntry> visitor) {
     for (PartitionRows partition : page.partitions()) {
       try {
         BatchEntry entry = BatchEntry.of(partition);
-        if (entry != null) {
+        if (entry != null && !isRetained(entry.id()) && isOvertaken(entry, false)) {
+          removeHere(entry.removal());
+        } else if (entry != null) {
+          requestMarks(entry);
           visitor.accept(entry);
         }
       } catch (RuntimeException bug) {
         report(bug);
       }
+    }
+    if (page.next() == null) {
+      wasRead = true;
     }
   }
 

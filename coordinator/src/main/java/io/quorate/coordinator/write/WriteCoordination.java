@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteCoordination extends TimeoutWheel.Entry {
   private static final long BACKLOG_NANOS = 500_000_000;
+  private static final String NO_MARK =
+      "No replica has answered, and a hint does not count yet: the metadata ring must first record"
+          + " that this table gets writes at ANY. Start a replica, or the voters that are down";
 
   private final Replicas replicas;
   private final CoordinationTrace trace;
@@ -74,6 +77,9 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   /** True once the write was sent to a replica, or a refused hint may be on the disk. */
   private boolean mayHaveEffect;
+
+  /** True while the hints cannot count, because the table has no mark yet. */
+  private boolean awaitsMark;
 
   private int refusedHints;
   private boolean keepsHints = true;
@@ -162,6 +168,9 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   private void send(boolean hasOwnCopy, EarlyCopies early) {
     replicas.internode().timeouts().enter(this, deadlineNanos);
+    if (countsHints) {
+      replicas.marks().request(mutation.tableId(), quorum.epoch());
+    }
     WriteRequest request = new WriteRequest(mutation, quorum.epoch(), writer);
     Fanout distant = null;
     List<NodeInfo> targets = quorum.targets();
@@ -218,11 +227,14 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       return;
     }
     exists();
-    boolean counts = countsHints && waiting != null;
+    boolean counts = countsHints && waiting != null && hasMark(replica);
     trace.add("keeping a hint for %s", replica);
-    // A truncation discards older hints. So a hint that replaces a refusal is planned after it.
-    long refusedAt = counts && isNewAtAny ? replicas.internode().newestRefusalEpoch() : 0;
-    long epoch = Math.max(plannedEpoch, refusedAt);
+    long epoch = plannedEpoch;
+    if (counts && isNewAtAny) {
+      // A truncation discards older hints, and a mark does not protect those below its fence.
+      long fence = replicas.ring().metadata().repairRounds().fence();
+      epoch = Math.max(epoch, Math.max(fence, replicas.internode().newestRefusalEpoch()));
+    }
     replicas.hint(
         replica,
         mutation,
@@ -230,6 +242,29 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
         counts
             ? Callback.of(_ -> acknowledged(replica), refusal -> notHinted(replica, refusal))
             : null);
+  }
+
+  /**
+   * Returns whether the purge of the table will wait for a hint (rule A19). If not, the replica
+   * gets an ordinary hint now, and one that counts when the mark is set.
+   */
+  private boolean hasMark(NodeInfo replica) {
+    long nextEpoch = replicas.ring().metadata().epoch() + 1;
+    awaitsMark = !replicas.marks().request(mutation.tableId(), quorum.epoch());
+    if (awaitsMark) {
+      mayHaveEffect = true;
+      replicas
+          .ring()
+          .whenApplied(
+              nextEpoch,
+              deadlineNanos,
+              () -> {
+                if (waiting != null) {
+                  keepHint(replica);
+                }
+              });
+    }
+    return !awaitsMark;
   }
 
   /** At ANY, a replica counts out when it has neither the write nor a hint. */
@@ -335,7 +370,8 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
 
   @Override
   public void timedOut() {
-    fail(quorum.writeTimeout(kind));
+    RequestFailure timeout = quorum.writeTimeout(kind);
+    fail(awaitsMark ? timeout.withMessage(NO_MARK) : timeout);
   }
 
   /** Receives the answer of one replica. */

@@ -517,7 +517,11 @@ final class LongLife implements Actor {
           RepairRounds rounds = cluster.metadata().repairRounds();
           // While a node is down, the purge may wait for its hints.
           return rounds.horizonSeconds() >= seconds
-              && (hasAbsence || rounds.hintWait().horizonSeconds() >= seconds);
+              && (hasAbsence
+                  || Math.min(
+                          rounds.hintWait().horizonSeconds(),
+                          rounds.marked().hintWait().horizonSeconds())
+                      >= seconds);
         },
         () ->
             "the horizon stands still: "

@@ -15,6 +15,7 @@ import io.quorate.protocol.Response;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
 import io.quorate.simulation.cluster.SimulatedBackups;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -26,6 +27,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** If this breaks, a hint or a batch is lost because of its age, or brings a deleted row back. */
 @Tag("soak")
 class AgeOfCopiesTest extends OnlyCopiesFixture {
+  /** The table has had a write at ANY before, so a node that is cut off accepts further ones. */
+  @Override
+  void beginBeforeTheFirstRound(
+      int nodes, int replicas, String options, Consumer<SimulatedCluster> settings) {
+    super.beginBeforeTheFirstRound(nodes, replicas, options, settings);
+    story.run(holder, ANY, "DELETE FROM k.t WHERE k = -100");
+    story.runFor(1);
+  }
+
   @Test
   void aWriteWithAnOldTimestampIsDelivered() {
     begin(3, "", _ -> {});
@@ -308,14 +318,17 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
         mistake(
             "ONLY_ITS_TIMESTAMP_DATES_A_WRITE",
             AgeOfCopiesTest::aWriteWithAnOldTimestampOutlastsTheAbsenceOfItsHolder,
-            new Edit("metadata.repair.RepairRounds", "Math.min(fence, hintWait.fence())", "fence")),
+            new Edit(
+                "coordinator.replica.WriteCopies",
+                "rounds.horizonFence(table.id())",
+                "rounds.fence()")),
         mistake(
             "THE_WAIT_FOR_HINTS_ENDS_AFTER_THREE_DAYS",
             AgeOfCopiesTest::aNodeWhoseClocksHaveStoodStillLosesNoWriteAndUndoesNoDeletion,
             new Edit(
                 "metadata.rules.RoundRules",
-                "hintWait.afterRound()",
-                "before.secondsOfHintWait() > 259_200 ? HintWait.NONE : hintWait.afterRound()")));
+                "markedWait.afterRound()",
+                "before.secondsOfHintWait() > 259_200 ? HintWait.NONE : markedWait.afterRound()")));
   }
 
   private static PlantedMistake mistake(String name, Consumer<AgeOfCopiesTest> test, Edit edit) {

@@ -20,10 +20,10 @@ class LongLifeTest {
             "THE_COMMON_HORIZON_ENDS_ALL_COPIES",
             1,
             "a write at ANY is lost|half of a batch",
-            new Edit("metadata.repair.RepairRounds", "Math.min(fence, hintWait.fence())", "fence"),
+            new Edit(copies, "rounds.horizonFence(table.id())", "rounds.fence()"),
             new Edit(
                 copies,
-                "rounds.purgeableBeforeSeconds(keyspace, token, owners.placement().holders(keyspace, token))",
+                "rounds.purgeableBeforeSeconds(table, token, holders)",
                 "rounds.horizonSeconds()")),
         mistake(
             "A_FLUSH_ENDS_THE_COPIES_IN_THE_LOG",

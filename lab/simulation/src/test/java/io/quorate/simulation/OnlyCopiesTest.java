@@ -402,6 +402,8 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   void aNodeThatLeavesTriesASilentReplicaAgain(int nodes) {
     begin(nodes, "", _ -> {});
     holder = story.first;
+    story.run(holder, ANY, insertion(keys.getFirst())); // the mark needs both of two nodes
+    story.runFor(1);
     pauseHints(true);
     insertWhileTheReplicaIsDown("");
     story.start(story.last);
@@ -770,6 +772,28 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
 
   static List<PlantedMistake> mistakes() {
     return List.of(
+        new PlantedMistake(
+            "repair.A_HINT_COUNTS_WITHOUT_A_MARK",
+            Trial.ofTest(() -> new MarkedTablesTest().aHintCountsOnlyInAMarkedTable()),
+            new Edit("coordinator.write.WriteCoordination", "return !awaitsMark;", "return true;")),
+        new PlantedMistake(
+            "repair.TWO_ABSENT_NODES_HOLD_ONLY_MARKED_TABLES",
+            Trial.ofTest(() -> new MarkedTablesTest().twoAbsentNodesMayHideTheFirstBatchOfATable()),
+            new Edit("metadata.rules.RoundRules", "some.getValue() > 1", "false")),
+        new PlantedMistake(
+            "repair.REPLAYS_THE_REST_OF_AN_OVERTAKEN_BATCH",
+            Trial.ofTest(
+                () -> new MarkedTablesTest().aBatchThatOnlyAnAbsentNodeHasLoggedIsDroppedWhole()),
+            new Edit("coordinator.write.BatchLog", "return isPassed;", "return false;")),
+        new PlantedMistake(
+            "repair.LOGS_A_BATCH_BEHIND_ITS_REPORT",
+            Trial.ofTest(() ->
+                new MarkedTablesTest()
+                    .aBatchWithAnOldTimestampIsNotLoggedBehindTheReportOfItsSecondLog()),
+            new Edit(
+                "coordinator.write.BatchLog",
+                "isOvertaken(entry, true)",
+                "isOvertaken(entry, false)")),
         new PlantedMistake(
             "repair.PURGE_IGNORES_HINTS_OF_ABSENT_NODES",
             Trial.ofTest(() -> new OnlyCopiesTest().theHolderOfTheHintsIsDownForManyRounds()),

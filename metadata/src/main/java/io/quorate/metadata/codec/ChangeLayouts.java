@@ -78,7 +78,8 @@ final class ChangeLayouts {
         .kind(40, MetadataChange.Annotate.class)
         .kind(41, MetadataChange.ExpectImport.class)
         .kind(45, MetadataChange.RewindRounds.class)
-        .kind(46, MetadataChange.Requested.class);
+        .kind(46, MetadataChange.Requested.class)
+        .kind(47, MetadataChange.MarkTables.class);
   }
 
   private static void declareBackups(Layouts all) {

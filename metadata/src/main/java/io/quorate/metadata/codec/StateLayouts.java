@@ -10,6 +10,7 @@ import io.quorate.metadata.feed.PastRings;
 import io.quorate.metadata.repair.BackdatedTables;
 import io.quorate.metadata.repair.HeldRanges;
 import io.quorate.metadata.repair.HintWait;
+import io.quorate.metadata.repair.MarkedTables;
 import io.quorate.metadata.repair.RepairRound;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.JoiningNode;
@@ -95,6 +96,8 @@ final class StateLayouts {
     all.bare(RepairRound.class, RepairRounds.Absence.class, HintWait.class);
     all.bare(BackdatedTables.Backdating.class, BackdatedTables.class);
     all.bare(HeldRanges.Hold.class, HeldRanges.Range.class, HeldRanges.class, SharedHold.class);
+    all.bare(MarkedTables.Mark.class);
+    all.record(MarkedTables.class).closed();
     all.record(RepairRounds.class)
         .with(
             "held",
@@ -103,6 +106,7 @@ final class StateLayouts {
         .section(1, "imports", Collections.emptySortedMap())
         .section(2, "backdated", BackdatedTables.NONE)
         .section(3, "hintWait", HintWait.NONE)
+        .section(4, "marked", MarkedTables.NONE)
         .closed();
   }
 

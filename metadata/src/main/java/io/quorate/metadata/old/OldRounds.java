@@ -5,6 +5,7 @@ import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.EndComparison;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
+import io.quorate.metadata.MetadataChange.MarkTables;
 import io.quorate.metadata.MetadataChange.RewindRounds;
 import io.quorate.metadata.MetadataChange.RoundChange;
 import io.quorate.metadata.repair.BackdatedTables;
@@ -95,7 +96,8 @@ final class OldRounds {
         compared,
         imports,
         backdated,
-        hintWait);
+        hintWait,
+        before.marked());
   }
 
   static @Nullable RepairRounds after(ClusterMetadata metadata, RoundChange change) {
@@ -109,6 +111,7 @@ final class OldRounds {
       case RewindRounds rewind -> rules.rewind(rewind.wallSeconds());
       case LeaveOutOfRound leave -> rules.leaveOut(leave.hosts());
       case EndComparison end -> rules.newest = rules.newest.endedBy(end.hostId());
+      case MarkTables _ -> {}
     }
     rules.completeStep();
     return rules.result();
@@ -144,6 +147,7 @@ final class OldRounds {
               && newest.step() == Step.COMPARING
               && newest.awaits(end.hostId());
       case RewindRounds rewind -> newest.number() == rewind.round();
+      case MarkTables _ -> false; // no old release has this change
     };
   }
 

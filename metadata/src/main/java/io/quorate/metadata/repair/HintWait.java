@@ -3,8 +3,8 @@ package io.quorate.metadata.repair;
 /**
  * The wait of the purge for hints and logged batches (rule A19). A repair round compares replicas,
  * so it proves nothing about a write that only a hint or a batch log has. Any node can hold such a
- * write for any row. So the horizon of all ranges stands still while a node is absent, or reports
- * that it has undelivered writes.
+ * write for any row. So the horizon of the {@link MarkedTables} stands still while a node is
+ * absent, or reports that it has undelivered writes. A second wait concerns all tables.
  *
  * <p>The wait has no time limit. After a limit, the node with such a write could only lose it, or
  * risk undoing a deletion.

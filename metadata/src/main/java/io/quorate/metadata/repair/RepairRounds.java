@@ -1,8 +1,10 @@
 package io.quorate.metadata.repair;
 
 import io.quorate.metadata.repair.HeldRanges.Hold;
+import io.quorate.metadata.repair.MarkedTables.Mark;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.Persistent;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -83,7 +85,8 @@ import java.util.concurrent.TimeUnit;
  *     nothing in a range until the horizon of that range is after the given wall time. An {@link
  *     #undoKey} has the last time at which a node may have had rows for an undo
  * @param backdated the tables whose data may be older than the least timestamps above
- * @param hintWait the wait of all ranges for hints and logged batches
+ * @param hintWait the wait of all tables for hints and logged batches
+ * @param marked the tables that also wait while a single node is absent
  */
 public record RepairRounds(
     RepairRound newest,
@@ -100,7 +103,8 @@ public record RepairRounds(
     long compared,
     SortedMap<UUID, Long> imports,
     BackdatedTables backdated,
-    HintWait hintWait) {
+    HintWait hintWait,
+    MarkedTables marked) {
 
   /** The state before the first round. */
   public static final RepairRounds NONE =
@@ -119,7 +123,8 @@ public record RepairRounds(
           0,
           new TreeMap<>(),
           BackdatedTables.NONE,
-          HintWait.NONE);
+          HintWait.NONE,
+          MarkedTables.NONE);
 
   /** Number of rounds in which all rows are compared completely. */
   private static final int SLICES = 512;
@@ -163,24 +168,44 @@ public record RepairRounds(
     return Math.max(horizonSeconds, start - newest.marginSeconds());
   }
 
-  /** Returns the horizon of the ranges that are not held, and have no absent holder. */
+  /** Returns the horizon after the close of the present round. The margin can change. */
+  public long nextHorizonSeconds() {
+    return Math.max(horizonSeconds, equalSeconds - newest.marginSeconds());
+  }
+
+  /** Returns the greatest horizon that a table has in any range. */
   public long commonHorizonSeconds() {
     return Math.min(horizonSeconds, hintWait.horizonSeconds());
   }
 
-  /** Returns whether all ranges wait for hints and logged batches. */
-  public boolean waitsForHints() {
-    return hintWait.isWaiting();
-  }
-
-  /** Returns how long the {@link HintWait} had lasted when the newest round began; 0 if none. */
-  public long secondsOfHintWait() {
-    return waitsForHints() ? Math.max(0, newest.startSeconds() - hintWait.sinceSeconds()) : 0;
+  /** Returns the horizon of a table in the ranges that are not held, and have no absent holder. */
+  public long commonHorizonSeconds(UUID table) {
+    Mark mark = marked.marks().get(table);
+    return mark == null
+        ? commonHorizonSeconds()
+        : Math.min(
+            commonHorizonSeconds(),
+            Math.max(mark.horizonSeconds(), marked.hintWait().horizonSeconds()));
   }
 
   /** Returns the epoch from which on no horizon has passed a write, whatever its timestamp. */
-  public long horizonFence() {
-    return Math.min(fence, hintWait.fence());
+  public long horizonFence(UUID table) {
+    Mark mark = marked.marks().get(table);
+    long ofAll = Math.min(fence, hintWait.fence());
+    return mark == null
+        ? ofAll
+        : Math.min(ofAll, Math.max(mark.fence(), marked.hintWait().fence()));
+  }
+
+  /** Returns whether the purge of some table waits for hints and logged batches. */
+  public boolean waitsForHints() {
+    return hintWait.isWaiting() || (marked.hintWait().isWaiting() && !marked.marks().isEmpty());
+  }
+
+  /** Returns how long some table had waited when the newest round began; 0 if none waits. */
+  public long secondsOfHintWait() {
+    long ofMarked = marked.marks().isEmpty() ? Long.MAX_VALUE : marked.hintWait().sinceSeconds();
+    return Math.max(0, newest.startSeconds() - Math.min(hintWait.sinceSeconds(), ofMarked));
   }
 
   /** Returns the ranges of a keyspace that have a horizon of their own. */
@@ -194,6 +219,12 @@ public record RepairRounds(
    *
    * @param holders the holders of the row
    */
+  public long purgeableBeforeSeconds(TableMetadata table, long token, Collection<UUID> holders) {
+    return Math.min(
+        commonHorizonSeconds(table.id()), purgeableBeforeSeconds(table.keyspace(), token, holders));
+  }
+
+  /** The same for the tables of a keyspace that are not {@link #marked}. */
   public long purgeableBeforeSeconds(String keyspace, long token, Collection<UUID> holders) {
     Hold hold = held(keyspace).at(token);
     long ofRange = hold == null ? horizonOfAbsent(absences, holders) : hold.horizonSeconds();
@@ -225,17 +256,14 @@ public record RepairRounds(
    * Returns the wall time before which the tombstones of some tokens may have been purged. The time
    * stands still while they are held.
    */
-  public long purgedBeforeSeconds(String keyspace, TokenRange tokens) {
-    HeldRanges ranges = held(keyspace);
+  public long purgedBeforeSeconds(TableMetadata table, TokenRange tokens) {
+    HeldRanges ranges = held(table.keyspace());
     long seconds = 0;
     for (TokenRange range : tokens.split(ranges::lastTokenOfRange)) {
       Hold hold = ranges.at(range.first());
-      if (hold == null) {
-        return commonHorizonSeconds();
-      }
-      seconds = Math.max(seconds, hold.horizonSeconds());
+      seconds = hold == null ? Long.MAX_VALUE : Math.max(seconds, hold.horizonSeconds());
     }
-    return Math.min(commonHorizonSeconds(), seconds);
+    return Math.min(commonHorizonSeconds(table.id()), seconds);
   }
 
   /**

@@ -5,7 +5,8 @@
  *   <li>{@link RepairRounds}: the time until which the replicas are equal. {@link RepairRound}: the
  *       round in progress.
  *   <li>{@link HeldRanges}: the ranges that wait for a comparison after a move.
- *   <li>{@link HintWait}: the wait of all ranges for hints and logged batches.
+ *   <li>{@link HintWait}: the wait for hints and logged batches. {@link MarkedTables}: the tables
+ *       that have had such writes.
  *   <li>{@link BackdatedTables}: the tables that have received old timestamps.
  * </ul>
  *

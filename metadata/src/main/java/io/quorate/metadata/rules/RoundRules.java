@@ -5,23 +5,30 @@ import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.EndComparison;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
+import io.quorate.metadata.MetadataChange.MarkTables;
 import io.quorate.metadata.MetadataChange.RewindRounds;
 import io.quorate.metadata.MetadataChange.RoundChange;
 import io.quorate.metadata.repair.BackdatedTables;
 import io.quorate.metadata.repair.HeldRanges;
 import io.quorate.metadata.repair.HeldRanges.Hold;
+import io.quorate.metadata.repair.HeldRanges.Range;
 import io.quorate.metadata.repair.HeldRanges.Stage;
 import io.quorate.metadata.repair.HintWait;
+import io.quorate.metadata.repair.MarkedTables;
+import io.quorate.metadata.repair.MarkedTables.Mark;
 import io.quorate.metadata.repair.RepairRound;
 import io.quorate.metadata.repair.RepairRound.Step;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.repair.RepairRounds.Absence;
+import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Ownership;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Persistent;
+import io.quorate.metadata.settings.ClusterVersion;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -30,7 +37,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -69,6 +78,10 @@ final class RoundRules {
   private TreePMap<UUID, Long> imports;
   private BackdatedTables backdated;
   private HintWait hintWait;
+  private TreePMap<UUID, Mark> marks;
+  private HintWait markedWait;
+  private int roundsUntilComplete;
+  private long singleLogEpoch;
 
   private RoundRules(ClusterMetadata metadata, long epoch) {
     this.metadata = metadata;
@@ -89,6 +102,10 @@ final class RoundRules {
     imports = Persistent.map(before.imports());
     backdated = before.backdated();
     hintWait = before.hintWait();
+    marks = Persistent.map(before.marked().marks());
+    markedWait = before.marked().hintWait();
+    roundsUntilComplete = before.marked().roundsUntilComplete();
+    singleLogEpoch = before.marked().singleLogEpoch();
   }
 
   private RepairRounds result() {
@@ -108,7 +125,10 @@ final class RoundRules {
         compared,
         imports,
         backdated,
-        hintWait);
+        hintWait,
+        metadata.has(ClusterVersion.MARKED_TABLES)
+            ? new MarkedTables(marks, markedWait, roundsUntilComplete, singleLogEpoch)
+            : MarkedTables.NONE);
   }
 
   /** Returns the repair rounds after a change; null if the change comes too late. */
@@ -123,6 +143,7 @@ final class RoundRules {
       case RewindRounds rewind -> rules.rewind(rewind.wallSeconds());
       case LeaveOutOfRound leave -> rules.leaveOut(leave.hosts());
       case EndComparison end -> rules.newest = rules.newest.endedBy(end.hostId());
+      case MarkTables mark -> mark.tables().forEach(rules::mark);
     }
     rules.completeStep();
     return rules.result();
@@ -164,6 +185,7 @@ final class RoundRules {
               && newest.step() == Step.COMPARING
               && newest.awaits(end.hostId());
       case RewindRounds rewind -> newest.number() == rewind.round();
+      case MarkTables _ -> true;
     };
   }
 
@@ -199,6 +221,7 @@ final class RoundRules {
         newest.next(
             epoch, owners(metadata), begin.absent(), begin.wallSeconds(), begin.marginSeconds());
     hintWait = hintWait.switched(begin.waitsForHints());
+    markedWait = markedWait.switched(begin.waitsForHints());
     begin.absent().forEach(this::mayLackTombstones);
     updateHolds(hold ->
         hold.stage() == Stage.MOVED
@@ -236,16 +259,12 @@ final class RoundRules {
       unreported = Math.max(unreported, 1);
     }
     if (by.hasUndelivered()) {
-      waitForHints();
+      waitForHints(false);
     }
     // After a crash, the node may have lost data that it had when it was compared.
     if (by.lacking().contains(by.hostId())) {
       mayLackTombstones(by.hostId());
     }
-  }
-
-  private void waitForHints() {
-    hintWait = hintWait.waiting(horizonSeconds, fence, newest.startSeconds());
   }
 
   /** Ends the present step if it awaits no further node. */
@@ -284,17 +303,16 @@ final class RoundRules {
     }
     // An absent node cannot report its hints and batches.
     if (!newest.absent().isEmpty()) {
-      waitForHints();
+      waitForHints(mayHideABatch(newest.absent()));
     }
     // A leaving node may have handed them over to a node that had closed the round already.
     if (metadata.transitions().stream().anyMatch(RoundRules::mayHandOver)) {
-      waitForHints();
+      waitForHints(true);
     }
     fence = newest.number();
-    // The margin grows with the interval of the rounds, which can change.
-    horizonSeconds = Math.max(horizonSeconds, equalSeconds - newest.marginSeconds());
-    hintWait = hintWait.afterRound();
-    endImports(leastHorizonSeconds());
+    horizonSeconds = before.nextHorizonSeconds();
+    countDownWaits();
+    endImports(ownHorizons().reduce(horizonSeconds, Math::min));
     leastBeforeMicros = newest.leastMicros();
     unreported = Math.max(0, unreported - 1);
     newest = newest.at(Step.COMPARING, epoch, participants);
@@ -322,14 +340,14 @@ final class RoundRules {
     }
   }
 
-  /** Returns the least of the horizon and those of the absent nodes and the held ranges. */
-  private long leastHorizonSeconds() {
+  private Stream<Hold> holds() {
+    return held.values().stream().flatMap(each -> each.ranges().stream()).map(Range::hold);
+  }
+
+  /** Returns the horizons of the absent nodes and of the held ranges. */
+  private Stream<Long> ownHorizons() {
     return Stream.concat(
-            absences.values().stream().map(Absence::horizonSeconds),
-            held.values().stream()
-                .flatMap(ranges -> ranges.ranges().stream())
-                .map(range -> range.hold().horizonSeconds()))
-        .reduce(horizonSeconds, Math::min);
+        absences.values().stream().map(Absence::horizonSeconds), holds().map(Hold::horizonSeconds));
   }
 
   /** Forgets the imports that all ranges have passed. A time from wrong clocks falls with them. */
@@ -365,11 +383,7 @@ final class RoundRules {
     long since =
         Stream.concat(
                 compareSince.values().stream(),
-                held.values().stream()
-                    .flatMap(ranges -> ranges.ranges().stream())
-                    .map(HeldRanges.Range::hold)
-                    .filter(hold -> hold.stage() == Stage.DUE)
-                    .map(Hold::sinceMicros))
+                holds().filter(hold -> hold.stage() == Stage.DUE).map(Hold::sinceMicros))
             .reduce(Long.MAX_VALUE, Math::min);
     // The absent nodes may still lack the data that the other nodes have exchanged.
     absences =
@@ -392,10 +406,7 @@ final class RoundRules {
   /** Returns the least timestamp that a finished round passes on to later comparisons. */
   private long leastCarriedMicros() {
     return Stream.concat(
-            absences.values().stream().map(Absence::sinceMicros),
-            held.values().stream()
-                .flatMap(ranges -> ranges.ranges().stream())
-                .map(range -> range.hold().sinceMicros()))
+            absences.values().stream().map(Absence::sinceMicros), holds().map(Hold::sinceMicros))
         .reduce(Math.min(leastBeforeMicros, comparedSinceMicros), Math::min);
   }
 
@@ -406,6 +417,8 @@ final class RoundRules {
     equalSeconds = Math.min(equalSeconds, wallSeconds);
     horizonSeconds = Math.min(horizonSeconds, horizon);
     hintWait = hintWait.withHorizonUpTo(horizon);
+    markedWait = markedWait.withHorizonUpTo(horizon);
+    marks = Persistent.updated(marks, (_, mark) -> mark.withHorizonUpTo(horizon));
     absences = Persistent.updated(absences, (_, absence) -> absence.withHorizonUpTo(horizon));
     updateHolds(hold ->
         new Hold(hold.stage(), Math.min(hold.horizonSeconds(), horizon), hold.sinceMicros()));
@@ -416,6 +429,68 @@ final class RoundRules {
 
   private void updateHolds(UnaryOperator<Hold> next) {
     held.replaceAll((keyspace, ranges) -> ranges.map(next));
+  }
+
+  // ---------------------------------------------------------------------------------------------
+  // The waits for hints and logged batches (rule A19)
+
+  private void mark(UUID table) {
+    if (metadata.table(table) != null && !marks.containsKey(table)) {
+      Mark mark = new Mark(epoch, before.commonHorizonSeconds(), before.horizonFence(table));
+      marks = marks.plus(table, mark);
+    }
+  }
+
+  /**
+   * @param inAllTables false if only the marked tables can have such writes
+   */
+  private void waitForHints(boolean inAllTables) {
+    if (inAllTables || roundsUntilComplete > 0) {
+      hintWait = hintWait.waiting(horizonSeconds, fence, newest.startSeconds());
+    }
+    markedWait =
+        markedWait.waiting(
+            Math.min(horizonSeconds, hintWait.horizonSeconds()),
+            Math.min(fence, hintWait.fence()),
+            newest.startSeconds());
+  }
+
+  /**
+   * Returns whether some nodes may be the only ones that have logged a batch. The first batch of a
+   * table does not wait for its mark, so no other node may know its tables.
+   */
+  private boolean mayHideABatch(Set<UUID> hosts) {
+    Map<String, Long> staying = countByDatacenter(metadata, metadata::isStaying);
+    return hosts.stream().anyMatch(host -> before.closedRound(host) < singleLogEpoch)
+        || countByDatacenter(metadata, hosts::contains).entrySet().stream()
+            .anyMatch(some -> some.getValue() > 1 || staying.getOrDefault(some.getKey(), 0L) < 2);
+  }
+
+  /** Returns whether a change has ended a time in which a batch could be in only one log. */
+  private boolean endsSingleLogs(ClusterMetadata old) {
+    return countByDatacenter(old, old::isStaying).containsValue(1L)
+        || owners(old).stream()
+            .anyMatch(host -> !old.isStaying(host) && metadata.transitionOf(host) == null);
+  }
+
+  private static Map<String, Long> countByDatacenter(ClusterMetadata of, Predicate<UUID> counts) {
+    return of.nodes().stream()
+        .filter(node -> counts.test(node.hostId()))
+        .collect(Collectors.groupingBy(NodeInfo::datacenter, Collectors.counting()));
+  }
+
+  private void countDownWaits() {
+    hintWait = hintWait.afterRound();
+    // A range that was held during the wait has a later horizon, but may lack the late writes.
+    long ofMarked = markedWait.horizonSeconds();
+    if (markedWait.roundsLeft() > 0 || ownHorizons().noneMatch(seconds -> seconds > ofMarked)) {
+      markedWait = markedWait.afterRound();
+    }
+    if (roundsUntilComplete > 0) {
+      roundsUntilComplete =
+          hintWait.isWaiting() ? MarkedTables.NONE.roundsUntilComplete() : roundsUntilComplete - 1;
+    }
+    marks = Persistent.updated(marks, (table, mark) -> metadata.table(table) == null ? null : mark);
   }
 
   // ---------------------------------------------------------------------------------------------
@@ -431,6 +506,11 @@ final class RoundRules {
     rules.holdMovedRanges(old);
     if (now.ownershipEpoch() != old.ownershipEpoch()) {
       rules.followOwners(owners(old));
+    }
+    if (!old.hasTables()) {
+      rules.roundsUntilComplete = 0;
+    } else if (now.ownershipEpoch() != old.ownershipEpoch() && rules.endsSingleLogs(old)) {
+      rules.singleLogEpoch = now.epoch();
     }
     // Replicas recognize the requests of an absent node by its address.
     for (UUID host : rules.newest.absent()) {
@@ -506,7 +586,7 @@ final class RoundRules {
     }
     if (!owners.containsAll(oldOwners)) {
       unreported = UNREPORTED_ROUNDS;
-      waitForHints(); // other nodes now have the hints and batches of the former owner
+      waitForHints(true); // other nodes now have the hints and batches of the former owner
       newest = newest.among(owners);
       compareSince =
           Persistent.updated(compareSince, (host, since) -> owners.contains(host) ? since : null);

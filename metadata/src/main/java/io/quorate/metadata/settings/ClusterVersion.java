@@ -27,7 +27,10 @@ public enum ClusterVersion {
   /** The metadata log has the results of changes. Until then, the rules of 0.5.0 hold. */
   STORED_RESULTS(605),
   /** The metadata have a key, which encrypts and authenticates paging states and cursors. */
-  SEALED_CURSORS(606);
+  SEALED_CURSORS(606),
+
+  /** An absent node holds only the purge of the tables with writes at ANY or logged batches. */
+  MARKED_TABLES(607);
 
   /**
    * The number of the last release, 0.5.0. Its nodes can run beside those of this build. The stored

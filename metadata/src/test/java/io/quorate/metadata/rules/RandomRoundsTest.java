@@ -13,10 +13,12 @@ import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.MetadataChange.CancelTransition;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.CreateKeyspace;
+import io.quorate.metadata.MetadataChange.CreateTable;
 import io.quorate.metadata.MetadataChange.EndComparison;
 import io.quorate.metadata.MetadataChange.FinishStreaming;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
 import io.quorate.metadata.MetadataChange.LeaveOutOfTransition;
+import io.quorate.metadata.MetadataChange.MarkTables;
 import io.quorate.metadata.MetadataChange.RegisterNode;
 import io.quorate.metadata.repair.RepairRound;
 import io.quorate.metadata.repair.RepairRounds;
@@ -24,6 +26,7 @@ import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.TableMetadata;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -46,6 +49,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class RandomRoundsTest {
   private static final int TOKENS = 1_000;
+  private static final List<TableMetadata> TABLES =
+      List.of(RepairRoundsTest.MARKED, RepairRoundsTest.PLAIN);
 
   /** The proof that all holders of a token are equal. */
   private static final class Proof {
@@ -65,6 +70,7 @@ class RandomRoundsTest {
   private Random random = new Random(0);
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
   private int nodeCount;
+  private boolean waitsForHints;
 
   static List<Long> seeds() {
     return Seeds.of(38);
@@ -81,6 +87,8 @@ class RandomRoundsTest {
       attempt(new RegisterNode(newNode()));
     }
     attempt(new CreateKeyspace(new KeyspaceMetadata("ks", new Replication.Simple(3), true), false));
+    TABLES.forEach(table -> attempt(new CreateTable(table, false)));
+    waitsForHints = seed % 2 == 0;
     int faultPercent = 1 + random.nextInt(12);
     for (int step = 0; step < 600; step++) {
       if (random.nextInt(100) < faultPercent) {
@@ -104,6 +112,10 @@ class RandomRoundsTest {
     }
     assertThat(rounds().held()).isEmpty();
     assertThat(rounds().absences()).isEmpty();
+    while (rounds().compared() <= end) {
+      advanceRound(false);
+    }
+    assertThat(rounds().waitsForHints()).isFalse();
   }
 
   private RepairRounds rounds() {
@@ -129,7 +141,7 @@ class RandomRoundsTest {
           absent.addAll(round.absent());
           absent.add(any(metadata.nodes()).hostId());
         }
-        attempt(new BeginRound(round.number(), metadata.epoch(), 0, absent, false));
+        attempt(new BeginRound(round.number(), metadata.epoch(), 0, absent, waitsForHints));
       }
       case CLOSING ->
           attempt(
@@ -163,7 +175,9 @@ class RandomRoundsTest {
   private void disturb() {
     NodeInfo node = any(metadata.nodes());
     long transition = metadata.isChanging() ? any(metadata.transitions()).number() : 0;
-    switch (random.nextInt(8)) {
+    switch (random.nextInt(10)) {
+      case 8 -> attempt(new MarkTables(new TreeSet<>(Set.of(any(TABLES).id()))));
+      case 9 -> waitsForHints = !waitsForHints;
       case 0, 1 -> attempt(BeginTransition.of(Transition.Kind.JOIN, newNode(), false));
       case 2 -> attempt(BeginTransition.of(Transition.Kind.LEAVE, node, false));
       case 3 -> attempt(BeginTransition.removal(List.of(node), false, true));
@@ -208,5 +222,13 @@ class RandomRoundsTest {
     long horizon = rounds().purgeableBeforeSeconds("ks", token, holders);
     assertThat(horizon).isBetween(proof.lastHorizonSeconds, proof.provenSeconds);
     proof.lastHorizonSeconds = horizon;
+    for (TableMetadata table : TABLES) {
+      long earlier =
+          old.purgeableBeforeSeconds(table, token, before.placement().holders("ks", token));
+      assertThat(rounds().purgeableBeforeSeconds(table, token, holders))
+          .isBetween(earlier, horizon);
+      assertThat(rounds().horizonFence(table.id()))
+          .isGreaterThanOrEqualTo(old.horizonFence(table.id()));
+    }
   }
 }

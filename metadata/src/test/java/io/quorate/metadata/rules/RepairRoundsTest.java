@@ -10,8 +10,13 @@ import io.quorate.metadata.MetadataChange.AcknowledgeStep;
 import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.BeginTransition;
 import io.quorate.metadata.MetadataChange.CloseRound;
+import io.quorate.metadata.MetadataChange.CreateKeyspace;
+import io.quorate.metadata.MetadataChange.CreateTable;
 import io.quorate.metadata.MetadataChange.EndComparison;
+import io.quorate.metadata.MetadataChange.FinishStreaming;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
+import io.quorate.metadata.MetadataChange.MarkTables;
+import io.quorate.metadata.MetadataChange.RaiseVersion;
 import io.quorate.metadata.MetadataChange.RegisterNode;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.repair.BackdatedTables;
@@ -19,6 +24,13 @@ import io.quorate.metadata.repair.RepairRound.Step;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
+import io.quorate.metadata.schema.ColumnMetadata;
+import io.quorate.metadata.schema.KeyspaceMetadata;
+import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.schema.TableOptions;
+import io.quorate.metadata.settings.ClusterVersion;
+import io.quorate.protocol.types.CqlType.Scalar;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,6 +48,9 @@ class RepairRoundsTest {
   private static final long HOUR = 3_600;
   private static final long MARGIN = 600;
 
+  static final TableMetadata MARKED = table(1);
+  static final TableMetadata PLAIN = table(2);
+
   private ClusterMetadata metadata = ClusterMetadata.EMPTY;
   private boolean waitsForHints;
 
@@ -43,6 +58,36 @@ class RepairRoundsTest {
     for (UUID host : List.of(A, B, C)) {
       change(new RegisterNode(node(host)));
     }
+  }
+
+  private static TableMetadata table(int number) {
+    ColumnMetadata key =
+        new ColumnMetadata("k", Scalar.INT, ColumnMetadata.Kind.PARTITION_KEY, 0, false, 0);
+    return new TableMetadata(
+        new UUID(2, number), "ks", "t" + number, List.of(key), List.of(), 1, TableOptions.DEFAULT);
+  }
+
+  private void markATable() {
+    waitsForHints = true;
+    change(new CreateKeyspace(new KeyspaceMetadata("ks", new Replication.Simple(1), true), false));
+    List.of(MARKED, PLAIN).forEach(table -> change(new CreateTable(table, false)));
+    mark(MARKED);
+  }
+
+  private void mark(TableMetadata table) {
+    change(new MarkTables(new TreeSet<>(List.of(table.id()))));
+  }
+
+  private void advanceTransition() {
+    Transition leave = metadata.transitions().getFirst();
+    change(
+        leave.awaited().isEmpty()
+            ? new FinishStreaming(leave.number(), leave.receivers().first(), 0)
+            : new AcknowledgeStep(leave.number(), leave.step(), leave.awaited().first()));
+  }
+
+  private long plainHorizon() {
+    return rounds().commonHorizonSeconds(PLAIN.id());
   }
 
   private static NodeInfo node(UUID host) {
@@ -120,7 +165,7 @@ class RepairRoundsTest {
   }
 
   private long purgeable(UUID... replicas) {
-    return rounds().purgeableBeforeSeconds("ks", 0, List.of(replicas));
+    return rounds().purgeableBeforeSeconds(MARKED, 0, List.of(replicas));
   }
 
   private long compared(UUID... replicas) {
@@ -150,15 +195,15 @@ class RepairRoundsTest {
   }
 
   @Test
-  void allRangesWaitForTheHintsOfAnAbsentNodeUntilItIsBack() {
-    waitsForHints = true;
+  void aMarkedTableWaitsForTheHintsOfAnAbsentNodeUntilItIsBack() {
+    markATable();
     completeRound(HOUR);
     completeRound(2 * HOUR);
     long lastRoundOfC = rounds().newest().number();
     for (int hour = 3; hour <= 300; hour++) {
       completeRoundWithoutC(hour * HOUR);
       assertThat(purgeable(A, B)).isEqualTo(HOUR - MARGIN);
-      assertThat(rounds().horizonFence()).isEqualTo(lastRoundOfC);
+      assertThat(rounds().horizonFence(MARKED.id())).isEqualTo(lastRoundOfC);
       assertThat(rounds().secondsOfHintWait()).isEqualTo((hour - 3) * HOUR);
     }
     completeRound(301 * HOUR);
@@ -169,8 +214,78 @@ class RepairRoundsTest {
   }
 
   @Test
+  void aTableThatIsMarkedDuringAnAbsenceKeepsItsPresentHorizon() {
+    markATable();
+    completeRound(HOUR);
+    completeRound(2 * HOUR);
+    for (int hour = 3; hour <= 5; hour++) {
+      completeRoundWithoutC(hour * HOUR);
+      assertThat(plainHorizon()).isEqualTo((hour - 1) * HOUR - MARGIN);
+    }
+    long fence = rounds().fence();
+    mark(PLAIN);
+    completeRoundWithoutC(6 * HOUR);
+
+    assertThat(plainHorizon()).isEqualTo(4 * HOUR - MARGIN);
+    assertThat(rounds().horizonFence(PLAIN.id())).isEqualTo(fence);
+  }
+
+  @Test
+  void allTablesWaitOnlyWhileASecondNodeIsAbsent() {
+    markATable();
+    completeRound(HOUR);
+    completeRound(2 * HOUR);
+    begin(3 * HOUR, B, C);
+    close(A, 500);
+    end(A);
+    completeRoundWithoutC(4 * HOUR);
+    assertThat(plainHorizon()).isEqualTo(HOUR - MARGIN);
+    completeRoundWithoutC(5 * HOUR);
+
+    assertThat(plainHorizon()).isEqualTo(4 * HOUR - MARGIN);
+    assertThat(purgeable(A)).isEqualTo(HOUR - MARGIN);
+  }
+
+  /** C may have the last log of a batch whose other log was the node that has left. */
+  @Test
+  void allTablesWaitForANodeThatIsAbsentSinceAnotherOneLeft() {
+    UUID fourth = new UUID(0, 4);
+    change(new RegisterNode(node(fourth)));
+    markATable();
+    change(BeginTransition.of(Transition.Kind.LEAVE, node(fourth), false));
+    while (metadata.isChanging()) {
+      advanceTransition();
+    }
+    for (int hour = 1; hour <= 5; hour++) {
+      completeRoundWithoutC(hour * HOUR);
+    }
+
+    assertThat(plainHorizon()).isZero();
+  }
+
+  /** Hints from before the upgrade have counted at ANY in tables without a mark. */
+  @Test
+  void afterAnUpgradeAllTablesWaitUntilAllNodesHaveReported() {
+    metadata = metadata.next(draft -> draft.version = ClusterVersion.LAST_RELEASE);
+    markATable();
+    completeRound(HOUR);
+    completeRound(2 * HOUR);
+    change(new RaiseVersion(ClusterVersion.LATEST));
+    for (int hour = 3; hour <= 6; hour++) {
+      completeRoundWithoutC(hour * HOUR);
+    }
+    assertThat(plainHorizon()).isEqualTo(HOUR - MARGIN);
+    for (int hour = 7; hour <= 9; hour++) {
+      completeRound(hour * HOUR);
+    }
+    completeRoundWithoutC(10 * HOUR);
+
+    assertThat(plainHorizon()).isEqualTo(9 * HOUR - MARGIN);
+  }
+
+  @Test
   void theOperatorEndsTheWaitWithTheNextFence() {
-    waitsForHints = true;
+    markATable();
     completeRound(HOUR);
     completeRound(2 * HOUR);
     completeRoundWithoutC(3 * HOUR);
@@ -187,8 +302,8 @@ class RepairRoundsTest {
   /** C may have handed its hints over to A, which had closed the round already. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void allRangesWaitForTheHintsThatALeavingNodeHandsOver(boolean hasLeft) {
-    waitsForHints = true;
+  void aMarkedTableWaitsForTheHintsThatALeavingNodeHandsOver(boolean hasLeft) {
+    markATable();
     completeRound(HOUR);
     completeRound(2 * HOUR);
     long fence = rounds().fence();
@@ -196,18 +311,17 @@ class RepairRoundsTest {
     close(A, 500);
     change(BeginTransition.of(Transition.Kind.LEAVE, node(C), false));
     while (hasLeft ? metadata.isChanging() : metadata.placement().readingNodes().contains(C)) {
-      Transition leave = metadata.transitions().getFirst();
-      change(new AcknowledgeStep(leave.number(), leave.step(), leave.awaited().first()));
+      advanceTransition();
     }
     List.copyOf(rounds().newest().awaited()).forEach(host -> close(host, 500));
 
     assertThat(rounds().fence()).isGreaterThan(fence);
-    assertThat(rounds().horizonFence()).isEqualTo(fence);
+    assertThat(rounds().horizonFence(MARKED.id())).isEqualTo(fence);
   }
 
   @Test
-  void allRangesWaitForANodeThatReportsUndeliveredHints() {
-    waitsForHints = true;
+  void aMarkedTableWaitsForANodeThatReportsUndeliveredHints() {
+    markATable();
     completeRound(HOUR);
     completeRound(2 * HOUR);
     begin(3 * HOUR);
@@ -227,7 +341,7 @@ class RepairRoundsTest {
   /** The round in which the hints are delivered does not compare B. */
   @Test
   void aNodeThatIsLeftOutDuringTheWaitForHintsKeepsThatHorizon() {
-    waitsForHints = true;
+    markATable();
     completeRound(HOUR);
     completeRound(2 * HOUR);
     for (int hour = 3; hour <= 5; hour++) {

@@ -186,7 +186,7 @@ public final class OutdatedRows implements GainGuard {
     RepairRounds rounds = metadata.repairRounds();
     return TimeUnit.SECONDS.toMicros(
         tokens.stream()
-            .mapToLong(range -> rounds.purgedBeforeSeconds(table.keyspace(), range))
+            .mapToLong(range -> rounds.purgedBeforeSeconds(table, range))
             .reduce(0, Math::max));
   }
 

@@ -271,7 +271,7 @@ public final class DamagedRows implements NodeService {
                   || isGivenUp(metadata, source)
                   || lacking.contains(source.hostId()));
           List<UUID> hostIds = sources.stream().map(NodeInfo::hostId).toList();
-          long seconds = rounds.purgeableBeforeSeconds(table.keyspace(), first, hostIds);
+          long seconds = rounds.purgeableBeforeSeconds(table, first, hostIds);
           // If tombstones are purged by age, there is no proof that another replica has old rows.
           long before =
               purgesByAge || seconds == 0 ? Long.MIN_VALUE : TimeUnit.SECONDS.toMicros(seconds);

@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  *   <li>It waits until their hints and batches have been delivered. Hints for absent and joining
  *       nodes are kept. It reports if any are left, so that the purge waits for them. Before an
  *       upgrade is finalized, it goes on waiting instead.
- *   <li>It waits until the rows of damaged SSTables have been restored.
+ *   <li>It waits until the rows of damaged SSTables have been restored, and until the tables of its
+ *       batches are marked.
  *   <li>It runs the {@link RoundCheck} of each feature. These may keep the horizon of its ranges.
  *   <li>It flushes all memtables, so that no crash can lose a tombstone that other nodes purge.
  * </ol>
@@ -137,11 +138,12 @@ final class RoundClosing {
     if (!undelivered.isEmpty() && isInGracePeriod) {
       return fail("the delivery of hints");
     }
-    if (rounds.hasDamage()) {
+    boolean hasDamage = rounds.hasDamage();
+    if (hasDamage || !data.batches().hasAllMarks()) {
       if (!isInGracePeriod) {
         rounds.leaveRound();
       }
-      return fail("rows of damaged SSTables");
+      return fail(hasDamage ? "rows of damaged SSTables" : "the marks of tables with batches");
     }
     // A node that is up, but did not accept its hints in time, is compared with other replicas.
     data.lacking().addAll(undelivered, metadata.epoch());

@@ -1,12 +1,14 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.admin.api.ClusterAnswers.AbsentNode;
-import io.quorate.admin.api.ClusterAnswers.Held;
+import io.quorate.admin.api.ClusterAnswers.PurgeHold;
 import io.quorate.admin.api.ClusterAnswers.Repair;
 import io.quorate.admin.api.ClusterAnswers.Status;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.nodetool.ClusterStatus.View;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Formats the state of the repair rounds: which writes all replicas have, which nodes may lack
@@ -41,7 +43,9 @@ final class RepairReport {
                 + " ago)"
             : "not compared yet");
     for (AbsentNode absent : repair.absent()) {
-      lines.add("  except", absent.address() + ", " + absence(absent));
+      lines.add(
+          "  except",
+          absent.address() + ", which may lack writes" + since(absent.completeUntilMillis()));
     }
     lines.add(
         "Tombstones",
@@ -50,13 +54,10 @@ final class RepairReport {
             : "purged up to "
                 + SnapshotReports.time(repair.purgedUntilMillis())
                 + ", after gc_grace_seconds");
-    if (Boolean.TRUE.equals(repair.waitsForHints())) {
-      lines.add(
-          "  waits for",
-          "hints and logged batches that a node has not delivered, or that an absent node may have");
-    }
-    if (repair.held() != null && repair.purgedUntilMillis() != null) {
-      lines.add("  except", held(repair.held()));
+    for (PurgeHold hold : Objects.requireNonNullElse(repair.holds(), List.<PurgeHold>of())) {
+      lines.add("  held in", hold.scope() + since(hold.sinceMillis()));
+      lines.add("    because", hold.reason());
+      lines.add("    until", "two rounds after " + hold.endsWhen());
     }
     lines.add("Repair round", round(repair));
     for (String host : repair.waitsFor()) {
@@ -83,21 +84,8 @@ final class RepairReport {
     return lines.toString();
   }
 
-  private static String absence(AbsentNode absent) {
-    return absent.completeUntilMillis() == null
-        ? "which may lack writes. All tombstones are kept for it"
-        : "which may lack writes since "
-            + SnapshotReports.time(absent.completeUntilMillis())
-            + ". Tombstones since then are kept for it";
-  }
-
-  private static String held(Held held) {
-    return "in %.0f %% of the token ranges, which are not compared yet after a move or an absence. They keep %s"
-        .formatted(
-            Math.ceil(100 * held.share()),
-            held.purgedUntilMillis() == null
-                ? "all tombstones"
-                : "the tombstones since " + SnapshotReports.time(held.purgedUntilMillis()));
+  private static String since(@Nullable Long millis) {
+    return millis == null ? "" : " since " + SnapshotReports.time(millis);
   }
 
   private static String round(Repair repair) {

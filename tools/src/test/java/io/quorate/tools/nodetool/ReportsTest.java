@@ -81,7 +81,9 @@ class ReportsTest {
             {"repair": {"equal_until_millis": 1000000000000, "lag_seconds": 3000, "round": 7,
               "purged_until_millis": 999999000000, "step": "closing",
               "waits_for": ["10.0.0.2"], "absent": [{"address": "10.0.0.3",
-                "complete_until_millis": 999990000000}]},
+                "complete_until_millis": 999990000000}],
+              "holds": [{"scope": "the ranges of 10.0.0.3", "since_millis": 999990000000,
+                "reason": "the node is absent", "ends_when": "it is back or replaced"}]},
              "answers": [
               {"address": "10.0.0.1:7000",
                "repair": {"differences": 2, "unexpected_differences": 1, "compared_bytes": 4096}},
@@ -94,9 +96,11 @@ class ReportsTest {
         .isEqualTo(
             """
             Replicas            have all writes up to <time> (50m 00s ago)
-              except            10.0.0.3, which may lack writes since <time>.
-                                Tombstones since then are kept for it
+              except            10.0.0.3, which may lack writes since <time>
             Tombstones          purged up to <time>, after gc_grace_seconds
+              held in           the ranges of 10.0.0.3 since <time>
+                because         the node is absent
+                until           two rounds after it is back or replaced
             Repair round        the nodes complete earlier writes
               waits for         10.0.0.2, which waits for the delivery of hints
             Since the start     5.00 KiB compared, 4 differences, 1 of them unexpected

@@ -78,7 +78,8 @@ public interface ClusterAnswers {
    * @param waitsFor hosts that the round waits for
    * @param reason the event that the answering node waits for
    * @param held the token ranges that keep their tombstones for longer; null if there are none
-   * @param waitsForHints whether the purge of all ranges waits for hints and logged batches
+   * @param waitsForHints whether the purge of some table waits for hints and logged batches
+   * @param holds all that keeps tombstones beyond {@code purgedUntilMillis}; null before 0.6.0
    * @param nextRoundMillis an estimate; null during a round, and without tables
    */
   record Repair(
@@ -95,6 +96,7 @@ public interface ClusterAnswers {
       long unexpectedDifferences,
       long comparedBytes,
       @Nullable Boolean waitsForHints,
+      @Nullable List<PurgeHold> holds,
       @Nullable Long nextRoundMillis) {}
 
   /**
@@ -104,6 +106,13 @@ public interface ClusterAnswers {
    * @param purgedUntilMillis the least of their horizons; null if one keeps all tombstones
    */
   record Held(double share, @Nullable Long purgedUntilMillis) {}
+
+  /**
+   * A hold on the purge of tombstones. Its texts are for people.
+   *
+   * @param sinceMillis the tombstones since this time are kept; null if all are
+   */
+  record PurgeHold(String scope, @Nullable Long sinceMillis, String reason, String endsWhen) {}
 
   /** A node that was left out of the rounds, and may lack writes. */
   record AbsentNode(UUID hostId, String address, @Nullable Long completeUntilMillis) {}

@@ -443,7 +443,10 @@ public final class ProblemWatch {
       List<String> absent = RepairStatus.hosts(metadata, rounds.newest().absent());
       problems.add(
           Alert.PURGE_WAITS.because(
-              "all nodes have kept their new tombstones for "
+              (rounds.hintWait().isWaiting()
+                      ? "all tables"
+                      : "the tables with writes at ANY or logged batches")
+                  + " have kept their new tombstones for "
                   + hours
                   + " hours, because "
                   + (absent.isEmpty() ? "a node" : SomeNames.of(absent))

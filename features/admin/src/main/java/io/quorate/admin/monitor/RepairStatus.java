@@ -2,10 +2,12 @@ package io.quorate.admin.monitor;
 
 import io.quorate.admin.api.ClusterAnswers.AbsentNode;
 import io.quorate.admin.api.ClusterAnswers.Held;
+import io.quorate.admin.api.ClusterAnswers.PurgeHold;
 import io.quorate.admin.api.ClusterAnswers.Repair;
 import io.quorate.environment.Endpoint;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.repair.HeldRanges;
+import io.quorate.metadata.repair.HintWait;
 import io.quorate.metadata.repair.RepairRound;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.NodeInfo;
@@ -55,7 +57,77 @@ public final class RepairStatus {
         counters.unexpectedDifferences(),
         counters.comparedBytes(),
         rounds.waitsForHints(),
+        holds(metadata),
         member.nextRoundMillis());
+  }
+
+  /** Lists the holds on the purge, the widest first. */
+  public static List<PurgeHold> holds(ClusterMetadata metadata) {
+    RepairRounds rounds = metadata.repairRounds();
+    List<PurgeHold> holds = new ArrayList<>();
+    String down = SomeNames.of(hosts(metadata, rounds.newest().absent()));
+    String ends =
+        down.isEmpty() ? "all are delivered" : "these nodes are back or replaced: " + down;
+    if (rounds.hintWait().isWaiting()) {
+      String why =
+          rounds.marked().roundsUntilComplete() > 0
+              ? "hints and batches from before the upgrade may be undelivered"
+              : "a batch may be only in the logs of nodes that are absent or have left";
+      holds.add(hold("all tables", rounds.hintWait().horizonSeconds(), why, ends));
+    }
+    List<String> marked = names(metadata, rounds.marked().marks().keySet());
+    HintWait wait = rounds.marked().hintWait();
+    if (wait.isWaiting() && !marked.isEmpty()) {
+      long since =
+          rounds.marked().marks().keySet().stream()
+              .mapToLong(rounds::commonHorizonSeconds)
+              .min()
+              .orElse(0);
+      String why = "writes at ANY or logged batches may be undelivered";
+      holds.add(hold(SomeNames.of(marked), since, why, ends));
+    }
+    List<String> imported = names(metadata, rounds.imports().keySet());
+    if (!imported.isEmpty()) {
+      String why = "rows were imported, or an undo may bring rows back";
+      holds.add(hold(SomeNames.of(imported), 0, why, "no import or undo can add rows"));
+    }
+    rounds
+        .absences()
+        .forEach((host, absence) -> {
+          String node = String.join("", hosts(metadata, List.of(host)));
+          boolean isAbsent = rounds.newest().absent().contains(host);
+          holds.add(
+              hold(
+                  "the ranges of " + node,
+                  absence.horizonSeconds(),
+                  isAbsent
+                      ? "the node is absent"
+                      : "the node has missed writes, or has an import or an old transaction",
+                  isAbsent ? "it is back or replaced" : "these have ended"));
+        });
+    Held held = held(rounds);
+    if (held != null) {
+      holds.add(
+          new PurgeHold(
+              "%.0f %% of the ranges".formatted(Math.ceil(100 * held.share())),
+              held.purgedUntilMillis(),
+              "they have moved, or have several replicas that were absent",
+              "they stand still, and all their replicas are up"));
+    }
+    return holds;
+  }
+
+  private static PurgeHold hold(String scope, long seconds, String reason, String endsWhen) {
+    return new PurgeHold(scope, millis(seconds), reason, endsWhen);
+  }
+
+  private static List<String> names(ClusterMetadata metadata, Collection<UUID> tables) {
+    return tables.stream()
+        .map(metadata::table)
+        .filter(Objects::nonNull)
+        .map(String::valueOf)
+        .sorted()
+        .toList();
   }
 
   private static @Nullable Held held(RepairRounds rounds) {

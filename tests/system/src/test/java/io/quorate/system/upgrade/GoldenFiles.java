@@ -366,7 +366,7 @@ record GoldenFiles(
         session.execute(
             Statement.of("INSERT INTO " + CODES + " (code) VALUES ('B')").withConsistency(ANY));
         first.tool(0, "settings", "set", "repair_interval", "1m");
-        TestTimeout.await().until(() -> first.tool(0, "repair", "status").contains("hints and"));
+        TestTimeout.await().until(() -> first.tool(0, "repair", "status").contains("undelivered"));
         first.tool(0, "settings", "reset", "repair_interval");
         EveryFeature.write(session, 3, 7, QUORUM);
         transfer(session, 4, 5, QUORUM);

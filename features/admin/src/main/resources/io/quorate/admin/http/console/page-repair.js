@@ -22,6 +22,14 @@ export async function repairPage(overview) {
     section('Anti-entropy',
       h('p', {class: 'lead'}, 'In each repair round, the replicas compare their rows.'),
       answered(status, ({repair}) => rounds(repair, host(overview.answered_by)))),
+    section('Holds on the purge',
+      h('p', {class: 'lead'}, 'Deletions in these tables and ranges free no disk space yet.'),
+      answered(status, ({repair}) => table(repair.holds ?? [], [
+        textColumn('Held in', each => each.scope),
+        textColumn('Tombstones', each => each.since_millis ? `since ${time(each.since_millis)}` : 'all'),
+        textColumn('Because', each => each.reason),
+        textColumn('Ends two rounds after', each => each.ends_when),
+      ], 'Nothing holds the purge of tombstones.'))),
   ];
 }
 
