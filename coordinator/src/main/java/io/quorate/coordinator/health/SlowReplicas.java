@@ -131,7 +131,9 @@ public final class SlowReplicas {
     }
   }
 
-  /** Makes a replica slow at once. It may answer reads, but a scan would await it in each piece. */
+  /**
+   * Makes a replica slow at once. It may answer reads, but a scan would await it in each subrange.
+   */
   public void repairOverdue(NodeInfo replica, long now, long sentNanos) {
     Times times = times(replica, sentNanos);
     times.meanNanos = Math.max(times.meanNanos, now - sentNanos);

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Finds the candidates for one condition in the indexes of the replicas. A search of a small ring
  * takes one round trip.
  *
- * <p>In a large ring, the first round trip covers 256 pieces: a common value needs no more, and
- * most nodes are not asked. The number of candidates shows how many pieces the next round trip has
- * to cover. So the search for a rare value takes two round trips with 256 nodes of 16 tokens, and
- * five with 1,000.
+ * <p>In a large ring, the first round trip covers 256 subranges: a common value needs no more, and
+ * most nodes are not asked. The number of candidates shows how many subranges the next round trip
+ * has to cover. So the search for a rare value takes two round trips with 256 nodes of 16 tokens,
+ * and five with 1,000.
  *
  * <p>The result is the union of the answers. A replica may have missed the write that made a row
  * match. With R + W > N, another replica that was asked has it.
@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the calling shard.
  */
 final class IndexLookup extends RingLookup<Candidates, Candidates> {
-  private static final int FIRST_PIECES = 256;
+  private static final int FIRST_SUBRANGES = 256;
 
   /** Limits the memory of a round trip, and the time for which its planning takes the shard. */
-  private static final int MAX_PIECES = 4_096;
+  private static final int MAX_SUBRANGES = 4_096;
 
   /** The candidates that are kept, as a multiple of those that one node may send. */
   private static final int KEPT_ANSWERS = 4;
@@ -51,8 +51,8 @@ final class IndexLookup extends RingLookup<Candidates, Candidates> {
   /** The position at which a further round trip can begin; null if there can be none. */
   private @Nullable RangePosition rest;
 
-  /** The number of pieces of the earlier round trips. */
-  private int earlierPieces;
+  /** The number of subranges of the earlier round trips. */
+  private int earlierSubranges;
 
   /** The position up to which all answers are complete; null for the end of the range. */
   private @Nullable RangePosition reached;
@@ -80,14 +80,16 @@ final class IndexLookup extends RingLookup<Candidates, Candidates> {
         search.context.deadlineNanos(),
         answer,
         (metadata, planned) ->
-            new IndexLookup(replicas, metadata, search, planned).start(FIRST_PIECES));
+            new IndexLookup(replicas, metadata, search, planned).start(FIRST_SUBRANGES));
   }
 
-  /** Ends before a piece with too few live replicas. The client may want no rows from there on. */
-  private void start(int mostPieces) {
+  /**
+   * Ends before a subrange with too few live replicas. The client may want no rows from there on.
+   */
+  private void start(int mostSubranges) {
     TokenRange tokens = new TokenRange(command.from().token(), command.lastToken());
-    Optional<RequestFailure> unavailable = split(search.table, tokens, mostPieces);
-    if (pieces.isEmpty()) {
+    Optional<RequestFailure> unavailable = split(search.table, tokens, mostSubranges);
+    if (subranges.isEmpty()) {
       answer.failed(unavailable.orElseThrow());
       return;
     }
@@ -101,7 +103,7 @@ final class IndexLookup extends RingLookup<Candidates, Candidates> {
 
   @Override
   IndexRequest request(List<TokenRange> tokens, AwaitedUpdates updates) {
-    // The node also searches the tokens between its pieces. Further candidates do no harm.
+    // The node also searches the tokens between its subranges. Further candidates do no harm.
     long first = tokens.getFirst().first();
     RangePosition from =
         first == command.from().token() ? command.from() : RangePosition.startOf(first);
@@ -149,11 +151,11 @@ final class IndexLookup extends RingLookup<Candidates, Candidates> {
     IndexLookup next = new IndexLookup(replicas, metadata, search, answer);
     next.command = command.within(from, search.command.lastToken(), command.limit());
     next.found.addAll(found);
-    next.earlierPieces = earlierPieces + pieces.size();
+    next.earlierSubranges = earlierSubranges + subranges.size();
     long needed =
         found.isEmpty()
-            ? MAX_PIECES
-            : 2L * (search.wanted - found.size()) * next.earlierPieces / found.size();
-    next.start(Math.clamp(needed, FIRST_PIECES, MAX_PIECES));
+            ? MAX_SUBRANGES
+            : 2L * (search.wanted - found.size()) * next.earlierSubranges / found.size();
+    next.start(Math.clamp(needed, FIRST_SUBRANGES, MAX_SUBRANGES));
   }
 }

@@ -36,8 +36,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read of partitions in token order. The range is split into pieces that have the same
- * replicas. The pieces are read one after the other, each with a {@link ReadProgress}, in one of
+ * One read of partitions in token order. The range is split into subranges that have the same
+ * replicas. The subranges are read one after the other, each with a {@link ReadProgress}, in one of
  * two ways:
  *
  * <ul>
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>As in {@link Reconciliation}, answers are used only up to the end of the shortest truncated
- * one. The next piece starts there.
+ * one. The next subrange starts there.
  *
  * <p>With a limit of rows per partition, an answer is also truncated within partitions. Example
  * with the limit 1, the rows 1 to 3, and two replicas that have missed different deletions:
@@ -57,17 +57,17 @@ import org.jspecify.annotations.Nullable;
  *   A returns     row 1                        nothing is known about its rows 2 and 3
  *   B returns     the deletion of row 1, row 2
  *   merged        the deletion of row 1        answers are used up to row 1
- *   next piece    starts after row 1, where A returns the deletion of row 2, and row 3
+ *   next subrange starts after row 1, where A returns the deletion of row 2, and row 3
  * </pre>
  *
  * <p>Owned by the calling shard.
  */
 public final class RangeCoordination {
   /**
-   * Limit of truncated pieces. Where most rows are deleted, the read returns few rows instead of
+   * Limit of truncated subranges. Where most rows are deleted, the read returns few rows instead of
    * timing out.
    */
-  private static final int MAX_TRUNCATED_PIECES = 4;
+  private static final int MAX_TRUNCATED_SUBRANGES = 4;
 
   private static final byte[] NO_ROWS = {0};
 
@@ -89,11 +89,11 @@ public final class RangeCoordination {
   private final List<PartitionRows> rows = new ArrayList<>();
   private final List<byte[]> summaries = new ArrayList<>();
 
-  /** True until replicas have differed. Then the next pieces are likely to differ too. */
+  /** True until replicas have differed. Then the next subranges are likely to differ too. */
   private boolean reduces;
 
   private int rowsLeft;
-  private int truncatedPieces;
+  private int truncatedSubranges;
 
   /** Size of the replicas' rows that this read holds in memory. */
   private final MemoryHold held;
@@ -176,11 +176,11 @@ public final class RangeCoordination {
         answer,
         (metadata, planned) ->
             new RangeCoordination(replicas, metadata, read, without, repairs, context, planned)
-                .readPiece(read.from()));
+                .readSubrange(read.from()));
   }
 
   /** Reads from {@code from} to the end of the tokens that have the same replicas. */
-  private void readPiece(RangePosition from) {
+  private void readSubrange(RangePosition from) {
     RequestQuorum quorum = quorum(from.token());
     Optional<RequestFailure> unavailable = replicas.unavailable(quorum);
     if (unavailable.isPresent()) {
@@ -191,8 +191,8 @@ public final class RangeCoordination {
         metadata
             .placement()
             .lastWithSameReplicas(read.table().keyspace(), from.token(), read.lastToken());
-    RangeRead piece = read.within(from, last, rowsLeft);
-    new PieceRead(piece, quorum).begin();
+    RangeRead subrange = read.within(from, last, rowsLeft);
+    new SubrangeRead(subrange, quorum).begin();
   }
 
   private RequestQuorum quorum(long token) {
@@ -209,21 +209,21 @@ public final class RangeCoordination {
     };
   }
 
-  private void addRows(RangeRead piece, RangeRows found) {
+  private void addRows(RangeRead subrange, RangeRows found) {
     rows.addAll(found.partitions());
     summaries.addAll(found.summaries());
     rowsLeft -= found.countedRows();
     RangePosition next = found.next();
     RangePosition following =
-        next == null && piece.lastToken() < Long.MAX_VALUE
-            ? RangePosition.startOf(piece.lastToken() + 1)
+        next == null && subrange.lastToken() < Long.MAX_VALUE
+            ? RangePosition.startOf(subrange.lastToken() + 1)
             : next;
     if (following == null || following.token() > read.lastToken()) {
       succeed(null);
-    } else if (rowsLeft <= 0 || (next != null && ++truncatedPieces == MAX_TRUNCATED_PIECES)) {
+    } else if (rowsLeft <= 0 || (next != null && ++truncatedSubranges == MAX_TRUNCATED_SUBRANGES)) {
       succeed(following);
     } else {
-      readPiece(following);
+      readSubrange(following);
     }
   }
 
@@ -231,9 +231,9 @@ public final class RangeCoordination {
     answer.succeeded(new RangeRows(rows, next, read.rowLimit() - rowsLeft, summaries));
   }
 
-  /** The read of one piece. Its steps are those of a {@link ReadCoordination}. */
-  private final class PieceRead extends ReadRound<RangeRows> implements ReadProgress.Steps {
-    private final RangeRead piece;
+  /** The read of one subrange. Its steps are those of a {@link ReadCoordination}. */
+  private final class SubrangeRead extends ReadRound<RangeRows> implements ReadProgress.Steps {
+    private final RangeRead subrange;
     private final RequestQuorum quorum;
     private final RangeRequest request;
     private final ReadProgress progress;
@@ -245,18 +245,18 @@ public final class RangeCoordination {
 
     private @Nullable RangeRows result;
 
-    PieceRead(RangeRead piece, RequestQuorum quorum) {
+    SubrangeRead(RangeRead subrange, RequestQuorum quorum) {
       super(
           RangeCoordination.this.replicas,
           quorum.epoch(),
           true,
           RangeCoordination.this.context,
-          RangeCoordination.this.answer.onSuccess(found -> addRows(piece, found)));
-      this.piece = piece;
+          RangeCoordination.this.answer.onSuccess(found -> addRows(subrange, found)));
+      this.subrange = subrange;
       this.quorum = quorum;
       this.request =
           RangeRequest.of(
-              piece, quorum.awaitedUpdates(context.deadlineNanos() - replicas.nowNanos()));
+              subrange, quorum.awaitedUpdates(context.deadlineNanos() - replicas.nowNanos()));
       this.progress = progress(read.table(), quorum, this);
     }
 
@@ -269,7 +269,7 @@ public final class RangeCoordination {
       if (reduces) {
         boolean wantsDigest = !quorum.isReachedBy(List.of(replica));
         ScanRequest scan =
-            new ScanRequest(request, wantsDigest, needsRows() ? piece.reduction() : null);
+            new ScanRequest(request, wantsDigest, needsRows() ? subrange.reduction() : null);
         send(replica, scan, found -> addReduced(replica, found));
       } else {
         send(replica, request, found -> addWhole(replica, found));
@@ -328,7 +328,7 @@ public final class RangeCoordination {
               .filter(Objects::nonNull)
               .min(Comparator.naturalOrder())
               .orElse(null);
-      ReadLimits limits = piece.limits();
+      ReadLimits limits = subrange.limits();
       List<PartitionRows> found = new ArrayList<>();
       int countedRows = 0;
       RangePosition cutAt = null;
@@ -385,7 +385,8 @@ public final class RangeCoordination {
               replica, repairs == Repairs.ALWAYS ? WriteClass.BACKGROUND : WriteClass.URGENT);
       merged.forEach((partition, versions) ->
           repair.send(
-              new PartitionRead(piece.table(), partition.token(), partition.key(), piece.limits()),
+              new PartitionRead(
+                  subrange.table(), partition.token(), partition.key(), subrange.limits()),
               versions.missingIn(has.getOrDefault(partition, NO_ROWS))));
       return repair.isNeeded();
     }

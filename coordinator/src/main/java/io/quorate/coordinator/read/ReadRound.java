@@ -88,7 +88,7 @@ abstract class ReadRound<R> extends TimeoutWheel.Entry {
     if (replicas.isLocal(replica)) {
       return false;
     }
-    // A scan would wait for a slow replica once in each of its pieces.
+    // A scan would wait for a slow replica once in each of its subranges.
     SlowReplicas slow = slowReplicas();
     return replicas.internode().peers().isSick(replica)
         || (isScan && (slow.isSilent(replica) || slow.contains(replica, replicas.nowNanos())));

@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * One round trip of a search in a range of tokens. The tokens are split into <em>pieces</em> that
- * have the same replicas, and each piece has its own {@link ReadProgress}. A node gets one request
- * for all its pieces.
+ * One round trip of a search in a range of tokens. The tokens are split into <em>subranges</em>
+ * that have the same replicas, and each subrange has its own {@link ReadProgress}. A node gets one
+ * request for all its subranges.
  *
  * <p>A lookup repairs nothing. Its caller reads each doubtful row by its key, which repairs it.
  *
@@ -33,25 +33,25 @@ import java.util.UUID;
 abstract class RingLookup<A, R> extends ReadRound<R> {
   final ClusterMetadata metadata;
 
-  /** The pieces in the order of their tokens. */
-  final List<Piece> pieces = new ArrayList<>();
+  /** The subranges in the order of their tokens. */
+  final List<Subrange> subranges = new ArrayList<>();
 
   private final long timeoutNanos;
 
-  /** The requests that the pieces want, by node. */
+  /** The requests that the subranges want, by node. */
   private final LinkedHashMap<UUID, NodeRequest> unsent = new LinkedHashMap<>();
 
-  /** The number of first pieces that have enough answers. */
-  private int completePieces;
+  /** The number of first subranges that have enough answers. */
+  private int completeSubranges;
 
   /** Tokens with the same replicas. */
-  final class Piece implements ReadProgress.Steps {
+  final class Subrange implements ReadProgress.Steps {
     final TokenRange tokens;
     private final RequestQuorum quorum;
     private final ReadProgress progress;
     int answers;
 
-    Piece(TableMetadata table, TokenRange tokens, RequestQuorum quorum) {
+    Subrange(TableMetadata table, TokenRange tokens, RequestQuorum quorum) {
       this.tokens = tokens;
       this.quorum = quorum;
       this.progress = progress(table, quorum, this);
@@ -79,8 +79,9 @@ abstract class RingLookup<A, R> extends ReadRound<R> {
 
     @Override
     public void succeed() {
-      while (completePieces < pieces.size() && pieces.get(completePieces).progress.isEnded()) {
-        completePieces++;
+      while (completeSubranges < subranges.size()
+          && subranges.get(completeSubranges).progress.isEnded()) {
+        completeSubranges++;
       }
     }
 
@@ -90,10 +91,10 @@ abstract class RingLookup<A, R> extends ReadRound<R> {
     }
   }
 
-  /** The request to one node, and the pieces for which its answer counts. */
+  /** The request to one node, and the subranges for which its answer counts. */
   private final class NodeRequest {
     private final NodeInfo node;
-    private final List<Piece> asked = new ArrayList<>();
+    private final List<Subrange> asked = new ArrayList<>();
 
     NodeRequest(NodeInfo node) {
       this.node = node;
@@ -101,16 +102,16 @@ abstract class RingLookup<A, R> extends ReadRound<R> {
 
     void start() {
       AwaitedUpdates updates = AwaitedUpdates.NONE;
-      for (Piece piece : asked) {
-        updates = updates.or(piece.quorum.awaitedUpdates(timeoutNanos));
+      for (Subrange subrange : asked) {
+        updates = updates.or(subrange.quorum.awaitedUpdates(timeoutNanos));
       }
-      asked.sort(Comparator.comparingLong(piece -> piece.tokens.first()));
-      List<TokenRange> tokens = asked.stream().map(piece -> piece.tokens).toList();
+      asked.sort(Comparator.comparingLong(subrange -> subrange.tokens.first()));
+      List<TokenRange> tokens = asked.stream().map(subrange -> subrange.tokens).toList();
       send(node, request(tokens, updates), progressOf(asked), this::take);
     }
 
     private void take(A ofNode) {
-      asked.forEach(piece -> piece.answers++);
+      asked.forEach(subrange -> subrange.answers++);
       addAnswer(ofNode);
     }
   }
@@ -135,14 +136,14 @@ abstract class RingLookup<A, R> extends ReadRound<R> {
     return true;
   }
 
-  /** Ends the lookup, when all needed pieces have enough answers. */
+  /** Ends the lookup, when all needed subranges have enough answers. */
   abstract void conclude();
 
   /**
-   * Splits tokens into at most {@code mostPieces} pieces. Stops before a piece with too few live
-   * replicas, and returns the failure for it.
+   * Splits tokens into at most {@code mostSubranges} subranges. Stops before a subrange with too
+   * few live replicas, and returns the failure for it.
    */
-  final Optional<RequestFailure> split(TableMetadata table, TokenRange tokens, int mostPieces) {
+  final Optional<RequestFailure> split(TableMetadata table, TokenRange tokens, int mostSubranges) {
     String keyspace = table.keyspace();
     for (TokenRange range :
         tokens.split(
@@ -152,31 +153,32 @@ abstract class RingLookup<A, R> extends ReadRound<R> {
           RequestQuorum.ofRead(
               metadata, keyspace, first, context.level(), replicas.localDatacenter());
       Optional<RequestFailure> unavailable = replicas.unavailable(quorum);
-      if (unavailable.isPresent() || pieces.size() == mostPieces) {
+      if (unavailable.isPresent() || subranges.size() == mostSubranges) {
         return unavailable;
       }
-      pieces.add(new Piece(table, range, quorum));
+      subranges.add(new Subrange(table, range, quorum));
     }
     return Optional.empty();
   }
 
-  /** Returns the last token of the pieces. */
+  /** Returns the last token of the subranges. */
   final long lastToken() {
-    return pieces.getLast().tokens.last();
+    return subranges.getLast().tokens.last();
   }
 
-  /** Sends the requests for the pieces, of which there is at least one. */
+  /** Sends the requests for the subranges, of which there is at least one. */
   final void begin() {
-    begin(progressOf(pieces));
+    begin(progressOf(subranges));
   }
 
-  private List<ReadProgress> progressOf(List<Piece> some) {
-    return some.stream().map(piece -> piece.progress).toList();
+  private List<ReadProgress> progressOf(List<Subrange> some) {
+    return some.stream().map(subrange -> subrange.progress).toList();
   }
 
   @Override
   final void afterSteps() {
-    if (completePieces == pieces.size() || !needs(pieces.get(completePieces).tokens.first())) {
+    if (completeSubranges == subranges.size()
+        || !needs(subranges.get(completeSubranges).tokens.first())) {
       conclude();
     }
     while (!unsent.isEmpty()) {

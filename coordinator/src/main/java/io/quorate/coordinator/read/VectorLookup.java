@@ -20,7 +20,7 @@ import java.util.TreeSet;
 
 /**
  * Finds the candidates of a vector search in the indexes of the replicas. The nearest row may be
- * anywhere, so all pieces of the ring are asked at once.
+ * anywhere, so all subranges of the ring are asked at once.
  *
  * <p>The result is the union of the answers, with the highest of their floors. With R + W > N, an
  * asked replica has the newest vector of each row. Owned by the calling shard.

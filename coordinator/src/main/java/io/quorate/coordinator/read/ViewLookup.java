@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One round trip of a {@link ViewRead}. A partition of a view can have rows from anywhere in the
- * ring, so all pieces are asked at once.
+ * ring, so all subranges are asked at once.
  *
  * <p>Owned by the calling shard.
  */
 final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
   /** Limits the time for which the planning of a round trip takes the shard. */
-  private static final int MAX_PIECES = 4_096;
+  private static final int MAX_SUBRANGES = 4_096;
 
   private static final int LEAST_BYTES = 16 << 10;
 
@@ -93,7 +93,7 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
   }
 
   private void start() {
-    split(search.view, search.tokens, MAX_PIECES).ifPresentOrElse(answer::failed, this::begin);
+    split(search.view, search.tokens, MAX_SUBRANGES).ifPresentOrElse(answer::failed, this::begin);
   }
 
   @Override
@@ -162,14 +162,14 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
   /** Returns the number of nodes that have answered for a token; -1 if it was not searched. */
   private int answersFor(long token) {
     int low = 0;
-    for (int high = pieces.size(); low < high; ) {
+    for (int high = subranges.size(); low < high; ) {
       int middle = (low + high) >>> 1;
-      if (pieces.get(middle).tokens.last() < token) {
+      if (subranges.get(middle).tokens.last() < token) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
-    return low == pieces.size() ? -1 : pieces.get(low).answers;
+    return low == subranges.size() ? -1 : subranges.get(low).answers;
   }
 }

@@ -107,7 +107,7 @@ public final class RepairService {
    *
    * @param epoch epoch of the metadata in which the node is a replica
    * @param leastNanos the least time limit. It grows for a replica in another data centre, whose
-   *     answer may wait for the link. A replica that is near gets a smaller piece instead
+   *     answer may wait for the link. A replica that is near gets a smaller subrange instead
    */
   void ask(
       NodeInfo replica,

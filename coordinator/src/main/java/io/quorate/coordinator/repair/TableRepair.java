@@ -44,14 +44,14 @@ import org.jspecify.annotations.Nullable;
  * Repairs one table: compares the rows that this node stores with their other replicas, and sends
  * each replica the rows that it lacks.
  *
- * <p>The token ring is divided into pieces. All replicas of a piece return checksums of its 256
- * parts ({@link RangeSums}). If the checksums of a part differ, the rows of this part are read at
- * ALL. This read repairs the replicas.
+ * <p>The token ring is divided into subranges. All replicas of a subrange return checksums of its
+ * 256 parts ({@link RangeSums}). If the checksums of a part differ, the rows of this part are read
+ * at ALL. This read repairs the replicas.
  *
  * <p>Example with the replicas A, B and C, where C has missed one write:
  *
  * <pre>
- *   A, B and C return the checksums of a piece of 64 MiB    255 of 256 parts are equal
+ *   A, B and C return the checksums of a subrange of 64 MiB    255 of 256 parts are equal
  *   the other part is read at ALL                           C gets the missing row
  * </pre>
  *
@@ -66,21 +66,25 @@ import org.jspecify.annotations.Nullable;
 public final class TableRepair {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  /** The largest size that a piece should have on one replica. */
-  private static final long PIECE_BYTES = 64 << 20;
+  /** The largest size that a subrange should have on one replica. */
+  private static final long SUBRANGE_BYTES = 64 << 20;
 
-  /** Under load, replicas read a small piece at nearly the same time, so fewer writes interfere. */
-  private static final long BUSY_PIECE_BYTES = 8 << 20;
+  /**
+   * Under load, replicas read a small subrange at nearly the same time, so fewer writes interfere.
+   */
+  private static final long BUSY_SUBRANGE_BYTES = 8 << 20;
 
-  private static final long LEAST_PIECE_BYTES = 1 << 20;
+  private static final long LEAST_SUBRANGE_BYTES = 1 << 20;
 
-  /** The longest time that reading a piece should take. It is well below the timeout. */
-  private static final long PIECE_SECONDS = 5;
+  /** The longest time that reading a subrange should take. It is well below the timeout. */
+  private static final long SUBRANGE_SECONDS = 5;
 
-  /** The number of tokens in the first piece. The next one is larger if this one has few rows. */
+  /**
+   * The number of tokens in the first subrange. The next one is larger if this one has few rows.
+   */
   private static final double FIRST_WIDTH = 0x1p50;
 
-  /** The greatest factor between the widths of two pieces. */
+  /** The greatest factor between the widths of two subranges. */
   private static final double GROWTH = 256;
 
   private static final int MAX_ATTEMPTS = 4;
@@ -104,18 +108,20 @@ public final class TableRepair {
 
   /** Receives the progress. Called on the shard. */
   public interface Listener {
-    /** Returns whether the repair was cancelled. Called before each piece and each page of rows. */
+    /**
+     * Returns whether the repair was cancelled. Called before each subrange and each page of rows.
+     */
     boolean isCancelled();
 
     /**
-     * Called after a piece was compared or skipped.
+     * Called after a subrange was compared or skipped.
      *
      * @param bytes size of its rows on one replica
      * @param share the part of the ring that is done, from 0 to 1
      */
     void compared(long bytes, double share);
 
-    /** Called after a piece with rows, if all tokens up to its last one have been repaired. */
+    /** Called after a subrange with rows, if all tokens up to its last one have been repaired. */
     default void repairedThrough(long token) {}
 
     void ended(Report report);
@@ -190,7 +196,7 @@ public final class TableRepair {
   private final Set<String> problems = new LinkedHashSet<>();
   private final List<TokenRange> skipped = new ArrayList<>();
   private double width = FIRST_WIDTH;
-  private long mostPieceBytes = PIECE_BYTES;
+  private long mostSubrangeBytes = SUBRANGE_BYTES;
   private long differences;
   private long oldDifferences;
   private long comparedBytes;
@@ -198,7 +204,7 @@ public final class TableRepair {
   private int timesBusy;
 
   /**
-   * True if the last rechecks have confirmed a difference. One then suffices for the next piece.
+   * True if the last rechecks have confirmed a difference. One then suffices for the next subrange.
    */
   private boolean hasConfirmed;
 
@@ -310,14 +316,14 @@ public final class TableRepair {
       done(new TokenRange(first, last), 0);
       return;
     }
-    TokenRange piece = new TokenRange(first, lastOfPiece(first, last));
+    TokenRange subrange = new TokenRange(first, lastOfSubrange(first, last));
     if (live.size() < replicas.size()) {
-      skipped.add(piece);
+      skipped.add(subrange);
     }
-    new Piece(metadata, table, live, piece, last, sinceMicros).sum();
+    new Subrange(metadata, table, live, subrange, last, sinceMicros).sum();
   }
 
-  private long lastOfPiece(long first, long lastOfRange) {
+  private long lastOfSubrange(long first, long lastOfRange) {
     long tokens = (long) Math.clamp(width, 1, 0x1p62);
     long last = first + tokens - 1;
     return last < first ? lastOfRange : Math.min(last, lastOfRange);
@@ -329,24 +335,24 @@ public final class TableRepair {
     }
   }
 
-  private void done(TokenRange piece, long bytes) {
+  private void done(TokenRange subrange, long bytes) {
     attempts = 0;
     backoff.reset();
     timesBusy = 0;
     comparedBytes += bytes;
-    listener.compared(bytes, 0.5 + piece.last() / 0x1p64);
+    listener.compared(bytes, 0.5 + subrange.last() / 0x1p64);
     if (bytes > 0 && skipped.isEmpty()) {
-      listener.repairedThrough(piece.last());
+      listener.repairedThrough(subrange.last());
     }
-    if (piece.last() == Long.MAX_VALUE) {
+    if (subrange.last() == Long.MAX_VALUE) {
       end();
     } else {
-      shard.execute(() -> compareFrom(piece.last() + 1));
+      shard.execute(() -> compareFrom(subrange.last() + 1));
     }
   }
 
   /** A range of tokens with the same replicas. */
-  private final class Piece {
+  private final class Subrange {
     private final ClusterMetadata metadata;
     private final TableMetadata table;
     private final List<NodeInfo> replicas;
@@ -375,7 +381,7 @@ public final class TableRepair {
     /** The worst refusal; null if there is none. */
     private @Nullable ReplicaRefusal refusal;
 
-    Piece(
+    Subrange(
         ClusterMetadata metadata,
         TableMetadata table,
         List<NodeInfo> replicas,
@@ -417,7 +423,7 @@ public final class TableRepair {
               then.run();
             }
           };
-      // Backups and rounds raise the fence. That must not undo the earlier sums of this piece.
+      // Backups and rounds raise the fence. That must not undo the earlier sums of this subrange.
       ClusterMetadata present = ring.metadata();
       long epoch =
           (present.ownershipEpoch() == metadata.ownershipEpoch() ? present : metadata).epoch();
@@ -459,10 +465,10 @@ public final class TableRepair {
       }
     }
 
-    /** A slow answer does not shrink the next piece, because the link may be the cause. */
+    /** A slow answer does not shrink the next subrange, because the link may be the cause. */
     private void adaptWidth(long bytes) {
-      double bySize = (double) pieceBytes() / Math.max(1, bytes);
-      double byTime = Math.max(2, PIECE_SECONDS * 1e9 / (clock.nanos() - askedNanos));
+      double bySize = (double) subrangeBytes() / Math.max(1, bytes);
+      double byTime = Math.max(2, SUBRANGE_SECONDS * 1e9 / (clock.nanos() - askedNanos));
       width = Math.min(width, 0x1p62) * Math.clamp(Math.min(bySize, byTime), 1 / GROWTH, GROWTH);
     }
 
@@ -497,7 +503,7 @@ public final class TableRepair {
 
     /**
      * Compares the parts that differ one by one, for as long as they turn out to be equal. Under
-     * load, nearly each piece gets a write between the reads of two replicas, but few parts do.
+     * load, nearly each subrange gets a write between the reads of two replicas, but few parts do.
      */
     private void recheck(BitSet parts, int failures, long bytes) {
       int part = parts.nextSetBit(0);
@@ -510,7 +516,7 @@ public final class TableRepair {
         repair(parts, 0, bytes);
       } else if (failures == MAX_RECHECKS || !pacer.isYielding()) {
         differing = parts;
-        // Under load there is no calm to wait for, and each piece would lose that time.
+        // Under load there is no calm to wait for, and each subrange would lose that time.
         shard.schedule(failures == 0 ? SETTLE_NANOS : 0, this::sum);
       } else {
         sum(
@@ -526,10 +532,11 @@ public final class TableRepair {
       }
     }
 
-    private long pieceBytes() {
+    private long subrangeBytes() {
       long rate = ofNode.bytesPerSecond();
-      long bytes = pacer.isYielding() ? Math.min(mostPieceBytes, BUSY_PIECE_BYTES) : mostPieceBytes;
-      return rate == 0 ? bytes : Math.min(bytes, PIECE_SECONDS * rate);
+      long bytes =
+          pacer.isYielding() ? Math.min(mostSubrangeBytes, BUSY_SUBRANGE_BYTES) : mostSubrangeBytes;
+      return rate == 0 ? bytes : Math.min(bytes, SUBRANGE_SECONDS * rate);
     }
 
     private void tryAgain(ReplicaRefusal why) {
@@ -539,7 +546,7 @@ public final class TableRepair {
         width = Math.min(width, tokens.last() - (double) tokens.first() + 1); // it may have grown
         if (why.isTimeout()) {
           width = Math.max(1, width / GROWTH);
-          mostPieceBytes = Math.max(LEAST_PIECE_BYTES, pieceBytes() / 4);
+          mostSubrangeBytes = Math.max(LEAST_SUBRANGE_BYTES, subrangeBytes() / 4);
         }
         shard.schedule(backoff.nextNanos(), () -> compareFrom(tokens.first()));
       } else if (why.isTimeout()) {

@@ -47,8 +47,8 @@ public record Reconciliation(List<byte[]> fragments, byte[] everything, ReadResu
 
   /**
    * Returns the repair for the replica that has sent a fragment; null if it needs none. It has a
-   * deleted range as far as any answer knows it. Otherwise each further read would repair one
-   * piece.
+   * deleted range as far as any answer knows it. Otherwise each further read would repair only a
+   * slice of it.
    */
   public byte @Nullable [] missingIn(byte[] fragment) {
     byte[] missing = FragmentDiff.missing(everything, fragment);

@@ -49,7 +49,7 @@ class SlowReplicasTest {
     assertThat(isSlow(first)).isTrue();
   }
 
-  /** A large piece of a healthy replica is late too, but the next one need not be. */
+  /** A large subrange of a healthy replica is late too, but the next one need not be. */
   @Test
   void scansAvoidAReplicaThatAnswersOthersOnlyIfItsRepairIsOverdue() {
     SlowReplicas scanners = new SlowReplicas(true);

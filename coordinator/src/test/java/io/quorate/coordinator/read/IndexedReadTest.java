@@ -128,7 +128,7 @@ class IndexedReadTest {
     assertThat(rows(peer(4), ONE, is(V, 0))).hasSize(150).doesNotHaveDuplicates();
   }
 
-  /** Twelve nodes whose ring has about as many pieces as that of 250 nodes with 16 tokens. */
+  /** Twelve nodes whose ring has about as many subranges as that of 250 nodes with 16 tokens. */
   private void startLargeRing() throws IOException {
     nodes =
         new SimulatedReplicas(

@@ -253,7 +253,7 @@ final class RangeCursor extends SelectCursor implements Callback<RangeRows, Requ
     List<PartitionRows> partitions = result.partitions();
     byte[] key = partitions.get(index).key();
     if (index + 1 < partitions.size()) {
-      // The next piece of the same partition follows.
+      // The next fragment of the same partition follows.
       return Arrays.equals(partitions.get(index + 1).key(), key) ? RowKeys.LOWEST : null;
     }
     RangePosition next = result.next();

@@ -64,7 +64,7 @@ abstract class SelectCursor {
   /** The time from which a page may end before it is full. Set when it is needed. */
   private @Nullable Long lateNanos;
 
-  /** The current partition. Its rows may arrive in several pieces, and on several pages. */
+  /** The current partition. Its rows may arrive in several fragments, and on several pages. */
   private byte @Nullable [] partitionKey;
 
   /** True if the current partition had a row. Otherwise its static row is a row of the result. */
@@ -174,7 +174,7 @@ abstract class SelectCursor {
    * Adds the rows of a partition to the page.
    *
    * @param reached the row at which the read was cut off, so that more rows may follow; null if the
-   *     partition was read to its end; empty if the next piece was read already
+   *     partition was read to its end; empty if the next fragment was read already
    * @param isLimited whether the replicas applied the limit per partition
    * @return false if the time slice is over. After a pause, the caller repeats the call for the
    *     other rows

@@ -23,7 +23,7 @@ public final class TombstoneCount {
   private int inWorst;
 
   /**
-   * Counts a piece of a partition. The pieces of one partition follow each other.
+   * Counts a fragment of a partition. The fragments of one partition follow each other.
    *
    * @param newTotal the tombstones of all partitions so far
    */

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /**
  * The tables system.size_estimates and system.table_estimates. They have the size of each table in
  * the token ranges of this node. Spark and similar tools extrapolate from these ranges to the whole
- * ring, and so choose the number of pieces in which they read a table.
+ * ring, and so choose the number of subranges in which they read a table.
  */
 final class EstimateTables {
   private static final String NAMES = "keyspace_name text PK, table_name text CK, ";

@@ -1,6 +1,6 @@
 package io.quorate.environment.real;
 
-import static io.quorate.environment.real.ScanBuffers.PIECE_BYTES;
+import static io.quorate.environment.real.ScanBuffers.CHUNK_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, a scan reads wrong bytes, or pushes hot rows out of the page cache. */
 class ScanBuffersTest {
-  private static final int FILE_BYTES = 40 * PIECE_BYTES;
+  private static final int FILE_BYTES = 40 * CHUNK_BYTES;
 
   @TempDir Path directory;
 
@@ -76,7 +76,7 @@ class ScanBuffersTest {
     }
   }
 
-  /** The file has more pieces than there are buffers, so the threads take them from each other. */
+  /** The file has more chunks than there are buffers, so the threads take them from each other. */
   @Test
   void concurrentScansReadTheBytesOfTheFile() throws IOException {
     NioFileSystem files = new NioFileSystem(() -> {}, 0);
@@ -84,7 +84,7 @@ class ScanBuffersTest {
     Path path = Files.write(directory.resolve("table"), Arrays.copyOf(content, size));
     try (StoredFile file = files.open(path, Mode.READ).forScans()) {
       Files.delete(path);
-      Files.write(path, new byte[PIECE_BYTES]); // another file gets the name
+      Files.write(path, new byte[CHUNK_BYTES]); // another file gets the name
       IntStream.range(0, 400)
           .parallel()
           .forEach(seed -> {

@@ -56,7 +56,7 @@ final class TinyLimits {
               "coordinator.replica.ViewRequest",
               "expected + 3 * Math.sqrt(expected) + 2",
               "1 + (int) expected % 5"),
-          new Edit("coordinator.read.ViewLookup", "MAX_PIECES = 4_096", "MAX_PIECES = 16"));
+          new Edit("coordinator.read.ViewLookup", "MAX_SUBRANGES = 4_096", "MAX_SUBRANGES = 16"));
 
   /** The small table is searched as a large one is. */
   private static final List<Edit> SEARCHES =

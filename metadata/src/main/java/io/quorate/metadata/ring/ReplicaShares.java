@@ -25,7 +25,7 @@ final class ReplicaShares {
   private static final double PRIMARY = 0.05;
 
   /** When a range is split, both parts have at least this share of it. */
-  private static final double SMALLEST_PIECE = 1.0 / 32;
+  private static final double SMALLEST_SUBRANGE = 1.0 / 32;
 
   /** The number of ranges in which a token is tried. In a larger ring, these are a sample. */
   private static final int MAX_TRIED_RANGES = 1_024;
@@ -295,7 +295,7 @@ final class ReplicaShares {
   /** Change of the unevenness by the last try; lower is better. */
   private double tried;
 
-  /** Returns the best size of the piece that a node takes from the beginning of a range. */
+  /** Returns the best size of the subrange that a node takes from the beginning of a range. */
   private double tryIn(int range, int node, double part) {
     int count = owners.length;
 
@@ -310,7 +310,7 @@ final class ReplicaShares {
       walk(other < range ? other : other + 1, range, node);
       addToFound(changed, sizes[other]);
     }
-    // The piece that is split off: its effect is proportional to its size.
+    // The subrange that is split off: its effect is proportional to its size.
     walk(range, -1, -1);
     addToFound(slope, -1);
     walk(range, range, node);
@@ -341,7 +341,7 @@ final class ReplicaShares {
     }
     double size = sizes[range];
     double cut = square == 0 ? size / 2 : -linear / square;
-    cut = Math.clamp(cut, size * SMALLEST_PIECE, size * (1 - SMALLEST_PIECE));
+    cut = Math.clamp(cut, size * SMALLEST_SUBRANGE, size * (1 - SMALLEST_SUBRANGE));
     tried = fixed + 2 * linear * cut + square * cut * cut;
     return cut;
   }

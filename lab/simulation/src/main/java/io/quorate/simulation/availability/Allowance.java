@@ -64,7 +64,7 @@ final class Allowance {
   private long stepNanos;
 
   private final Map<List<Object>, Boolean> agreements = new HashMap<>();
-  private int pieces;
+  private int subranges;
   private boolean isRelayed;
   private boolean hasBadRelay;
   private @Nullable Exemption exemption;
@@ -121,7 +121,7 @@ final class Allowance {
 
   long nanos() {
     boolean isInTurns = request.kind.isPlainRead() || request.kind == Kind.TRANSACTION;
-    long nanos = SLACK_NANOS + stepNanos * request.kind.steps * (isInTurns ? pieces : 1);
+    long nanos = SLACK_NANOS + stepNanos * request.kind.steps * (isInTurns ? subranges : 1);
     nanos += SEGMENT_STEPS * slowDiskNanos();
     long slower = candidates.values().stream().filter(each -> each > stepNanos).count();
     slower += hasBadRelay ? 1 : 0;
@@ -177,10 +177,10 @@ final class Allowance {
           metadata.missed().lostBy(keyspace, token).stream()
               .filter(id -> request.levels.contains(ConsistencyLevel.ALL) || isUsed(keyspace, id))
               .toList();
-      List<Object> piece = List.of(ids(owners), ids(others), lacking, former);
-      pieces += piece.equals(previous) ? 0 : 1;
-      previous = piece;
-      if (isPromised() && checked.add(piece)) {
+      List<Object> subrange = List.of(ids(owners), ids(others), lacking, former);
+      subranges += subrange.equals(previous) ? 0 : 1;
+      previous = subrange;
+      if (isPromised() && checked.add(subrange)) {
         List<Owners> sets = new ArrayList<>();
         sets.add(
             new Owners(owners, metadata.placement().missingReplicas(keyspace), lacking, former));
