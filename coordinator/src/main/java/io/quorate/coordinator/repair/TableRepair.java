@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   A, B and C return the checksums of a subrange of 64 MiB    255 of 256 parts are equal
- *   the other part is read at ALL                           C gets the missing row
+ *   the other part is read at ALL                              C gets the missing row
  * </pre>
  *
  * <p>A write in progress can make a part differ, so the checksums are computed again. Without load,
