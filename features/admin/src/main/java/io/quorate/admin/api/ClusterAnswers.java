@@ -35,7 +35,7 @@ public interface ClusterAnswers {
   /** Has the status 200 if no script is left to run, and 500 if the scripts have stopped. */
   AdminRoute<Object> INITIALIZED = get("/health/init", Object.class, "due");
 
-  /** The host ID, the state and the problems are of the answering node. */
+  /** The cluster. The host ID, the state and the problems are of the answering node. */
   record Status(
       String cluster,
       UUID hostId,
@@ -117,7 +117,7 @@ public interface ClusterAnswers {
   /** A node that was left out of the rounds, and may lack writes. */
   record AbsentNode(UUID hostId, String address, @Nullable Long completeUntilMillis) {}
 
-  /** It has replicas if the request names a keyspace. */
+  /** A token and its owner. The replicas are listed if the request names a keyspace. */
   record RingToken(
       String token,
       UUID hostId,
@@ -171,7 +171,7 @@ public interface ClusterAnswers {
     }
   }
 
-  /** The address is empty while it is unknown. */
+  /** The state of a node in gossip. The address is empty while it is unknown. */
   record GossipState(
       UUID hostId,
       String address,

@@ -16,7 +16,7 @@ public interface HistoryAnswers {
       get("/v1/events", Event[].class, "kind", "text", "since", "own", "count");
 
   /**
-   * Each list has one element for each step, the oldest one first.
+   * The metrics of a period. Each list has one element for each step, the oldest one first.
    *
    * @param firstMillis the start of the first step
    * @param samples the highest number of samples that a node has taken. If it is 0, the metrics
@@ -32,7 +32,7 @@ public interface HistoryAnswers {
       Map<String, List<Double>> metrics) {}
 
   /**
-   * It has names of nodes and tables, but no keys or values.
+   * An event of the history. It has names of nodes and tables, but no keys or values.
    *
    * @param kind {@code node}, {@code election}, {@code membership}, {@code schema} or {@code
    *     problem}

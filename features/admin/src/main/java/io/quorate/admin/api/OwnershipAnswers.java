@@ -51,7 +51,7 @@ public interface OwnershipAnswers {
   /** Stops waiting for a node. */
   AdminRoute<Object> SKIP_NODE = post("/v1/transition/skip", Object.class, "node", "change");
 
-  /** The progress is of all rows that the answering node fetches. */
+  /** The changes in progress. The figures are of all rows that the answering node fetches. */
   record Changes(
       long epoch,
       String state,

@@ -73,7 +73,7 @@ public interface TableAnswers {
       long tombstones,
       long uncompressedBytes) {}
 
-  /** The key is in hexadecimal. */
+  /** The replicas of a partition. The key is in hexadecimal. */
   record Endpoints(String token, String key, List<Endpoint> replicas) {}
 
   /** Absolute paths on the node's machine. */

@@ -49,7 +49,7 @@ public interface TaskAnswers {
   /** The answer to a request that starts tasks: their IDs. */
   record StartedTasks(@Nullable Integer tables, List<Long> tasks) {}
 
-  /** A result is one of the {@link SnapshotAnswers}. */
+  /** A task. Its result is one of the {@link SnapshotAnswers}. */
   record Task(
       long id,
       @Inline Work work,
