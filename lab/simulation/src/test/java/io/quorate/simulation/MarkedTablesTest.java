@@ -134,10 +134,13 @@ class MarkedTablesTest extends OnlyCopiesFixture {
     story.last.kill();
     story.await(() -> !round().awaits(partnerId));
     story.runFor(1);
+    messages.lose((_, to, message) ->
+        LostMessages.asks(message, Verb.MUTATION)
+            || (to.equals(holder.name()) && LostMessages.asks(message, Verb.RAFT)));
     story.world.links().heal();
     cutOff(holder, partner);
     story.runFor(5);
-    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.MUTATION));
+    assertThat(story.cluster.metadata(holder).epoch()).isLessThan(round().number());
     String batch = batchOf(keysOf(holder), keysOf(partner), "USING TIMESTAMP 1 ");
     story.ask(holder, QueryParameters.of(ALL), batch);
     List.of(holder, partner).forEach(SimulatedHost::kill);

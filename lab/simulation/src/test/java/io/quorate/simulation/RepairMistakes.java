@@ -30,7 +30,7 @@ final class RepairMistakes {
                   "Horizon.of(before(rounds.equalSeconds()))")),
           mistake(
               "DELIVERS_OLD_HINTS",
-              2,
+              5,
               List.of(Fault.BAD_HINTS),
               new Edit(
                   "node.repair.RoundClosing", "!undelivered.isEmpty() && isInGracePeriod", "false"),
@@ -49,7 +49,7 @@ final class RepairMistakes {
                   "new Purge(seconds, Long.MAX_VALUE)")),
           mistake(
               "REFILL_KEEPS_OLD_ROWS",
-              2,
+              4,
               List.of(Fault.DAMAGED_ROWS, Setting.LAZY_NODE),
               new Edit("node.repair.DamagedRows", "piece.beforeMicros != Long.MIN_VALUE", "false")),
           mistake(
@@ -70,7 +70,7 @@ final class RepairMistakes {
                   "ON ? then -> node.engine().flush(new UUID(0, 0), then) : $")),
           mistake(
               "IGNORES_LOST_HINTS",
-              3,
+              17,
               List.of(Fault.BAD_HINTS),
               new Edit(
                   "node.data.DataParts",
@@ -91,7 +91,7 @@ final class RepairMistakes {
                   "")),
           mistake(
               "KEEPS_ROWS_THAT_IT_GAVE_UP",
-              2,
+              4,
               List.of(Fault.MOVES),
               new Edit(
                   "node.ownership.OutdatedRows",
@@ -100,7 +100,7 @@ final class RepairMistakes {
               new Edit("node.ownership.Cleanup", "hasChanged && ", "!ON && $")),
           mistake(
               "DROPS_EXPIRED_VALUES_DURING_AN_ABSENCE",
-              24,
+              35,
               List.of(Setting.EXPIRY, Fault.ABSENCES),
               new Edit(
                   "coordinator.replica.PurgeHorizon",
@@ -108,7 +108,7 @@ final class RepairMistakes {
                   "keptSince")),
           mistake(
               "PURGES_WHILE_A_RANGE_MOVES",
-              142,
+              295,
               List.of(Fault.BAD_HINTS, Fault.CHURN),
               new Edit(
                   "metadata.repair.RepairRounds",
@@ -116,7 +116,7 @@ final class RepairMistakes {
                   ": ON ? Long.MAX_VALUE $")),
           mistake(
               "MOVES_FORGET_ABSENT_HOLDERS",
-              41,
+              46,
               List.of(Fault.ABSENCES, Fault.CHURN),
               new Edit(
                   "metadata.rules.RoundRules",
