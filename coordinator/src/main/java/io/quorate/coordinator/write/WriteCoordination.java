@@ -78,8 +78,8 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   /** True once the write was sent to a replica, or a refused hint may be on the disk. */
   private boolean mayHaveEffect;
 
-  /** True while the hints cannot count, because the table has no mark yet. */
-  private boolean awaitsMark;
+  /** The replicas whose hints wait for the mark of the table. Allocated when needed. */
+  private List<NodeInfo> awaitingMark = List.of();
 
   private int refusedHints;
   private boolean keepsHints = true;
@@ -227,7 +227,10 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       return;
     }
     exists();
-    boolean counts = countsHints && waiting != null && hasMark(replica);
+    boolean counts = countsHints && waiting != null;
+    if (counts && awaitsMark(replica)) {
+      return;
+    }
     trace.add("keeping a hint for %s", replica);
     long epoch = plannedEpoch;
     if (counts && isNewAtAny) {
@@ -244,27 +247,24 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
             : null);
   }
 
-  /**
-   * Returns whether the purge of the table will wait for a hint (rule A19). If not, the replica
-   * gets an ordinary hint now, and one that counts when the mark is set.
-   */
-  private boolean hasMark(NodeInfo replica) {
+  /** Delays a hint, unless the purge of the table will wait for it (rule A19). */
+  private boolean awaitsMark(NodeInfo replica) {
     long nextEpoch = replicas.ring().metadata().epoch() + 1;
-    awaitsMark = !replicas.marks().request(mutation.tableId(), quorum.epoch());
-    if (awaitsMark) {
-      mayHaveEffect = true;
-      replicas
-          .ring()
-          .whenApplied(
-              nextEpoch,
-              deadlineNanos,
-              () -> {
-                if (waiting != null) {
-                  keepHint(replica);
-                }
-              });
+    if (replicas.marks().request(mutation.tableId(), quorum.epoch())) {
+      return false;
     }
-    return !awaitsMark;
+    awaitingMark = new ArrayList<>(awaitingMark);
+    awaitingMark.add(replica);
+    if (awaitingMark.size() == 1) {
+      replicas.ring().whenApplied(nextEpoch, deadlineNanos, this::keepDelayedHints);
+    }
+    return true;
+  }
+
+  private void keepDelayedHints() {
+    List<NodeInfo> delayed = awaitingMark;
+    awaitingMark = List.of();
+    delayed.forEach(this::keepHint);
   }
 
   /** At ANY, a replica counts out when it has neither the write nor a hint. */
@@ -319,6 +319,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
       leaveWheel();
       Callback<Done, RequestFailure> answer = waiting;
       waiting = null;
+      keepDelayedHints();
       answer.succeeded(Done.DONE);
     }
   }
@@ -364,6 +365,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
     if (answer != null) {
       leaveWheel();
       waiting = null;
+      keepDelayedHints();
       answer.failed(failure);
     }
   }
@@ -371,7 +373,7 @@ public final class WriteCoordination extends TimeoutWheel.Entry {
   @Override
   public void timedOut() {
     RequestFailure timeout = quorum.writeTimeout(kind);
-    fail(awaitsMark ? timeout.withMessage(NO_MARK) : timeout);
+    fail(awaitingMark.isEmpty() ? timeout : timeout.withMessage(NO_MARK));
   }
 
   /** Receives the answer of one replica. */

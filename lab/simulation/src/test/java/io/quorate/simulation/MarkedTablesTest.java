@@ -150,7 +150,9 @@ class MarkedTablesTest extends OnlyCopiesFixture {
     story.await(() -> round().step() != Step.CLOSING);
     assertThat(round().absent()).hasSize(1);
 
-    List.of(holder, partner).forEach(story::start);
+    story.start(partner);
+    story.runFor(10); // until it knows the new fence
+    story.start(holder);
     assertThat(rowsAfterDelivery()).isEven();
   }
 

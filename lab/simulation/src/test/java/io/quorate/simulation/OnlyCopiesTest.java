@@ -775,7 +775,8 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
         new PlantedMistake(
             "repair.A_HINT_COUNTS_WITHOUT_A_MARK",
             Trial.ofTest(() -> new MarkedTablesTest().aHintCountsOnlyInAMarkedTable()),
-            new Edit("coordinator.write.WriteCoordination", "return !awaitsMark;", "return true;")),
+            new Edit(
+                "coordinator.write.WriteCoordination", "counts && awaitsMark(replica)", "false")),
         new PlantedMistake(
             "repair.TWO_ABSENT_NODES_HOLD_ONLY_MARKED_TABLES",
             Trial.ofTest(() -> new MarkedTablesTest().twoAbsentNodesMayHideTheFirstBatchOfATable()),
