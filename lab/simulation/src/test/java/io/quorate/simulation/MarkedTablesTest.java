@@ -121,15 +121,17 @@ class MarkedTablesTest extends OnlyCopiesFixture {
     assertThat(givenUp()).isEmpty();
   }
 
-  /** The holder hears of no round. Its second log has closed one, which awaits a further node. */
+  /** The holder misses a round. Its second log has closed that round, which awaits a third node. */
   @Test
   @Tag("soak")
   void aBatchWithAnOldTimestampIsNotLoggedBehindTheReportOfItsSecondLog() {
     begin(7, "", cluster -> cluster.setRepairInterval(30_000));
     SimulatedHost partner = story.cluster.hosts().get(5);
     UUID partnerId = nodeOf(partner).hostId();
+    UUID holderId = nodeOf(holder).hostId();
+    story.await(() -> round().step() == Step.CLOSING && !round().awaits(holderId));
     cutOff(holder);
-    runRounds(2);
+    runRounds(1);
     story.await(() -> round().step() == Step.CLOSING);
     story.last.kill();
     story.await(() -> !round().awaits(partnerId));
@@ -140,7 +142,8 @@ class MarkedTablesTest extends OnlyCopiesFixture {
     story.world.links().heal();
     cutOff(holder, partner);
     story.runFor(5);
-    assertThat(story.cluster.metadata(holder).epoch()).isLessThan(round().number());
+    assertThat(story.cluster.metadata(holder).epoch())
+        .isBetween(metadata().fence(), round().number() - 1);
     String batch = batchOf(keysOf(holder), keysOf(partner), "USING TIMESTAMP 1 ");
     story.ask(holder, QueryParameters.of(ALL), batch);
     List.of(holder, partner).forEach(SimulatedHost::kill);
