@@ -33,6 +33,9 @@ class DocumentationTest {
   /** Phrases that the code joins from several strings. */
   private static final Set<String> JOINED =
       Set.of(
+          "which may lack writes since",
+          "two rounds after it is back or replaced",
+          "two rounds after these nodes are back or replaced",
           "the bank has a total of",
           "the restored cluster has a total of",
           "and its schema and roles",

@@ -467,6 +467,8 @@ class WrongClockTest {
   @Tag("ci")
   void aNodeThatHearsNoClockKeepsItsBatches() {
     StoryCluster nodes = new StoryCluster(3, _ -> {}).withTable(1, BY_AGE);
+    nodes.run(nodes.last, ConsistencyLevel.ANY, "DELETE FROM k.t WHERE k = -1"); // marks the table
+    nodes.runFor(1);
     List<SimulatedHost> others = nodes.cluster.hosts().subList(0, 2);
     others.forEach(SimulatedHost::kill);
     nodes.runFor(15);
