@@ -19,9 +19,10 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One DROP TABLE or DROP KEYSPACE. Usually it is one change of the metadata. If a table has been in
- * transactions over several partitions, the metadata refuse that change until a {@link
- * TransactionPause} has drained. If this node dies meanwhile, the pause expires.
+ * One DROP TABLE or DROP KEYSPACE, or the expiry of retired tables. Usually it is one change of the
+ * metadata. If it deletes a table that has been in transactions over several partitions, the
+ * metadata refuse it until a {@link TransactionPause} has drained. If this node dies meanwhile, the
+ * pause expires.
  *
  * <p>An ALTER KEYSPACE that takes a keyspace out of a data centre waits for a pause too. Any ALTER
  * KEYSPACE waits while the change before it takes its last step, and is then planned again.
@@ -56,8 +57,9 @@ final class Drop extends TimeoutWheel.Entry {
     this.ring = replicas.ring();
     this.requested = requested;
     this.change = requested.content();
-    this.keyspace = change instanceof MetadataChange.AlterKeyspace ? "" : change.keyspaceName();
-    this.table = change instanceof MetadataChange.DropTable drop ? drop.name() : "";
+    PauseRules.Scope scope = PauseRules.scopeOf(ring.metadata(), change);
+    this.keyspace = scope.keyspace();
+    this.table = scope.table();
     this.deadlineNanos = deadlineNanos;
     this.answer = answer;
   }

@@ -41,7 +41,6 @@ import io.quorate.environment.Shards;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.ring.CanaryTable;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.schema.TableMetadata;
@@ -224,9 +223,20 @@ public final class RingCoordinator implements Coordinator {
       RequestContext context,
       Callback<Done, RequestFailure> answer,
       Consumer<WriteCoordination> follower) {
-    // The replicas still have a dropped table for a while, and would take the write.
-    if (metadata.table(table.id()) == null && !table.id().equals(CanaryTable.TABLE.id())) {
-      answer.failed(RequestFailure.invalid("table " + table.name() + " does not exist"));
+    if (metadata.hasLost(table)) {
+      TableMutation moved = new TableMutation(table, mutation.bytes()).following(metadata);
+      if (moved == null) {
+        answer.failed(RequestFailure.invalid("table " + table.name() + " does not exist"));
+      } else {
+        start(
+            metadata,
+            moved.table(),
+            Mutation.of(moved.mutation()),
+            kind,
+            context,
+            answer,
+            follower);
+      }
       return;
     }
     RequestQuorum quorum = quorum(metadata, table, mutation.token(), context);
@@ -306,19 +316,24 @@ public final class RingCoordinator implements Coordinator {
   }
 
   /**
-   * A truncation does not split a logged batch. The batch fails, so that its entry stays for an
-   * undo, and then begins again as a whole. So does a batch that a repair round has overtaken.
+   * A truncation does not split a logged batch. The batch fails, so that its entry is replayed into
+   * the retired table, and then begins again as a whole. So does a batch that a repair round has
+   * overtaken.
    */
   private void writeLogged(
-      List<TableMutation> mutations,
-      RequestContext context,
-      Callback<Done, RequestFailure> answer) {
-    long epoch = ring.metadata().epoch();
+      List<TableMutation> planned, RequestContext context, Callback<Done, RequestFailure> answer) {
+    ClusterMetadata metadata = ring.metadata();
+    long epoch = metadata.epoch();
+    List<TableMutation> mutations =
+        planned.stream().map(each -> each.following(metadata)).filter(Objects::nonNull).toList();
+    if (mutations.size() < planned.size()) {
+      answer.failed(RequestFailure.RETIRED);
+      return;
+    }
     Consumer<RequestFailure> failed =
         failure -> {
           boolean isCut =
-              mutations.stream()
-                  .anyMatch(each -> replicas.isTruncatedSince(epoch, each.table().id()));
+              mutations.stream().anyMatch(each -> isCut(ring.metadata(), each.table(), epoch));
           boolean isOvertaken = epoch < ring.metadata().repairRounds().newest().number();
           if ((isCut || isOvertaken) && replicas.nowNanos() - context.deadlineNanos() < 0) {
             writeLogged(
@@ -406,8 +421,9 @@ public final class RingCoordinator implements Coordinator {
           context.deadlineNanos(),
           all,
           (metadata, planned) -> {
-            if (metadata.table(mutation.table().id()) == null
-                || loggedEpoch < metadata.truncatedAt(mutation.table())) {
+            if (progress == null
+                ? mutation.following(metadata) == null
+                : isCut(metadata, mutation.table(), loggedEpoch)) {
               // The other parts may have been written, so the outcome is unknown.
 
               planned.failed(
@@ -426,6 +442,10 @@ public final class RingCoordinator implements Coordinator {
             }
           });
     }
+  }
+
+  private static boolean isCut(ClusterMetadata metadata, TableMetadata table, long loggedEpoch) {
+    return metadata.hasLost(table) || loggedEpoch < metadata.truncatedAt(table);
   }
 
   /** Answers when all parts of a request have succeeded or the first has failed. */
@@ -576,6 +596,7 @@ public final class RingCoordinator implements Coordinator {
       MetadataChange change, long deadlineNanos, Callback<ChangeOutcome, RequestFailure> answer) {
     if (change.content() instanceof MetadataChange.DropTable
         || change.content() instanceof MetadataChange.DropKeyspace
+        || change.content() instanceof MetadataChange.RemovalChange.Expire
         || change.content() instanceof MetadataChange.AlterKeyspace) {
       new Drop(replicas, change, deadlineNanos, answer).proceed();
     } else {

@@ -14,11 +14,11 @@ import io.quorate.protocol.ConsistencyLevel;
 import java.util.List;
 
 /**
- * One TRUNCATE. It is a change of the metadata, which record the epoch at which each table was
- * truncated last. A node removes the rows of the table before it adopts that epoch. Afterwards it
- * refuses everything that was planned earlier: late writes, repairs, hints, and pages that a new
- * owner fetched. So the rows are gone for good when all nodes have adopted the epoch. Then the
- * client gets its answer. A node that is late removes the rows too, also when the request failed.
+ * One TRUNCATE. It is a change of the metadata, which retires the rows of the table, and gives the
+ * table a new storage. Without an auto snapshot, the metadata record the epoch instead, and each
+ * node removes the rows before it adopts that epoch. Either way, a node then refuses the requests
+ * that were planned earlier. So the rows are gone when all nodes have adopted the epoch, and the
+ * client gets its answer. A node that is late follows too, also when the request failed.
  *
  * <p>Belongs to the shard that asked.
  */
@@ -43,7 +43,7 @@ final class Truncation {
       answer.failed(RequestFailure.unavailable(ConsistencyLevel.ALL, nodes.size(), alive));
     } else {
       MetadataChange change =
-          MetadataChange.requested(by, new MetadataChange.TruncateTable(table.id()));
+          MetadataChange.requested(by, new MetadataChange.TruncateTable(table.publicId()));
       replicas.ring().change(change, deadlineNanos, answer.onSuccess(this::changed));
     }
   }

@@ -298,7 +298,7 @@ public class SimulatedReplicas {
               clock,
               replicas,
               batchLog,
-              new CounterService(environment, generation, clock, replicas, batchLog, requests));
+              new CounterService(environment, generation, clock, replicas, requests));
       feature.accept(this);
       environment
           .messaging()

@@ -7,6 +7,7 @@ import io.quorate.metadata.feed.ChangeFeeds;
 import io.quorate.metadata.feed.PastRings;
 import io.quorate.metadata.repair.HeldRanges;
 import io.quorate.metadata.repair.RepairRounds;
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.retired.RetiredTables;
 import io.quorate.metadata.retired.StoredKeyspaces;
 import io.quorate.metadata.ring.CanaryTable;
@@ -32,10 +33,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -229,7 +228,7 @@ public final class ClusterMetadata {
    */
   public boolean isNamed(UUID id) {
     TablesById all = tablesById();
-    return all.stored.containsKey(id) && !all.retired.contains(id);
+    return all.stored.containsKey(id) && !all.retired.containsKey(id);
   }
 
   /**
@@ -244,22 +243,33 @@ public final class ClusterMetadata {
         : !now.name().equals(table.name()) || !now.keyspace().equals(table.keyspace());
   }
 
+  /** Returns the statement that has retired a table; null for all other tables. */
+  public @Nullable Removal retirementOf(UUID id) {
+    return tablesById().retired.get(id);
+  }
+
   private record TablesById(
-      Map<UUID, TableMetadata> stored, Map<UUID, TableMetadata> named, Set<UUID> retired) {}
+      Map<UUID, TableMetadata> stored,
+      Map<UUID, TableMetadata> named,
+      Map<UUID, Removal> retired) {}
 
   private TablesById tablesById() {
     TablesById known = tablesById;
     if (known == null) {
-      known = new TablesById(new HashMap<>(), new HashMap<>(), new HashSet<>());
+      known = new TablesById(new HashMap<>(), new HashMap<>(), new HashMap<>());
       for (KeyspaceMetadata keyspace : storedKeyspaces()) {
         for (TableMetadata table : keyspace.tables().values()) {
-          boolean isNamed = table(table.keyspace(), table.name()) != null;
-          if (isNamed) {
+          if (table(table.keyspace(), table.name()) != null) {
             known.named.put(table.publicId(), table);
-          } else {
-            known.retired.add(table.id());
           }
           known.stored.put(table.id(), table);
+        }
+      }
+      for (Removal removal : retired.all()) {
+        if (removal.keepsRows()) {
+          for (TableMetadata table : removal.tables()) {
+            known.retired.put(table.id(), removal);
+          }
         }
       }
       tablesById = known;
@@ -508,12 +518,23 @@ public final class ClusterMetadata {
   /**
    * Returns the epoch from which on requests must be planned. Replicas refuse older ones: the row
    * may have other replicas now, a tombstone that deletes it may have been purged, transactions may
-   * be paused, or the table may have got a change feed or be retired.
+   * be paused, or the table may have got a change feed.
    */
   public long fence() {
     return Math.max(
         Math.max(topology.ownershipEpoch(), repairRounds.fence()),
-        Math.max(transactions.fence(), Math.max(feeds.fence(), retired.fence())));
+        Math.max(transactions.fence(), feeds.fence()));
+  }
+
+  /** Returns the {@link #fence()} of one table, which its retirement raises too. */
+  public long fence(UUID table) {
+    Removal removal = retirementOf(table);
+    return removal == null ? fence() : Math.max(fence(), removal.epoch());
+  }
+
+  /** Returns an epoch that is not below the fence of any table. */
+  public long highestFence() {
+    return retired.all().isEmpty() ? fence() : Math.max(fence(), retired.all().getLast().epoch());
   }
 
   /**

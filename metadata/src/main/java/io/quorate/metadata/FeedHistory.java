@@ -14,7 +14,9 @@ public final class FeedHistory {
   /** Returns the reason why a table has no feed; null if it has one. */
   public static @Nullable String whyNone(ClusterMetadata metadata, TableMetadata table) {
     Restore restore = metadata.restore();
-    if (!table.options().cdc()) {
+    if (!metadata.isNamed(table.id())) {
+      return "it was truncated or dropped";
+    } else if (!table.options().cdc()) {
       return "enable it with ALTER TABLE … WITH cdc = true";
     } else if (!Objects.requireNonNull(metadata.keyspace(table.keyspace())).durableWrites()) {
       return "its keyspace has durable_writes = false";
@@ -32,8 +34,8 @@ public final class FeedHistory {
       ClusterMetadata metadata, UUID tableId, String datacenter, long since) {
     TableMetadata table = metadata.table(tableId);
     Feed feed = metadata.feeds().byTable().get(tableId);
-    if (table == null) {
-      return "its table was dropped";
+    if (table == null || !metadata.isNamed(tableId)) {
+      return "its table was truncated or dropped";
     } else if (feed == null) {
       return table + " has no change feed now: " + whyNone(metadata, table);
     } else if (feed.since() > since) {

@@ -10,6 +10,7 @@ import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.repair.HintWait;
 import io.quorate.metadata.repair.MarkedTables;
 import io.quorate.metadata.repair.RepairRounds;
+import io.quorate.metadata.retired.RetiredTables;
 import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Topology;
@@ -198,11 +199,24 @@ public sealed interface MetadataChange {
     }
   }
 
-  /**
-   * Removes all rows of a table: mutations that were planned with an earlier epoch have no effect
-   * from then on.
-   */
+  /** Removes all rows of the table with a {@linkplain TableMetadata#publicId public ID}. */
   record TruncateTable(UUID table) implements MetadataChange {}
+
+  /** A change of the {@link RetiredTables}. A removal is named by its epoch. */
+  sealed interface RemovalChange extends MetadataChange {
+    /**
+     * Deletes the rows of a removal.
+     *
+     * @param keepsSchema true if there are none, and an undo can still bring the tables back
+     */
+    record Expire(long removal, boolean keepsSchema) implements RemovalChange {}
+
+    /** Gives dropped tables their names back, and roles their permissions. */
+    record Revive(long removal, ChangeRoles roles) implements RemovalChange {}
+
+    /** Names the tables that have got the rows of dropped ones, both by their public IDs. */
+    record Succeed(SortedMap<UUID, UUID> successors) implements RemovalChange {}
+  }
 
   /** Some tables are about to get old data, for which the rounds so far prove nothing. */
   record ExpectImport(SortedSet<UUID> tables) implements MetadataChange {}
@@ -576,16 +590,16 @@ public sealed interface MetadataChange {
     /** Ends a running restore. Its changes so far stay. */
     record Cancel(long number, String why) implements RestoreChange {}
 
-    /** A change that counts only while the restore waits for a node in a turn. */
-    sealed interface OfTurn extends RestoreChange {
-      long turn();
+    /** A change that counts only while the restore waits for a node with this epoch. */
+    sealed interface Fenced extends RestoreChange {
+      long fencingEpoch();
 
       UUID hostId();
     }
 
     /** The coordinator changes the schema, a role or a setting, or truncates a table. */
-    record Apply(long turn, UUID hostId, MetadataChange change, List<String> notes)
-        implements OfTurn {
+    record Apply(long fencingEpoch, UUID hostId, MetadataChange change, List<String> notes)
+        implements Fenced {
       public Apply {
         Invariant.check(
             !(change instanceof RestoreChange || change instanceof Requested),
@@ -595,10 +609,12 @@ public sealed interface MetadataChange {
     }
 
     /** A node has completed the step. */
-    record Report(long turn, UUID hostId, Restore.@Nullable Finding finding, List<String> notes)
-        implements OfTurn {
-      public Report(long turn, UUID hostId, Restore.@Nullable Finding finding, List<String> notes) {
-        this.turn = turn;
+    record Report(
+        long fencingEpoch, UUID hostId, Restore.@Nullable Finding finding, List<String> notes)
+        implements Fenced {
+      public Report(
+          long fencingEpoch, UUID hostId, Restore.@Nullable Finding finding, List<String> notes) {
+        this.fencingEpoch = fencingEpoch;
         this.hostId = hostId;
         this.finding = finding;
         this.notes = Restore.bounded(notes);
@@ -606,16 +622,16 @@ public sealed interface MetadataChange {
     }
 
     /** A node cannot complete the step. */
-    record Fail(long turn, UUID hostId, String why) implements OfTurn {
+    record Fail(long fencingEpoch, UUID hostId, String why) implements Fenced {
       public Fail {
         why = Restore.shortened(why);
       }
     }
 
     /** A partial restore goes on without a node that is down. */
-    record LeaveOut(long turn, UUID hostId) implements OfTurn {}
+    record LeaveOut(long fencingEpoch, UUID hostId) implements Fenced {}
 
-    /** The coordinator is down, and another node takes its step in a new turn. */
-    record HandOver(long turn, UUID hostId, UUID successor) implements OfTurn {}
+    /** The coordinator is down, and another node takes over its step. */
+    record HandOver(long fencingEpoch, UUID hostId, UUID successor) implements Fenced {}
   }
 }

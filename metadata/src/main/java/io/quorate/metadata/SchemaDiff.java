@@ -65,7 +65,7 @@ public final class SchemaDiff {
     Map<String, TableMetadata> present = tablesAndViews(now.with(tables.after(), now.types()));
     for (TableMetadata table : present.values()) {
       TableMetadata known = old.get(table.name());
-      if (known == null || !(table.equals(known) || differOnlyInViews(known, table))) {
+      if (known == null || !(table.equals(known) || looksTheSame(known, table))) {
         changes.add(
             new SchemaChange(
                 known == null ? Change.CREATED : Change.UPDATED,
@@ -92,10 +92,13 @@ public final class SchemaDiff {
     return all;
   }
 
-  private static boolean differOnlyInViews(TableMetadata one, TableMetadata other) {
+  /** Drivers see neither the views of a table, nor the ID of its storage. */
+  private static boolean looksTheSame(TableMetadata one, TableMetadata other) {
     return !one.isView()
         && !other.isView()
-        && one.withViews(List.of()).equals(other.withViews(List.of()));
+        && one.withViews(List.of())
+            .storedAs(other.id(), one.publicId())
+            .equals(other.withViews(List.of()));
   }
 
   /**
@@ -106,7 +109,7 @@ public final class SchemaDiff {
     return now.roles().epoch() == earlier.roles().epoch()
         && earlier.keyspaces().stream()
             .flatMap(keyspace -> keyspace.tables().values().stream())
-            .allMatch(table -> hasSameMasks(table, now.table(table.id())));
+            .allMatch(table -> hasSameMasks(table, now.namedTable(table.publicId())));
   }
 
   private static boolean hasSameMasks(TableMetadata earlier, @Nullable TableMetadata now) {

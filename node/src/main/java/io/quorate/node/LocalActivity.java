@@ -11,6 +11,7 @@ import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.ConnectedClient;
 import io.quorate.node.clients.RunningRequest;
 import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.RemovalManifests;
 import io.quorate.node.data.HintedHandoff;
 import io.quorate.node.state.Tasks;
 import io.quorate.sstable.StorageEngine;
@@ -38,6 +39,7 @@ import org.slf4j.LoggerFactory;
 final class LocalActivity implements NodeActivity {
   private static final Logger log = LoggerFactory.getLogger(LocalActivity.class);
 
+  private final NodeCore node;
   private final Shards shards;
   private final StorageEngine engine;
   private final Tasks tasks;
@@ -48,6 +50,7 @@ final class LocalActivity implements NodeActivity {
   private volatile @Nullable Clients clients;
 
   LocalActivity(NodeCore node, HintedHandoff hints) {
+    this.node = node;
     this.membership = node.membership();
     this.hints = hints;
     this.shards = node.environment().shards();
@@ -126,9 +129,9 @@ final class LocalActivity implements NodeActivity {
     Shard here = shards.currentOrFirst();
     Consumer<List<Snapshots.Listed>> give =
         listed ->
-            engine
-                .autoSnapshots()
-                .listManifests(automatic -> {
+            RemovalManifests.list(
+                node,
+                automatic -> {
                   Stream<SnapshotManifest> others =
                       listed.stream().map(Snapshots.Listed::manifest).filter(Objects::nonNull);
                   List<SnapshotManifest> all = Stream.concat(others, automatic.stream()).toList();

@@ -166,7 +166,6 @@ public final class Node {
               watch.reports());
       engine.maintenance().configure(config.compaction());
       engine.transfers().configure(config.repair().transferSizes());
-      purgeHorizon.keepFor(engine.autoSnapshots());
       // The first requests would wait for both, and time out on a busy machine.
       if (!config.isWitness()) {
         environment.background().inParallel(List.of(engine::prepareFirstWrite, Warmup::parse));

@@ -5,6 +5,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Invariant;
+import io.quorate.environment.IoCall;
 import io.quorate.environment.Pacer;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
@@ -31,7 +32,10 @@ import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.AutoSnapshots;
+import io.quorate.sstable.snapshot.RetainedFiles;
+import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.Snapshots;
+import io.quorate.sstable.snapshot.UndoSpace;
 import io.quorate.sstable.table.PurgeLimit;
 import io.quorate.sstable.table.PurgeRule;
 import io.quorate.sstable.table.ReadFailure;
@@ -55,6 +59,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -86,6 +91,7 @@ import java.util.function.Function;
  */
 public final class StorageEngine {
 
+  private final Environment environment;
   private final FileSystem disk;
   private final Path directory;
   private final StorageEvents events;
@@ -105,6 +111,9 @@ public final class StorageEngine {
   private final EngineStatus status;
   private final RepairState repairState;
 
+  /** The most that background work has asked for since the last {@link #undoSpace}. */
+  private final AtomicLong wantedBytes = new AtomicLong();
+
   /** Opens the tables and replays the commit log. */
   private StorageEngine(
       Environment environment,
@@ -115,6 +124,7 @@ public final class StorageEngine {
       StorageEvents events,
       Closeable lock)
       throws IOException {
+    this.environment = environment;
     this.disk = environment.files();
     this.directory = directory;
     this.events = events;
@@ -146,7 +156,10 @@ public final class StorageEngine {
             directory.resolve("auto-snapshots"),
             events);
     autoSnapshots.recover(); // before the replay, which may need their space
-    files.makeRoomWith(autoSnapshots::makeRoom);
+    files.makeRoomWith(bytes -> {
+      wantedBytes.accumulateAndGet(bytes, Math::max);
+      autoSnapshots.makeRoom(bytes);
+    });
     Recovery recovery = new Recovery(environment, directory, options, events, files);
     recovery.openTables();
     Recovery.Outcome recovered = recovery.replayLog();
@@ -599,8 +612,43 @@ public final class StorageEngine {
     files.eraseCells(ofTable);
   }
 
-  public AutoSnapshotReader autoSnapshotReader() {
-    return new AutoSnapshotReader(files, autoSnapshots.asExports().store(), rowSizes);
+  /** Describes the SSTables of a table. Called on any thread. */
+  public List<DataFile> filesOf(UUID tableId) {
+    return RetainedFiles.describe(files.version(tableId), 0);
+  }
+
+  /** Keeps the present SSTables of some tables for an import. Answers on a background thread. */
+  public void retain(List<UUID> tableIds, Consumer<RetainedFiles> answer) {
+    Path tables = Recovery.tablesIn(directory);
+    files.execute(() -> answer.accept(new RetainedFiles(environment, files, tables, tableIds)));
+  }
+
+  /** Gives the space on the disk of the tables, on a background thread. */
+  public void undoSpace(Callback<UndoSpace, IOException> answer) {
+    Path tables = Recovery.tablesIn(directory);
+    files.execute(() ->
+        IoCall.answer(
+            answer,
+            () ->
+                new UndoSpace(
+                    files.usableBytes(tables) - wantedBytes.getAndSet(0),
+                    disk.totalBytes(tables))));
+  }
+
+  /**
+   * Deletes the SSTables of a table to free the disk. The table then counts as damaged, so it
+   * refuses reads until it has got these rows again.
+   */
+  public void giveUpFiles(UUID tableId, Callback<Done, IOException> answer) {
+    files.withTable(
+        tableId,
+        answer,
+        table -> {
+          for (SSTable sstable : table.version().tables()) {
+            files.retire(table.quarantine(sstable) ? List.of(sstable) : List.of());
+          }
+          answer.succeeded(Done.DONE);
+        });
   }
 
   /** The SSTables that leave for other nodes, and those that arrive. */

@@ -251,8 +251,7 @@ class MemtableFlushTest {
               new AutoSnapshots.Request(
                   name,
                   "ks.t",
-                  new RemovedWrites(
-                      1, new TreeMap<>(Map.of(table, 0L)), new TreeMap<>(), new TreeMap<>()),
+                  new RemovedWrites(1, new TreeMap<>(Map.of(table, 0L))),
                   0,
                   false,
                   () -> contents),

@@ -4,7 +4,6 @@ import io.quorate.coordinator.clock.ClusterClock;
 import io.quorate.coordinator.internode.TimeoutWheel;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
@@ -52,7 +51,7 @@ final class CounterLeader {
   private record QueueKey(ByteBuffer partition, ConsistencyLevel level) {}
 
   /** The services of the node that increments use. */
-  record Writer(CounterTerms terms, ClusterClock clock, Replicas replicas, BatchLog batches) {}
+  record Writer(CounterTerms terms, ClusterClock clock, Replicas replicas) {}
 
   /**
    * An increment of counters of one partition.

@@ -126,7 +126,8 @@ final class CounterQueue {
     }
 
     void add(Increment increment) {
-      if (increment.epoch() < Math.max(metadata.ownershipEpoch(), metadata.truncatedAt(table))) {
+      if (increment.epoch() < Math.max(metadata.ownershipEpoch(), metadata.truncatedAt(table))
+          || !metadata.isNamed(tableId)) {
         refuse(increment, "the request was planned with outdated metadata");
         return;
       }
@@ -175,15 +176,14 @@ final class CounterQueue {
       }
     }
 
-    private RequestQuorum quorum(ClusterMetadata current) {
-      return RequestQuorum.ofWrite(
-          current, table.keyspace(), token, level, replicas.localDatacenter());
+    private RequestQuorum quorum() {
+      return replicas.quorumOfWrite(metadata, table, token, level);
     }
 
     /** Returns the reason why another replica should lead; null if there is none. */
     private @Nullable String obstacle(RequestQuorum quorum) {
       StorageEngine engine = replicas.local().engine();
-      if (replicas.isStale(metadata.epoch())) {
+      if (replicas.isStale(tableId, metadata.epoch())) {
         // The rows that were read may be incomplete: nodes delete rows that they do not own.
         return Replicas.STALE.why();
       } else if (engine.writePacer().refusesClient(tableId, false)) {
@@ -196,7 +196,7 @@ final class CounterQueue {
 
     private void check(CounterUpdate sums) {
       long now = writer.clock().nextMicros();
-      RequestQuorum quorum = quorum(metadata);
+      RequestQuorum quorum = quorum();
       String obstacle =
           now == QueryParameters.NO_TIMESTAMP ? writer.clock().refusal() : obstacle(quorum);
       if (obstacle == null) {
@@ -239,7 +239,7 @@ final class CounterQueue {
       @Override
       public void confirmed() {
         if (deadlineNanos - replicas.nowNanos() <= 0) {
-          giveUp(quorum(metadata).writeTimeout(WriteType.COUNTER));
+          giveUp(quorum().writeTimeout(WriteType.COUNTER));
           return;
         }
         // Refused if the table was truncated since the read. Urgent, because the level decides
@@ -263,8 +263,10 @@ final class CounterQueue {
       }
 
       private void notStored(ReplicaRefusal refusal) {
-        if (refusal.isStale() && check.hasSentTotals()) {
-          replicas.ring().whenApplied(refusal.neededEpoch(), deadlineNanos, this::keepLate);
+        if (refusal.isStale() && check.hasSentTotals()) { // the increments came before a truncation
+          replicas
+              .ring()
+              .whenApplied(refusal.neededEpoch(), deadlineNanos, () -> succeeded(Done.DONE));
           shard.execute(CounterQueue.this::beginNext);
         } else if (refusal.isStale() || refusal.isOverload()) {
           giveUp(unknown(refusal.why()));
@@ -294,13 +296,6 @@ final class CounterQueue {
         return RequestFailure.writeFailure(level, 0, 1, 1, WriteType.COUNTER, why);
       }
 
-      /** The increments came before a truncation or a drop, but the replicas may lack them. */
-      private void keepLate() {
-        writer
-            .batches()
-            .keepLateWrite(totals.bytes(), metadata.epoch(), () -> succeeded(Done.DONE));
-      }
-
       private void replicate() {
         shard.execute(CounterQueue.this::beginNext);
         Replanning.start(
@@ -310,13 +305,18 @@ final class CounterQueue {
             (current, planned) -> {
               TableMetadata now = current.table(tableId);
               if (now == null || metadata.epoch() < current.truncatedAt(now)) {
-                keepLate();
+                planned.succeeded(Done.DONE); // the increments came first
                 return;
               }
               EarlyCopies sent = current.epoch() == metadata.epoch() ? early : EarlyCopies.NONE;
               early = EarlyCopies.NONE;
               new WriteCoordination(
-                      replicas, totals, quorum(current), WriteType.COUNTER, context, planned)
+                      replicas,
+                      totals,
+                      replicas.quorumOfWrite(current, now, token, level),
+                      WriteType.COUNTER,
+                      context,
+                      planned)
                   .startFromOwnCopy(sent);
             });
       }

@@ -9,9 +9,9 @@ import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.replica.ReplicaService;
+import io.quorate.coordinator.request.Coordinator.TableMutation;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
-import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
@@ -54,7 +54,6 @@ public final class CounterService {
       long generation,
       ClusterClock timestamps,
       Replicas replicas,
-      BatchLog batches,
       ReplicaService requests) {
     this.random = environment.random();
     this.replicas = replicas;
@@ -63,7 +62,7 @@ public final class CounterService {
     replicas.ring().onMetadata(terms::metadataChanged);
     this.leader =
         new CounterLeader(
-            environment.shards(), new CounterLeader.Writer(terms, timestamps, replicas, batches));
+            environment.shards(), new CounterLeader.Writer(terms, timestamps, replicas));
     Internode.RequestHandler<ForwardedIncrement> ifOwned =
         requests.ifOwned(
             request -> ReplicaService.Target.of(request.update().mutation()),
@@ -117,16 +116,25 @@ public final class CounterService {
       RequestContext context,
       Callback<Done, RequestFailure> answer) {
     ConsistencyLevel level = context.level();
-    Supplier<ForwardedIncrement> attempts =
-        () ->
-            new ForwardedIncrement(
-                level, generation, increments.incrementAndGet(), new CounterUpdate(amounts));
     Replanning.startOnce(
         replicas,
         context.deadlineNanos(),
         answer,
         (metadata, planned) -> {
-          RequestQuorum quorum = replicas.quorumOfWrite(metadata, table, amounts.token(), level);
+          TableMutation now = new TableMutation(table, amounts.bytes(), true).following(metadata);
+          if (now == null) {
+            planned.failed(RequestFailure.RETIRED);
+            return;
+          }
+          Supplier<ForwardedIncrement> attempts =
+              () ->
+                  new ForwardedIncrement(
+                      level,
+                      generation,
+                      increments.incrementAndGet(),
+                      new CounterUpdate(Mutation.of(now.mutation())));
+          RequestQuorum quorum =
+              replicas.quorumOfWrite(metadata, now.table(), amounts.token(), level);
           new CounterCoordination(replicas, leader, attempts, quorum, context, planned).start();
         });
   }

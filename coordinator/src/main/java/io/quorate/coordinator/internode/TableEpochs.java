@@ -4,6 +4,8 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.MapDifference;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.transactions.TransactionState;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,7 +46,7 @@ public final class TableEpochs {
       }
     }
     known = next;
-    ofTables.keySet().removeIf(table -> next.table(table) == null);
+    ofTables.keySet().removeIf(table -> !next.isNamed(table));
   }
 
   private boolean concernsAll(ClusterMetadata next) {
@@ -52,7 +54,18 @@ public final class TableEpochs {
         || next.feeds() != known.feeds()
         || next.restore() != known.restore()
         || next.version() != known.version()
-        || !next.transactions().equals(known.transactions());
+        || (next.transactions() != known.transactions()
+            && concernsAll(known.transactions(), next.transactions()));
+  }
+
+  /** The new storage of a truncated table inherits its record. That concerns no other table. */
+  private boolean concernsAll(TransactionState before, TransactionState after) {
+    return before.fence() != after.fence()
+        || !before.pauses().equals(after.pauses())
+        || !after.tables().stream()
+            .filter(table -> known.table(table) != null)
+            .toList()
+            .equals(List.copyOf(before.tables()));
   }
 
   private void follow(ClusterMetadata next, KeyspaceMetadata keyspace) {
@@ -84,7 +97,7 @@ public final class TableEpochs {
       return 0;
     }
     Long own = ofTables.get(table);
-    if (own == null && known.table(table) == null) {
+    if (own == null && !known.isNamed(table)) {
       return 0;
     }
     return Math.max(0, plannedEpoch - (own == null ? ofAll : own));

@@ -37,7 +37,7 @@ public enum Verb {
   FETCHED_RANGES(39, Traffic.REQUESTS),
   ADMIN_QUESTION(40, Traffic.REQUESTS),
   READ_FEED(41, Traffic.REQUESTS, Trait.TAKES_TURNS),
-  UNDOABLE_COLUMNS(42, Traffic.REQUESTS),
+  RETIRED_SIZE(45, Traffic.REQUESTS),
   GUARDED_MUTATION(43, Traffic.REQUESTS, Trait.SERVES_CLIENTS, Trait.TAKES_TURNS);
 
   private static final @Nullable Verb[] BY_CODE = new Verb[64];

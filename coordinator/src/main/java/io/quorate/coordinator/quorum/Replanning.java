@@ -8,6 +8,7 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ErrorCode;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ public final class Replanning<T> extends TimeoutWheel.Entry implements Callback<
   private final Callback<T, RequestFailure> answer;
   private final BiConsumer<ClusterMetadata, Callback<T, RequestFailure>> request;
   private final boolean isRepeatable;
+  private final @Nullable TableMetadata readTable;
   private long plannedEpoch;
 
   /** True until the request that was sent last is answered. */
@@ -42,7 +44,9 @@ public final class Replanning<T> extends TimeoutWheel.Entry implements Callback<
       long deadlineNanos,
       Callback<T, RequestFailure> answer,
       BiConsumer<ClusterMetadata, Callback<T, RequestFailure>> request,
-      boolean isRepeatable) {
+      boolean isRepeatable,
+      @Nullable TableMetadata readTable) {
+    this.readTable = readTable;
     this.ring = replicas.ring();
     this.internode = replicas.internode();
     this.deadlineNanos = deadlineNanos;
@@ -59,7 +63,17 @@ public final class Replanning<T> extends TimeoutWheel.Entry implements Callback<
       long deadlineNanos,
       Callback<T, RequestFailure> answer,
       BiConsumer<ClusterMetadata, Callback<T, RequestFailure>> request) {
-    new Replanning<>(replicas, deadlineNanos, answer, request, true).plan();
+    new Replanning<>(replicas, deadlineNanos, answer, request, true, null).plan();
+  }
+
+  /** Starts a read. It fails if its table is truncated or dropped before it is planned. */
+  public static <T> void startRead(
+      Replicas replicas,
+      TableMetadata table,
+      long deadlineNanos,
+      Callback<T, RequestFailure> answer,
+      BiConsumer<ClusterMetadata, Callback<T, RequestFailure>> request) {
+    new Replanning<>(replicas, deadlineNanos, answer, request, true, table).plan();
   }
 
   /**
@@ -70,14 +84,18 @@ public final class Replanning<T> extends TimeoutWheel.Entry implements Callback<
       long deadlineNanos,
       Callback<T, RequestFailure> answer,
       BiConsumer<ClusterMetadata, Callback<T, RequestFailure>> request) {
-    new Replanning<>(replicas, deadlineNanos, answer, request, false).plan();
+    new Replanning<>(replicas, deadlineNanos, answer, request, false, null).plan();
   }
 
   private void plan() {
     ClusterMetadata metadata = ring.metadata();
     plannedEpoch = metadata.epoch();
     isOpen = true;
-    request.accept(metadata, this);
+    if (readTable != null && metadata.hasLost(readTable)) {
+      failed(RequestFailure.RETIRED);
+    } else {
+      request.accept(metadata, this);
+    }
   }
 
   @Override
@@ -89,7 +107,7 @@ public final class Replanning<T> extends TimeoutWheel.Entry implements Callback<
   @Override
   public void failed(RequestFailure failure) {
     end();
-    long newer = Math.max(internode.newestRefusalEpoch(), ring.metadata().fence());
+    long newer = Math.max(internode.newestRefusalEpoch(), ring.metadata().highestFence());
     boolean refused =
         failure.code() == ErrorCode.WRITE_FAILURE || failure.code() == ErrorCode.READ_FAILURE;
     if (!refused || newer <= plannedEpoch || !(isRepeatable || failure.hasNoEffect())) {

@@ -271,8 +271,8 @@ public final class Replicas {
   }
 
   /** See {@link LocalReplica#isFenced}. */
-  public boolean isStale(long epoch) {
-    return local.isFenced(epoch);
+  public boolean isStale(UUID table, long epoch) {
+    return local.isFenced(table, epoch);
   }
 
   /**
@@ -284,7 +284,7 @@ public final class Replicas {
         internode.newestRefusalEpoch(),
         deadlineNanos,
         () -> {
-          if (isStale(epoch)) {
+          if (epoch < ring.metadata().highestFence()) {
             then.run();
           }
         });
@@ -312,7 +312,7 @@ public final class Replicas {
       Callback<A, ReplicaRefusal> answer) {
     if (!isLocal(replica)) {
       send(replica.address(), request, epoch, deadlineNanos, pending(request, answer));
-    } else if (isStale(epoch) && !(request instanceof WriteRequest)) {
+    } else if (isStale(request.table(), epoch) && !(request instanceof WriteRequest)) {
       answer.failed(STALE); // not a write: that of a committed transaction cannot be planned again
     } else {
       request.serve(local, deadlineNanos, answer);
@@ -392,7 +392,7 @@ public final class Replicas {
       Callback<Done, ReplicaRefusal> answer) {
     if (!parts.hasNext()) {
       answer.succeeded(Done.DONE);
-    } else if (isStale(epoch)) { // this node's rows may be from after the cut of a backup
+    } else if (epoch < ring.metadata().fence()) { // the rows may be from after the cut of a backup
       answer.failed(STALE);
     } else {
       Callback<Long, ReplicaRefusal> next =

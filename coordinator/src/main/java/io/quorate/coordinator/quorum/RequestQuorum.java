@@ -176,7 +176,7 @@ public final class RequestQuorum {
    * all replicas, but it did not need the dead one while that served. Only ALL did.
    */
   private RequestQuorum withBehind(ClusterMetadata metadata, String keyspace, long token) {
-    dropped = replicas.isEmpty() && metadata.keyspace(keyspace) == null ? keyspace : null;
+    dropped = replicas.isEmpty() && metadata.storedKeyspace(keyspace) == null ? keyspace : null;
     lacking = metadata.missed().gainedBy(keyspace, token);
     if (tracker.needsAll() && level() != ConsistencyLevel.ANY) {
       for (UUID hostId : metadata.missed().lostBy(keyspace, token)) {
@@ -194,7 +194,7 @@ public final class RequestQuorum {
 
   /** Returns whether a keyspace has no replicas in the data centre of a node any more. */
   static boolean hasLeft(ClusterMetadata metadata, String keyspace, NodeInfo node) {
-    KeyspaceMetadata present = metadata.keyspace(keyspace);
+    KeyspaceMetadata present = metadata.storedKeyspace(keyspace);
     return present != null && !present.replication().includes(node.datacenter());
   }
 

@@ -75,8 +75,9 @@ final class IndexLookup extends RingLookup<Candidates, Candidates> {
   }
 
   static void start(Replicas replicas, Search search, Callback<Candidates, RequestFailure> answer) {
-    Replanning.start(
+    Replanning.startRead(
         replicas,
+        search.table,
         search.context.deadlineNanos(),
         answer,
         (metadata, planned) ->

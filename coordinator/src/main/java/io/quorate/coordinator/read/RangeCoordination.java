@@ -170,8 +170,9 @@ public final class RangeCoordination {
       Repairs repairs,
       RequestContext context,
       Callback<RangeRows, RequestFailure> answer) {
-    Replanning.start(
+    Replanning.startRead(
         replicas,
+        read.table(),
         context.deadlineNanos(),
         answer,
         (metadata, planned) ->

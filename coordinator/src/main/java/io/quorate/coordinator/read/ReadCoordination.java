@@ -108,8 +108,9 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
         return;
       }
     }
-    Replanning.start(
+    Replanning.startRead(
         replicas,
+        table,
         context.deadlineNanos(),
         answer,
         (metadata, planned) -> {

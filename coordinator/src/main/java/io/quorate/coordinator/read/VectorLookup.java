@@ -45,8 +45,9 @@ public final class VectorLookup extends RingLookup<Neighbours, Neighbours> {
       NearestRead read,
       RequestContext context,
       Callback<Neighbours, RequestFailure> answer) {
-    Replanning.start(
+    Replanning.startRead(
         replicas,
+        read.table(),
         context.deadlineNanos(),
         answer,
         (metadata, planned) ->

@@ -84,8 +84,9 @@ final class ViewLookup extends RingLookup<ViewAnswer, ViewLookup.Found> {
       Search search,
       RequestContext context,
       Callback<Found, RequestFailure> answer) {
-    Replanning.start(
+    Replanning.startRead(
         replicas,
+        search.view,
         context.deadlineNanos(),
         answer,
         (metadata, planned) ->

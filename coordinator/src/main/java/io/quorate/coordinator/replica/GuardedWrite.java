@@ -93,7 +93,7 @@ public record GuardedWrite(WriteRequest request, ReadLimits rows, long sinceMicr
   }
 
   private void store(LocalReplica local, Shard caller, Callback<Long, ReplicaRefusal> answer) {
-    if (local.isFenced(request.epoch())) {
+    if (local.isFenced(table(), request.epoch())) {
       caller.execute(() -> answer.failed(FENCED));
     } else {
       local.write(request, caller, answer);

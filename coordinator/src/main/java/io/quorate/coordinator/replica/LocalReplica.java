@@ -109,8 +109,8 @@ public final class LocalReplica {
   }
 
   /** Returns whether this node refuses requests that were planned with the metadata of an epoch. */
-  public boolean isFenced(long epoch) {
-    return epoch < ring.metadata().fence();
+  public boolean isFenced(UUID table, long epoch) {
+    return epoch < ring.metadata().fence(table);
   }
 
   public Shards shards() {

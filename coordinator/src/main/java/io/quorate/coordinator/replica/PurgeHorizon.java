@@ -9,7 +9,6 @@ import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.TokenRange;
-import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.table.PurgeRule;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets compaction purge the tombstones that all replicas have according to the {@link
@@ -35,8 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>So is a table while it waits for hints and logged batches ({@code HintWait}).
  *
- * <p>So is a table with data that the rounds have not seen: in an auto snapshot, which an undo may
- * bring back, or from an import.
+ * <p>So is a table with data from an import, a retired table, and one that an undo may fill.
  *
  * <p>A table also keeps its tombstones for its {@code gc_grace_seconds}, against clients that send
  * an old write again.
@@ -53,7 +50,6 @@ public final class PurgeHorizon implements PurgeRule {
   private final FutureHorizon future;
   private final boolean hasDefaultGrace;
 
-  private volatile @Nullable AutoSnapshots undoable;
   private volatile long storedFence;
   private volatile State state = new State(ClusterMetadata.EMPTY, new ConcurrentHashMap<>());
 
@@ -101,11 +97,6 @@ public final class PurgeHorizon implements PurgeRule {
    */
   public synchronized void fenceStored(long fence) {
     storedFence = Math.max(storedFence, fence);
-  }
-
-  /** Keeps the tombstones that an undo needs. Called before the first metadata. */
-  public void keepFor(AutoSnapshots snapshots) {
-    undoable = snapshots;
   }
 
   private synchronized void use(ClusterMetadata newer) {
@@ -214,9 +205,7 @@ public final class PurgeHorizon implements PurgeRule {
     int grace =
         hasDefaultGrace || table.options().namesGrace() ? table.options().gcGraceSeconds() : 0;
     long keptSince = grace == 0 ? Long.MAX_VALUE : nowSeconds - grace;
-    AutoSnapshots snapshots = undoable;
-    if ((snapshots != null && snapshots.holdsPurgeOf(tableId, table.toString()))
-        || rounds.awaitsAbsentUndo(table.toString())) {
+    if (!now.isNamed(tableId) || now.retired().mayGetRows(table)) {
       return Horizon.of(duringAbsence(rounds, 0, keptSince));
     }
     boolean isHeld = rounds.awaitsImport(tableId, least);

@@ -211,8 +211,8 @@ public final class ReplicaService {
     String why;
     if (table == null) {
       why = "table " + asked.table() + " no longer exists";
-    } else if (epoch < metadata.fence()) {
-      why = "requests from before epoch " + metadata.fence() + " are refused";
+    } else if (epoch < metadata.fence(table.id())) {
+      why = "requests from before epoch " + metadata.fence(table.id()) + " are refused";
     } else if (!metadata
         .placement()
         .ownsAll(hostId, table.keyspace(), asked.first(), asked.last())) {

@@ -5,17 +5,8 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.TokenRange;
-import io.quorate.sstable.snapshot.RemovedWrites;
-import io.quorate.sstable.snapshot.RemovedWrites.Horizon;
 import io.quorate.sstable.strategy.CompactionSettings;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
@@ -108,65 +99,14 @@ public final class WriteCopies {
    */
   public static boolean isBelowHorizon(
       ClusterMetadata metadata, TableMetadata table, Mutation mutation, long plannedEpoch) {
-    long fence = metadata.repairRounds().fence(); // most copies are younger
-    return plannedEpoch < fence
-        && horizon(metadata, table, mutation.token()).hasPassed(mutation, plannedEpoch);
-  }
-
-  private static Horizon horizon(ClusterMetadata owners, TableMetadata table, long token) {
-    RepairRounds rounds = owners.repairRounds();
-    Set<UUID> holders = owners.placement().holders(table.keyspace(), token);
-    return horizon(rounds, table, rounds.purgeableBeforeSeconds(table, token, holders));
-  }
-
-  private static Horizon horizon(RepairRounds rounds, TableMetadata table, long seconds) {
-    return new Horizon(rounds.horizonFence(table.id()), TimeUnit.SECONDS.toMicros(seconds));
-  }
-
-  /**
-   * Records the answers of {@link #fate} for only copies at a {@code TRUNCATE} or {@code DROP}. Its
-   * undo may come when the horizons have moved on, but no tombstone was purged from the snapshot
-   * since.
-   *
-   * @param before the last metadata on this node from before the statement
-   * @param after the next metadata on this node
-   * @param tables of one keyspace; at least one
-   * @param epoch of the statement
-   */
-  public static RemovedWrites removedWrites(
-      ClusterMetadata before,
-      ClusterMetadata after,
-      Collection<TableMetadata> tables,
-      long epoch,
-      Clock clock) {
-    SortedMap<UUID, Long> since = new TreeMap<>();
-    SortedMap<UUID, Long> expired = new TreeMap<>();
-    for (TableMetadata table : tables) {
-      since.put(table.id(), before.truncatedAt(table));
-      if (CompactionSettings.purgesByAge(table.options().compaction())) {
-        long seconds = clock.confirmedSeconds() - table.options().gcGraceSeconds();
-        expired.put(table.id(), TimeUnit.SECONDS.toMicros(seconds));
-      }
+    RepairRounds rounds = metadata.repairRounds();
+    // A client can choose any timestamp, so the write must be old by its epoch too. Most are not.
+    if (plannedEpoch >= rounds.fence() || plannedEpoch >= rounds.horizonFence(table.id())) {
+      return false;
     }
-    NavigableMap<Long, Horizon> horizons = new TreeMap<>();
-    // A table has no only copies from before its mark, so the oldest mark serves all tables.
-    RepairRounds rounds = (after.epoch() > before.epoch() + 1 ? after : before).repairRounds();
-    TableMetadata oldest =
-        Collections.min(tables, Comparator.comparingLong(each -> rounds.horizonFence(each.id())));
-    if (after.epoch() > before.epoch() + 1) {
-      // This node has caught up by a Raft snapshot, so it knows neither the horizons nor the
-      // holders at the statement. No row can have been beyond the present common horizon.
-      horizons.put(
-          Long.MIN_VALUE, horizon(rounds, oldest, rounds.commonHorizonSeconds(oldest.id())));
-      return new RemovedWrites(epoch, since, horizons, expired);
-    }
-    for (TokenRange range : before.rangesOfOneHorizon(oldest.keyspace(), TokenRange.ALL)) {
-      Horizon horizon = horizon(before, oldest, range.first());
-      if (horizons.isEmpty() || !horizon.equals(horizons.lastEntry().getValue())) {
-        horizons.put(range.first(), horizon);
-      }
-    }
-    return new RemovedWrites(epoch, since, horizons, expired);
+    Set<UUID> holders = metadata.placement().holders(table.keyspace(), mutation.token());
+    long seconds = rounds.purgeableBeforeSeconds(table, mutation.token(), holders);
+    return mutation.oldestMicros() < TimeUnit.SECONDS.toMicros(seconds);
   }
 
   /** Returns whether a repair round was closed after a write had been planned. */
@@ -179,7 +119,7 @@ public final class WriteCopies {
    * hint is late, this is the lowest epoch that replicas accept now. So they refuse the message if
    * it arrives after the next round was closed, which may move the horizon.
    */
-  public static long epochOfReplay(ClusterMetadata metadata, long plannedEpoch) {
-    return predatesClosedRound(metadata, plannedEpoch) ? metadata.fence() : metadata.epoch();
+  public static long epochOfReplay(ClusterMetadata metadata, UUID table, long plannedEpoch) {
+    return predatesClosedRound(metadata, plannedEpoch) ? metadata.fence(table) : metadata.epoch();
   }
 }

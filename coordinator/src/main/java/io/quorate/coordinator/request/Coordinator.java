@@ -3,11 +3,13 @@ package io.quorate.coordinator.request;
 import io.quorate.coordinator.index.IndexCondition;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.index.Candidates;
+import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadResult;
@@ -121,6 +123,20 @@ public interface Coordinator extends ClusterView, SerialCoordinator, FeedCoordin
   record TableMutation(TableMetadata table, byte[] mutation, boolean isIncrement) {
     public TableMutation(TableMetadata table, byte[] mutation) {
       this(table, mutation, false);
+    }
+
+    /**
+     * Returns this mutation for the storage that its table has now: another one after a {@code
+     * TRUNCATE}. Returns null if the table was dropped.
+     */
+    public @Nullable TableMutation following(ClusterMetadata metadata) {
+      if (!metadata.hasLost(table)) {
+        return this;
+      }
+      TableMetadata now = metadata.namedTable(table.publicId());
+      return now == null
+          ? null
+          : new TableMutation(now, Mutation.of(mutation).into(now.id(), null).bytes(), isIncrement);
     }
   }
 

@@ -27,6 +27,19 @@ public record RequestFailure(
     this(code, message, details, hasNoEffect, false);
   }
 
+  /** The statement was planned for a table that has lost its name. A new plan may succeed. */
+  public static final RequestFailure RETIRED =
+      invalid("The table was truncated or dropped during this statement, which had no effect");
+
+  public boolean isRetired() {
+    return message.equals(RETIRED.message);
+  }
+
+  /** Returns whether a response is that of {@link #RETIRED}. */
+  public static boolean isRetired(Response response) {
+    return response instanceof Response.Failure it && it.message().equals(RETIRED.message);
+  }
+
   /** Too few replicas are alive. Nothing was sent. */
   public static RequestFailure unavailable(ConsistencyLevel level, int required, int alive) {
     return unavailable(cannotAchieve(level), level, required, alive);

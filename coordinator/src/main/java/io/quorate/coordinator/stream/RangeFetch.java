@@ -38,6 +38,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,6 +140,7 @@ public final class RangeFetch {
   private final Listener listener;
   private final Backoff backoff;
   private List<UUID> registerTables;
+  private UnaryOperator<Mutation> converted = UnaryOperator.identity();
   private boolean acceptsDamage;
   private boolean stopped;
 
@@ -234,6 +236,12 @@ public final class RangeFetch {
   /** Stops requesting pages and calling the listener. */
   public void stop() {
     stopped = true;
+  }
+
+  /** Lets this fetch write its rows to another table. */
+  public RangeFetch into(UnaryOperator<Mutation> conversion) {
+    converted = conversion;
+    return this;
   }
 
   private void refused(ReplicaRefusal refusal) {
@@ -338,7 +346,7 @@ public final class RangeFetch {
 
   private void store(
       PartitionRows of, byte[] rows, long epoch, Callback<Done, ReplicaRefusal> answer) {
-    Mutation mutation = Mutation.of(table, of.token(), of.key(), rows);
+    Mutation mutation = converted.apply(Mutation.of(table, of.token(), of.key(), rows));
     node.local.apply(mutation, epoch, WriteClass.BACKGROUND, answer);
   }
 

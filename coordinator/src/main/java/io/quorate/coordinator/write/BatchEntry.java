@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorate.coordinator.internode.Wire;
 import io.quorate.coordinator.replica.ReadCodec;
-import io.quorate.environment.Environment;
 import io.quorate.environment.Invariant;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.Murmur3;
@@ -75,16 +74,6 @@ public record BatchEntry(
               .partitionDeletion(micros, nowSeconds)
               .finish());
     }
-  }
-
-  /** Returns the entry of a late write. The calling shard owns its token. */
-  static BatchEntry ofLateWrite(Environment environment, byte[] mutation, long epoch) {
-    UUID id;
-    do {
-      id = environment.random().nextUuid();
-    } while (!environment.shards().owner(token(id)).isCurrent());
-    long micros = environment.clock().wallMicros();
-    return new BatchEntry(id, micros, epoch, encode(List.of(mutation)), false, null, micros);
   }
 
   /** Returns the entry for the log of this node. */
@@ -167,11 +156,6 @@ public record BatchEntry(
 
   BatchEntry keptSince(long nowMicros) {
     return new BatchEntry(id, micros, epoch, mutations, isCopy, partner, nowMicros);
-  }
-
-  /** Returns whether this is a late write. A batch of one mutation is never logged. */
-  boolean isLateWrite() {
-    return ByteBuffer.wrap(mutations).getInt() == 1;
   }
 
   static long token(UUID id) {

@@ -46,11 +46,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>{@link BatchReplay} completes the entries that are found later, after a crash or a timeout.
  *
- * <p>The log also has the writes that an auto snapshot lacks, for as long as that exists. These are
- * incomplete batches, and <em>late writes</em>: a conditional update, a transaction, an increment
- * or a write at {@code ANY} was decided before a {@code TRUNCATE} or {@code DROP}, and reached the
- * rows too late. A late write is never replayed. Only an undo sends it.
- *
  * <p>Safe for use from every shard; replay runs on the shard that started it.
  */
 public final class BatchLog {
@@ -293,7 +288,7 @@ public final class BatchLog {
       Mutation part = Mutation.of(bytes);
       TableMetadata table = now.table(part.tableId());
       if (table == null || entry.epoch() < now.truncatedAt(table)) {
-        return false; // an undo may need the entry
+        return false; // its replay skips this part, and completes the others
       }
       isPassed |=
           !rounds.marked().had(table.id(), entry.epoch())
@@ -302,29 +297,6 @@ public final class BatchLog {
                       && !rounds.marked().had(table.id(), now.epoch())));
     }
     return isPassed;
-  }
-
-  /** Returns the entry for a late write. The calling shard owns its token, and must apply it. */
-  public Mutation lateWrite(byte[] mutation, long plannedEpoch) {
-    BatchEntry entry = BatchEntry.ofLateWrite(environment, mutation, plannedEpoch);
-    replay.need().stored(entry.id());
-    return entry.mutation();
-  }
-
-  /** Stores a late write. {@code then} runs on the calling shard, also after a failure. */
-  public void keepLateWrite(byte[] mutation, long plannedEpoch, Runnable then) {
-    local.apply(
-        lateWrite(mutation, plannedEpoch),
-        Callback.of(
-            _ -> then.run(),
-            refusal -> {
-              if (logLimit.permits()) {
-                log.warn(
-                    "cannot keep a write for the undo of a TRUNCATE or DROP: {}. An undo may lack this write. Check the disk",
-                    refusal.why());
-              }
-              then.run();
-            }));
   }
 
   /** Removes a completed batch from the logs of this node and of others. */
@@ -399,7 +371,7 @@ public final class BatchLog {
     local.engine().reportBug("a logged batch cannot be replayed, and is kept", bug);
   }
 
-  /** Reads a page of the log, with the late writes. Answers on the current shard. */
+  /** Reads a page of the log. Answers on the current shard. */
   public void readEntries(RangePosition from, Callback<RangeRows, ReplicaRefusal> answer) {
     local.readInternal(InternalTable.BATCH_LOG, from, PAGE_ENTRIES, answer);
   }

@@ -18,7 +18,6 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.Shard;
-import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
@@ -28,7 +27,6 @@ import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
-import io.quorate.sstable.snapshot.AutoSnapshots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +98,7 @@ public final class BatchReplay {
     /** True once each mutation is at least in hints. */
     volatile boolean isHinted;
 
-    /** True once no mutation waits for a quorum. The entry may stay for an undo. */
+    /** True once no mutation waits for a quorum. */
     volatile boolean isComplete;
 
     /** The digests of the mutations that were given up, so that each counts once. */
@@ -155,15 +153,6 @@ public final class BatchReplay {
 
   private long nowNanos() {
     return environment.clock().nanos();
-  }
-
-  private AutoSnapshots snapshots() {
-    return replicas.local().engine().autoSnapshots();
-  }
-
-  private boolean isForUndo(BatchEntry entry) {
-    return entry.decoded().stream()
-        .anyMatch(each -> snapshots().includes(Mutation.of(each), entry.epoch()));
   }
 
   /** Replays old entries now and then periodically, if there may be any. */
@@ -258,7 +247,7 @@ public final class BatchReplay {
   private boolean mayBeBefore(long epoch, PartitionRows partition) {
     try {
       BatchEntry entry = BatchEntry.of(partition);
-      return entry != null && entry.epoch() < epoch && !isHinted(entry) && !entry.isLateWrite();
+      return entry != null && entry.epoch() < epoch && !isHinted(entry);
     } catch (RuntimeException bug) {
       batches.report(bug);
       return true;
@@ -277,23 +266,6 @@ public final class BatchReplay {
     // After the clock was set back, the age is unknown.
     return ageMicros < 0
         || ageMicros >= replayAfterMicros * (coordinatorMayReplay ? COPY_GRACE_FACTOR : 1);
-  }
-
-  /**
-   * This node may not have heard of the statement yet. After a failure, a later pass tries again.
-   */
-  private void removeUnlessForUndo(BatchEntry entry) {
-    if (!isForUndo(entry)) {
-      ring.catchUp(
-          nowNanos() + timeoutNanos,
-          () -> {
-            if (!isForUndo(entry)) {
-              IrreversibleStep.LATE_WRITE.reached();
-              batches.removeHere(entry.removal());
-            }
-          },
-          _ -> {});
-    }
   }
 
   /**
@@ -335,7 +307,7 @@ public final class BatchReplay {
                       metadata,
                       table.keyspace(),
                       mutation.token(),
-                      Math.max(epoch, metadata.fence()),
+                      Math.max(epoch, metadata.fence(table.id())),
                       each,
                       replicas.localDatacenter());
           RequestQuorum quorum = quorums.apply(level);
@@ -431,14 +403,11 @@ public final class BatchReplay {
     }
 
     private void replayIfDue(BatchEntry entry) {
-      if (!entry.isLateWrite() && !batches.isRetained(entry.id())) {
+      if (!batches.isRetained(entry.id())) {
         quota.note(entry, nowNanos());
       }
-      boolean isUrgent = isLeaving || (entry.epoch() < epoch && !entry.isLateWrite());
+      boolean isUrgent = isLeaving || entry.epoch() < epoch;
       if (!(isUrgent || isDue(entry)) || batches.isRetained(entry.id())) {
-        return;
-      } else if (entry.isLateWrite()) {
-        removeUnlessForUndo(entry);
         return;
       }
       Progress progress = replays.getOrDefault(entry.id(), new Progress(nowNanos()));
@@ -590,7 +559,6 @@ public final class BatchReplay {
           if (!progress.isComplete) {
             onlyCopies.sends(mutation);
           }
-          giveUp(bytes, snapshots().leavingOut(mutation, entry.epoch()));
           return true;
         }
         case KEEP -> keep();
@@ -611,7 +579,6 @@ public final class BatchReplay {
 
     private void sent() {
       progress.isComplete |= !lacksQuorum;
-      lacksQuorum |= isForUndo(entry);
       if (!lacksQuorum) {
         pass.completed++;
         batches.remove(

@@ -244,11 +244,14 @@ public final class HintDelivery {
     Mutation mutation = hint.mutation();
     TableMetadata table = metadata.table(mutation.tableId());
     if (table == null) {
-      ifStill(now -> now.table(mutation.tableId()) == null, () -> discard(hint, answer), answer);
+      ifStill(
+          now -> now.table(mutation.tableId()) == null,
+          () -> answer.accept(Outcome.DISCARDED),
+          answer);
       return;
     }
     if (hint.epoch() < metadata.truncatedAt(table)) {
-      discard(hint, answer);
+      answer.accept(Outcome.DISCARDED);
       return;
     }
     if (isUnknown(metadata, target)) {
@@ -289,7 +292,7 @@ public final class HintDelivery {
       byte[] bytes,
       Consumer<Outcome> answer) {
     Mutation mutation = hint.mutation();
-    long epoch = WriteCopies.epochOfReplay(metadata, hint.epoch());
+    long epoch = WriteCopies.epochOfReplay(metadata, table.id(), hint.epoch());
     boolean isDown = metadata.member(target) != null && !alive.test(target);
     if (isLeaving && (isDown || silent.contains(target))) {
       handOver(metadata, table, target, hint, answer);
@@ -393,26 +396,6 @@ public final class HintDelivery {
         _ -> keep.run());
   }
 
-  /**
-   * Ends a hint whose table was truncated or dropped. No snapshot may have a write at {@code ANY},
-   * so the {@link BatchLog} keeps it for an undo.
-   */
-  private void discard(HintedMutation hint, Consumer<Outcome> answer) {
-    if (hint.isAcknowledgement()
-        && local.engine().autoSnapshots().includes(hint.mutation(), hint.epoch())) {
-      BatchEntry late = BatchEntry.ofLateWrite(environment, hint.mutation().bytes(), hint.epoch());
-      local.apply(
-          late.mutation(),
-          Callback.of(_ -> answer.accept(Outcome.DISCARDED), _ -> answer.accept(Outcome.FAILED)));
-      return;
-    }
-    String table = local.engine().autoSnapshots().leavingOut(hint.mutation(), hint.epoch());
-    if (hint.isAcknowledgement() && table != null) {
-      onlyCopies.giveUp(table, hint.mutation());
-    }
-    answer.accept(Outcome.DISCARDED);
-  }
-
   /** Returns the nodes that a hint has to be sent to. */
   private List<NodeInfo> recipients(
       ClusterMetadata metadata, UUID target, String keyspace, HintedMutation hint) {
@@ -424,7 +407,8 @@ public final class HintDelivery {
     NodeInfo owner = all.get(target);
     if (owner == null) {
       List<NodeInfo> owners = List.copyOf(all.values());
-      Replication replication = Objects.requireNonNull(metadata.keyspace(keyspace)).replication();
+      Replication replication =
+          Objects.requireNonNull(metadata.storedKeyspace(keyspace)).replication();
       return hint.isAcknowledgement() ? owners : successors(target, replication, owners);
     }
     boolean stays = others.isEmpty() || (reading.containsKey(target) && others.containsKey(target));

@@ -83,8 +83,8 @@ final class SealedPositions {
    */
   private static UUID subject(SelectPlan plan, List<PartitionKey> keys, ExecutionContext context) {
     ByteSink named = new ByteSink();
-    named.writeLong(plan.table().id().getMostSignificantBits());
-    named.writeLong(plan.table().id().getLeastSignificantBits());
+    named.writeLong(plan.table().publicId().getMostSignificantBits());
+    named.writeLong(plan.table().publicId().getLeastSignificantBits());
     keys.forEach(key -> named.writeLong(key.token()));
     TokenRange tokens = plan.isByKey() ? null : RangeCursor.tokens(plan, context);
     if (tokens != null) {

@@ -429,7 +429,13 @@ public final class Descriptions {
         changes.append(now == null ? "" : "\n" + add(table, now));
       }
     }
-    return "CREATE " + head(table, first) + "ID = " + table.id() + AND + tail(table) + changes;
+    return "CREATE "
+        + head(table, first)
+        + "ID = "
+        + table.publicId()
+        + AND
+        + tail(table)
+        + changes;
   }
 
   private static String drop(TableMetadata table, TableMetadata.DroppedColumn dropped) {

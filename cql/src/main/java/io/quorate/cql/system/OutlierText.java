@@ -1,6 +1,7 @@
 package io.quorate.cql.system;
 
 import io.quorate.environment.Printable;
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
@@ -63,7 +64,8 @@ public final class OutlierText {
   public static boolean isMasked(TableMetadata table, ColumnMetadata column, Access viewer) {
     TableMetadata stored = table.stored();
     Resource rows = Resource.table(stored.keyspace(), stored.name());
-    return !viewer.has(Permission.SELECT, rows)
+    return Removal.isRetired(stored)
+        || !viewer.has(Permission.SELECT, rows)
         || (column.mask() != null && !viewer.has(Permission.UNMASK, rows));
   }
 

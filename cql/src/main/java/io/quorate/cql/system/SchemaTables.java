@@ -216,7 +216,7 @@ final class SchemaTables {
   private static void view(TableMetadata view, VirtualTable.Row row) {
     options(view, row)
         .set("view_name", view.name())
-        .set("base_table_id", view.stored().id())
+        .set("base_table_id", view.stored().publicId())
         .set("base_table_name", view.stored().name())
         .set("include_all_columns", view.definition().includesAllColumns())
         .set("where_clause", view.definition().whereClause(view.stored()));
@@ -238,7 +238,7 @@ final class SchemaTables {
         .set("default_time_to_live", options.defaultTimeToLiveSeconds())
         .set("extensions", Map.of())
         .set("gc_grace_seconds", options.gcGraceSeconds())
-        .set("id", table.id())
+        .set("id", table.publicId())
         .set("incremental_backups", options.incrementalBackups() ? null : false)
         .set("max_index_interval", options.maxIndexInterval())
         .set("memtable", options.memtable().isEmpty() ? null : options.memtable())

@@ -43,7 +43,6 @@ public enum IrreversibleStep {
   HINT_FOR_A_REMOVED_NODE("a hint for a dead node that was removed or replaced"),
   UNDELIVERED_HINT("a hint, by command"),
   BATCH_LOG_ENTRY("a batch log entry"),
-  LATE_WRITE("a late write, or a batch of a truncated or dropped table"),
   ONLY_COPY("an old hint of a write at ANY, or a mutation of an old batch"),
   IDLE_REGISTER("an idle Paxos register"),
   ABANDONED_REGISTER("a register of a dropped table or a lost range"),

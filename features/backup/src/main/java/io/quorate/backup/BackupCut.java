@@ -238,7 +238,10 @@ final class BackupCut implements RaftMetadataRing.Cut {
     for (StoredBatch batch : page.batches()) {
       for (Mutation write : batch.mutations()) {
         TableMetadata table = at.table(write.tableId());
-        if (table != null && batch.epoch() >= at.truncatedAt(table) && batch.epoch() < at.epoch()) {
+        if (table != null
+            && at.isNamed(table.id())
+            && batch.epoch() >= at.truncatedAt(table)
+            && batch.epoch() < at.epoch()) {
           writes.add(write);
         }
       }

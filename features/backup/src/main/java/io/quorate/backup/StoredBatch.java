@@ -13,8 +13,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mutations of an entry of the {@link BatchLog}, which a backup, a restore or an undo adds to
- * its rows.
+ * The mutations of an entry of the {@link BatchLog}, which a backup or a restore adds to its rows.
  *
  * @param epoch of the metadata with which the mutations were planned
  */
@@ -27,7 +26,7 @@ public record StoredBatch(long epoch, List<Mutation> mutations) {
   public record Page(List<StoredBatch> batches, @Nullable RangePosition next) {}
 
   /**
-   * Reads the entries of a log, also those of late writes.
+   * Reads the entries of a log.
    *
    * @param isWanted tests a mutation, with the epoch at which it was planned
    * @param answer called on the current shard

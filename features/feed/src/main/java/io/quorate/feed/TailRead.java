@@ -172,7 +172,7 @@ final class TailRead {
     String interruption = request.origin().interruption(metadata);
     long lag = replicas.internode().tableEpochs().allowedLag(table, metadata.epoch());
     long alteredAt = Math.min(metadata.schemaEpoch(), metadata.epoch() - lag);
-    if (interruption != null || replicas.isStale(epoch) || alteredAt > epoch) {
+    if (interruption != null || replicas.isStale(table, epoch) || alteredAt > epoch) {
       String why = "the schema or the owners have changed since the page was planned";
       answer.failed(new ReplicaRefusal(ReplicaRefusal.Kind.STALE, why, metadata.epoch()));
       return;

@@ -8,7 +8,6 @@ import io.quorate.coordinator.replica.RegisterStore;
 import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.StatementOutcome;
-import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
@@ -78,7 +77,6 @@ public final class Acceptor implements RegisterStore {
   private final AtomicBoolean hasAppliedLate = new AtomicBoolean();
   private final LocalReplica local;
   private final StorageEngine engine;
-  private final BatchLog batches;
   private final Replicas replicas;
   private final List<OfShard> parts = new ArrayList<>();
   private final RegisterFloor floor;
@@ -94,18 +92,12 @@ public final class Acceptor implements RegisterStore {
     void recover(Partition partition, HeldIntent old);
   }
 
-  Acceptor(
-      Environment environment,
-      Replicas replicas,
-      BatchLog batches,
-      PaxosBarrier barrier,
-      Proposing proposing) {
+  Acceptor(Environment environment, Replicas replicas, PaxosBarrier barrier, Proposing proposing) {
     this.replicas = replicas;
     this.clock = replicas.clock();
     this.shards = environment.shards();
     this.ring = replicas.ring();
     this.local = replicas.local();
-    this.batches = batches;
     this.engine = local.engine();
     this.proposing = proposing;
     this.floor = new RegisterFloor(clock, shards, local);
@@ -755,9 +747,6 @@ public final class Acceptor implements RegisterStore {
         if (!register.isNew(chosen)) {
           return !changesRows || write(List.of(Mutation.of(chosen.mutation())), chosen.epoch());
         }
-        if (!keepLateWrites(register, chosen, changesRows)) {
-          return false;
-        }
         if (changesRows
             && WriteCopies.predatesClosedRound(ring.metadata(), chosen.epoch())
             && isOwnOpen(register, chosen)) {
@@ -781,32 +770,6 @@ public final class Acceptor implements RegisterStore {
         }
         registers.replace(partition, after);
         return true;
-      }
-
-      /**
-       * Keeps the changes of a chosen proposal for an undo, if they were decided before the seal of
-       * the table. Returns false after it has refused the request.
-       */
-      private boolean keepLateWrites(PaxosRegister register, Proposal chosen, boolean changesRows) {
-        long sealedAt = engine.sealedAt(partition.table());
-        Proposal last = register.committed();
-        // After a truncation, the proposal that commits an earlier intent leaves out its changes.
-        for (Intent intent : last == null || sealedAt == 0 ? List.<Intent>of() : last.intents()) {
-          long planned = intent.attempt().epoch();
-          if (planned < sealedAt
-              && intent.writes()
-              && chosen.commits(intent.attempt())
-              && !keepLateWrite(intent.mutation(), planned)) {
-            return false;
-          }
-        }
-        return !changesRows
-            || chosen.epoch() >= sealedAt
-            || keepLateWrite(chosen.mutation(), chosen.epoch());
-      }
-
-      private boolean keepLateWrite(byte[] mutation, long planned) {
-        return write(List.of(batches.lateWrite(mutation, planned)), Long.MAX_VALUE);
       }
 
       /**
@@ -974,7 +937,7 @@ public final class Acceptor implements RegisterStore {
       @Override
       public void applied(ApplyOutcome outcome) {
         isTruncated = outcome instanceof ApplyOutcome.Truncated;
-        // An update that was decided before a truncation is a late write, and not refused.
+        // An update that was decided before a truncation came first, and is not refused.
         refusal = isTruncated ? null : LocalReplica.refusal(outcome);
         isAnswered = true;
         if (logged != null) {

@@ -19,6 +19,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.ReadLimits;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -75,31 +76,37 @@ public final class ForwardedStatements {
                   + " at once"));
       return;
     }
-    ReadLimits limits = request.read();
-
-    if (limits != null) {
-      TableMetadata table = ring.metadata().table(request.table());
-      if (table == null) {
-        answer.failed(
-            RequestFailure.invalid(
-                "The table does not exist any more: it was dropped during this statement"));
-        return;
-      }
-      PartitionRead read = new PartitionRead(table, request.token(), request.key(), limits);
-      submit(from, request, new SerialRead(read), deadlineNanos, answer);
-    } else {
-      statements.decode(
-          request.update(),
-          answer.onSuccess(statement -> {
-            if (statement.table().id().equals(request.table())
-                && Arrays.equals(statement.key(), request.key())) {
-              submit(from, request, statement, deadlineNanos, answer);
-            } else {
-              answer.failed(
-                  RequestFailure.invalid("A forwarded statement is for another partition"));
-            }
-          }));
+    if (request.read() != null || !ring.metadata().isNamed(request.table())) {
+      read(from, request, deadlineNanos, answer);
+      return;
     }
+    statements.decode(
+        request.update(),
+        answer.onSuccess(statement -> {
+          if (statement.table().id().equals(request.table())
+              && Arrays.equals(statement.key(), request.key())) {
+            submit(from, request, statement, deadlineNanos, answer);
+          } else if (!ring.metadata().isNamed(request.table())) {
+            read(from, request, deadlineNanos, answer);
+          } else {
+            answer.failed(RequestFailure.invalid("A forwarded statement is for another partition"));
+          }
+        }));
+  }
+
+  /** No update can be planned for a retired table. A read finds out whether it was decided. */
+  private void read(
+      NodeAddress from, SerialCodec.Request request, long deadlineNanos, Decided answer) {
+    TableMetadata table = ring.metadata().table(request.table());
+    if (table == null) {
+      answer.failed(RequestFailure.RETIRED);
+      return;
+    }
+    answer.isTransaction =
+        !ring.metadata().isNamed(table.id()); // sends an outcome as it was recorded
+    ReadLimits limits = Objects.requireNonNullElse(request.read(), SerialRead.NOTHING);
+    PartitionRead read = new PartitionRead(table, request.token(), request.key(), limits);
+    submit(from, request, new SerialRead(read), deadlineNanos, answer);
   }
 
   private void submit(
@@ -108,7 +115,7 @@ public final class ForwardedStatements {
       SerialStatement statement,
       long deadlineNanos,
       Decided answer) {
-    answer.isTransaction = statement.isTransaction();
+    answer.isTransaction |= statement.isTransaction();
     proposer.submit(
         request.token(),
         new Submission(

@@ -409,9 +409,7 @@ final class PaxosQueue {
     ClusterMetadata metadata = node.ring().metadata();
     TableMetadata table = metadata.table(partition.table());
     if (table == null) {
-      failAll(
-          RequestFailure.invalid(
-              "The table does not exist any more: it was dropped during this statement"));
+      failAll(RequestFailure.RETIRED);
       return;
     }
     Owners owners = new Owners(metadata, table);
@@ -434,7 +432,7 @@ final class PaxosQueue {
       endBallot(rivalry.latest()); // without a pause, the two could preempt each other for ever
     } else if (ballot != null && now - chosenNanos <= MAX_CHOSEN_NANOS) {
       choose(owners);
-    } else if (mayPeek()) {
+    } else if (mayPeek() && !owners.isRetired()) {
       peek(owners);
     } else {
       prepare(owners);
@@ -514,6 +512,10 @@ final class PaxosQueue {
     Owners(ClusterMetadata metadata, TableMetadata table) {
       this.metadata = metadata;
       this.table = table;
+    }
+
+    boolean isRetired() {
+      return !metadata.isNamed(table.id());
     }
 
     /**
@@ -717,7 +719,7 @@ final class PaxosQueue {
     Consumer<Boolean> then =
         isConfirmed -> {
           if (isConfirmed) {
-            batch.evaluate(own.result(), List.of(), () -> HybridClock.NONE, Long.MAX_VALUE);
+            batch.evaluate(own.result(), List.of(), () -> HybridClock.NONE, Long.MAX_VALUE, false);
             queue.removeAll(batch.decided);
             batch.decided.forEach(Submission::succeed);
             queue.forEach(each -> each.wasPeeked = false);
@@ -1048,7 +1050,12 @@ final class PaxosQueue {
               - REGISTER_BYTES
               - 2L * partition.key().length
               - Intent.sizeBytes(intents());
-      if (!batch.evaluate(found.rows(), found.known(), node.timestamps()::nextMicros, maxBytes)) {
+      if (!batch.evaluate(
+          found.rows(),
+          found.known(),
+          node.timestamps()::nextMicros,
+          maxBytes,
+          owners.isRetired())) {
         failAll(wrongClock(owners));
         return;
       }

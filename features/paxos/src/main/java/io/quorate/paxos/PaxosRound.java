@@ -218,7 +218,7 @@ final class PaxosRound extends TimeoutWheel.Entry {
       Callback<PaxosReply, ReplicaRefusal> answer) {
     Replicas replicas = node.replicas();
     if (replicas.isLocal(replica)) {
-      if (replicas.isStale(epoch)
+      if (replicas.isStale(request.partition().table(), epoch)
           || (!request.isOfChosen()
               && replicas.isTruncatedSince(epoch, request.partition().table()))) {
         answer.failed(Replicas.STALE);

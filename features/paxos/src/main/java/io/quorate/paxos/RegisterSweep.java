@@ -21,7 +21,7 @@ import io.quorate.sstable.row.RangePosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  *   <li>A proposal that is still open is settled.
  *   <li>A register that nobody has used for ten minutes is deleted at all replicas. First they have
  *       to confirm that they have applied its last proposal, and that none is open.
- *   <li>The registers of dropped tables are deleted after their auto snapshots. So are the unused
- *       ones of partitions that this node has lost.
+ *   <li>The registers of dropped tables are deleted when these have expired. So are the unused ones
+ *       of partitions that this node has lost.
  * </ul>
  *
  * <p>Owned by one shard.
@@ -168,7 +168,7 @@ final class RegisterSweep {
     TableMetadata table = metadata.table(partition.table());
     if (table == null) {
       // This node may just not know the table yet, after a restart.
-      if (register.epoch() <= metadata.epoch() && !keepsForUndo(partition.table())) {
+      if (register.epoch() <= metadata.epoch()) {
         IrreversibleStep.ABANDONED_REGISTER.reached();
         node.acceptor().drop(partition, () -> true);
       }
@@ -195,7 +195,7 @@ final class RegisterSweep {
    */
   private boolean isAbandoned(Partition partition, TableMetadata table) {
     ClusterMetadata metadata = node.ring().metadata();
-    String keyspace = table.keyspace();
+    String keyspace = Objects.requireNonNullElse(metadata.table(table.id()), table).keyspace();
     long token = partition.token();
     String scope = partition.scope();
     return !metadata.placement().holders(keyspace, token).contains(replicas.localHostId())
@@ -203,12 +203,6 @@ final class RegisterSweep {
             && !metadata.isMoving(keyspace)
             && metadata.replicas(keyspace, token).stream()
                 .noneMatch(replica -> replica.datacenter().equals(scope)));
-  }
-
-  /** Returns whether {@link DroppedProposals} may need the registers of a table. Any shard. */
-  boolean keepsForUndo(UUID table) {
-    return node.ring().metadata().table(table) == null
-        && local.engine().autoSnapshots().sealedAt(table) > 0;
   }
 
   private static long usedMicros(PaxosRegister register) {

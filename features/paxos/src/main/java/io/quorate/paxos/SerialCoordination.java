@@ -13,7 +13,9 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Callback;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.paxos.PaxosRequest.Partition;
 import io.quorate.paxos.lock.Hop;
 import io.quorate.paxos.lock.LockTable;
@@ -24,6 +26,7 @@ import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.WriteType;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -123,7 +126,11 @@ final class SerialCoordination extends TimeoutWheel.Entry {
   }
 
   private RequestQuorum quorum(ConsistencyLevel level) {
-    return replicas.quorumOfWrite(replicas.ring().metadata(), statement.table(), token, level);
+    ClusterMetadata metadata = replicas.ring().metadata();
+    // The replicas of a dropped keyspace still tell whether an earlier attempt was decided.
+    TableMetadata table =
+        Objects.requireNonNullElse(metadata.table(statement.table().id()), statement.table());
+    return replicas.quorumOfWrite(metadata, table, token, level);
   }
 
   /** Asks the next candidate. */
@@ -288,12 +295,18 @@ final class SerialCoordination extends TimeoutWheel.Entry {
         return;
       }
       // Another proposer may still have decided the statement, if it was sent again.
-      boolean isFinal = !mayHaveEffect && failure.hasNoEffect();
+      boolean isFinal = (!mayHaveEffect || isTooLate(failure)) && failure.hasNoEffect();
       if (isFinal) {
         fail(failure);
       } else {
         tryAgain();
       }
+    }
+
+    /** Only a table that is still stored can tell that no earlier attempt was decided. */
+    private boolean isTooLate(RequestFailure failure) {
+      return failure.isRetired()
+          && replicas.ring().metadata().table(statement.table().id()) != null;
     }
 
     void refused(ReplicaRefusal refusal) {

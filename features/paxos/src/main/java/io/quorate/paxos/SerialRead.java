@@ -4,9 +4,13 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.sstable.row.ReadLimits;
+import java.util.List;
 
 /** A read at SERIAL or LOCAL_SERIAL: a conditional update that never changes anything. */
 record SerialRead(PartitionRead read) implements SerialStatement {
+  /** A read without rows. Its answer still needs all earlier updates. */
+  static final ReadLimits NOTHING = new ReadLimits(List.of(), false, false, 1, 0);
+
   @Override
   public TableMetadata table() {
     return read.table();

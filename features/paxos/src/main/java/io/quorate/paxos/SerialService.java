@@ -16,7 +16,6 @@ import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
-import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
 import io.quorate.environment.Environment;
@@ -31,16 +30,13 @@ import io.quorate.paxos.lock.LockedPartition;
 import io.quorate.paxos.lock.TransactionMetrics;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
-import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
-import io.quorate.sstable.snapshot.RemovedWrites;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +74,6 @@ public final class SerialService {
       Environment environment,
       ClusterClock timestamps,
       Replicas replicas,
-      BatchLog batches,
       PaxosBarrier barrier,
       ReplicaService requests) {
     Clock clock = replicas.clock();
@@ -87,7 +82,7 @@ public final class SerialService {
     this.environment = environment;
     this.ring = replicas.ring();
     this.replicas = replicas;
-    this.acceptor = new Acceptor(environment, replicas, batches, barrier, new OwnProposer());
+    this.acceptor = new Acceptor(environment, replicas, barrier, new OwnProposer());
     Proposer.Services node =
         new Proposer.Services(
             hostId, clock, environment.random(), timestamps, ring, replicas, acceptor, metrics);
@@ -106,8 +101,7 @@ public final class SerialService {
             Verb.READ_REGISTERS,
             RegisterRead::read,
             (from, epoch, deadline, request, reply) ->
-                request.answer(
-                    requests, sweep.keepsForUndo(request.table()), epoch, deadline, reply));
+                request.answer(requests, epoch, deadline, reply));
   }
 
   private void serve(PaxosRequest request, long epoch, ReplicaService requests, Reply reply) {
@@ -133,7 +127,7 @@ public final class SerialService {
   }
 
   /**
-   * A request for registers, of a new owner or of {@link DroppedProposals}.
+   * A request for registers of a new owner.
    *
    * @param table the table whose rows the registers describe. Registers belong to the owners of
    *     these rows
@@ -148,11 +142,10 @@ public final class SerialService {
       return new RegisterRead(RegisterRows.tableOf(range.command().limits().slices()), range);
     }
 
-    void answer(
-        ReplicaService requests, boolean isDropped, long epoch, long deadlineNanos, Reply reply) {
+    void answer(ReplicaService requests, long epoch, long deadlineNanos, Reply reply) {
       Runnable read = () -> requests.readRegisters(range, deadlineNanos, reply);
-      if (isDropped || table.equals(RegisterRows.FLOOR_TABLE)) {
-        requests.whenApplied(epoch, deadlineNanos, 0, reply, read); // neither has owners
+      if (table.equals(RegisterRows.FLOOR_TABLE)) {
+        requests.whenApplied(epoch, deadlineNanos, 0, reply, read); // it has no owners
       } else {
         requests.runWhenOwned(Target.of(table, range.command()), epoch, deadlineNanos, reply, read);
       }
@@ -202,25 +195,19 @@ public final class SerialService {
     collect((shard, ofShard) -> acceptor.openBefore(epoch, shard, ofShard), found);
   }
 
-  /**
-   * Tells whether this replica has an open update or an intent from before the truncation of a
-   * table. It may still become a late write. Answers like {@link #intents}.
-   */
-  public void hasUndecided(RemovedWrites removed, Callback<Boolean, ReplicaRefusal> answer) {
-    Predicate<UUID> isTruncated =
-        table -> removed.tables().contains(table) && ring.metadata().table(table) != null;
-    Predicate<HeldIntent> isOld =
-        each ->
-            isTruncated.test(each.partition().table()) && each.attempt().epoch() < removed.epoch();
+  /** Tells whether this replica has an open update or an intent in some tables, in the same way. */
+  public void hasUndecided(List<UUID> tables, Callback<Boolean, ReplicaRefusal> answer) {
     Callback<List<Partition>, ReplicaRefusal> found =
         answer.onSuccess(open -> {
-          if (open.stream().anyMatch(each -> isTruncated.test(each.table()) && holds(each))) {
+          if (open.stream().anyMatch(each -> tables.contains(each.table()) && holds(each))) {
             answer.succeeded(true);
           } else {
-            intents(answer.from(all -> all.stream().anyMatch(isOld)));
+            intents(
+                answer.from(all ->
+                    all.stream().anyMatch(each -> tables.contains(each.partition().table()))));
           }
         });
-    collect((shard, ofShard) -> acceptor.openBefore(removed.epoch(), shard, ofShard), found);
+    collect((shard, ofShard) -> acceptor.openBefore(Long.MAX_VALUE, shard, ofShard), found);
   }
 
   private boolean holds(Partition partition) {
@@ -316,9 +303,8 @@ public final class SerialService {
         return;
       }
       settling.put(partition, now);
-      ReadLimits nothing = new ReadLimits(List.of(), false, false, 1, 0);
       read(
-          new PartitionRead(table, partition.token(), partition.key(), nothing),
+          new PartitionRead(table, partition.token(), partition.key(), SerialRead.NOTHING),
           new RequestContext(majority.level(), now + limitNanos),
           Callback.ended(() -> settling.remove(partition, now))); // the replica asks again
     }

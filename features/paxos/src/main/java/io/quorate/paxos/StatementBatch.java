@@ -172,10 +172,15 @@ final class StatementBatch {
    * @param known the outcomes of statements that were decided before
    * @param nextMicros the clock for timestamps; {@link HybridClock#NONE} if it gives none
    * @param maxBytes size limit of the update with its outcomes
+   * @param isRetired true if the table takes no new statements. Those decided before still count
    * @return false if the clock gives no timestamps
    */
   boolean evaluate(
-      ReadResult read, List<StatementOutcome> known, LongSupplier nextMicros, long maxBytes) {
+      ReadResult read,
+      List<StatementOutcome> known,
+      LongSupplier nextMicros,
+      long maxBytes,
+      boolean isRetired) {
     Map<UUID, Outcome> before = new HashMap<>();
     known.forEach(each -> before.put(each.statement(), outcome(each.applied(), each.rows())));
     byte[] found = read.fragment();
@@ -186,6 +191,11 @@ final class StatementBatch {
         break;
       }
       Outcome first = before.get(each.id);
+      if (isRetired) {
+        decide(each, false, new byte[0], each.isRepetition && first == null, new HashMap<>());
+        each.outcome = first != null && first.applied() ? first : Submission.RETIRED;
+        continue;
+      }
       if (first != null) {
         each.outcome =
             first.rows().fragment().length == 0 && !each.statement.isTransaction()

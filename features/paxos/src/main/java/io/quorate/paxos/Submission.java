@@ -11,6 +11,7 @@ import io.quorate.paxos.lock.Hop;
 import io.quorate.paxos.lock.LockTable;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.WriteType;
+import io.quorate.sstable.row.ReadResult;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the shard of the partition; the answer arrives on the shard that has submitted it.
  */
 final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant {
+  /** Marks the decision that a statement has come too late for its table. */
+  static final Outcome RETIRED = new Outcome(false, new ReadResult(new byte[0], 0, null));
+
   final UUID id;
   final SerialStatement statement;
 
@@ -149,9 +153,14 @@ final class Submission extends TimeoutWheel.Entry implements LockTable.Claimant 
   }
 
   /** Answers with the outcome that was decided. Does nothing if the client has an answer. */
+  @SuppressWarnings("ReferenceEquality") // the mark equals a real outcome
   void succeed() {
     if (outcome != null && !isAnswered) {
-      end().succeeded(outcome);
+      if (outcome == RETIRED) {
+        end().failed(RequestFailure.RETIRED);
+      } else {
+        end().succeeded(outcome);
+      }
     }
   }
 

@@ -50,7 +50,7 @@
  *       {@code SkippedProposals}. {@code HeldIntents}: finds intents that need a recovery.
  *   <li>{@code RegisterSweep}: finds open proposals after a restart, and deletes unused registers.
  *       {@code RegisterFloor}: replaces the promises of deleted registers.
- *   <li>{@code DroppedProposals}: decides the open proposals of a dropped table, for its undo.
+ *   <li>{@link RetiredOutcomes}: finds the outcome of a request from before a truncation.
  * </ul>
  *
  * <p>Invariants:

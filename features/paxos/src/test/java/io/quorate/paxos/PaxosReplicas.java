@@ -70,8 +70,7 @@ final class PaxosReplicas extends SimulatedReplicas {
     PaxosBarrier barrier =
         new PaxosBarrier(environment.clock(), environment.shards(), peer.local.engine());
     SerialService serial =
-        new SerialService(
-            environment, peer.clock, peer.replicas, peer.batchLog, barrier, peer.requests);
+        new SerialService(environment, peer.clock, peer.replicas, barrier, peer.requests);
     peer.local.hooks().use(new MaybeWaiting(barrier));
     peer.local.hooks().use(serial.acceptor());
     peer.coordinator.use(new TransactionService(environment, peer.clock, peer.replicas, serial));

@@ -98,7 +98,7 @@ class StatementBatchTest {
     List<Submission> queue =
         List.of(submission(new ManyRows(1_000, 60_000)), submission(new ManyRows(999, 60_000)));
     StatementBatch batch = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
-    batch.evaluate(new ReadResult(new byte[1], 0, null), List.of(), () -> 1_000, 16 << 20);
+    batch.evaluate(new ReadResult(new byte[1], 0, null), List.of(), () -> 1_000, 16 << 20, false);
     assertThat(batch.ids()).hasSize(2);
     assertThat(batch.decided).hasSize(1);
   }
@@ -145,7 +145,8 @@ class StatementBatchTest {
   private StatementBatch evaluate(byte[] rows, SwapStatement... statements) {
     List<Submission> queue = Arrays.stream(statements).map(this::submission).toList();
     StatementBatch batch = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
-    assertThat(batch.evaluate(new ReadResult(rows, 1, null), List.of(), () -> 1_000, MAX_BYTES))
+    assertThat(
+            batch.evaluate(new ReadResult(rows, 1, null), List.of(), () -> 1_000, MAX_BYTES, false))
         .isTrue();
     return batch;
   }
@@ -188,7 +189,7 @@ class StatementBatchTest {
       queue.add(each);
     }
     StatementBatch batch = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
-    batch.evaluate(new ReadResult(rows, 1, null), List.of(), () -> 1_000, 64 << 20);
+    batch.evaluate(new ReadResult(rows, 1, null), List.of(), () -> 1_000, 64 << 20, false);
     assertThat(batch.outcomes).hasSize(StatementBatch.MAX_STATEMENTS);
     assertThat(batch.outcomes.stream().mapToLong(each -> each.rows().length + 100).sum())
         .isBetween(2L << 20, (long) ReadEffort.DEFAULT.bytes());

@@ -181,7 +181,11 @@ class ArchitectureTest {
 
   /** The packages of the backups, in the same order. */
   private static final List<String> BACKUP_PACKAGES =
-      List.of("io.quorate.backup", "io.quorate.backup.restore", "io.quorate.backup.feature");
+      List.of(
+          "io.quorate.backup",
+          "io.quorate.backup.undo",
+          "io.quorate.backup.restore",
+          "io.quorate.backup.feature");
 
   /** The packages of the command line, in the same order. */
   private static final List<String> TOOLS_PACKAGES =
@@ -230,6 +234,8 @@ class ArchitectureTest {
           "io.quorate.sstable.compaction.CompactionStats",
           "io.quorate.sstable.snapshot.AutoSnapshots",
           "io.quorate.sstable.snapshot.RemovedWrites",
+          "io.quorate.sstable.snapshot.RetainedFiles",
+          "io.quorate.sstable.snapshot.UndoSpace",
           "io.quorate.sstable.snapshot.Exports",
           "io.quorate.sstable.snapshot.WritesAfterSnapshot",
           "io.quorate.sstable.compaction.Maintenance",
@@ -473,15 +479,14 @@ class ArchitectureTest {
         Map.of(
             "Replicas.ask, and its relay to other data centres",
                 List.of("Replicas", "Fanout", "Internode"),
-            "Paxos and transactions",
-                List.of("PaxosRound", "SerialCoordination", "ForwardedSteps", "DroppedProposals"),
+            "Paxos and transactions", List.of("PaxosRound", "SerialCoordination", "ForwardedSteps"),
             "requests to one chosen node",
                 List.of("CounterCoordination", "LoggedBatch", "FeedService"),
             "background work",
                 List.of("HintDelivery", "RepairService", "RangeFetch", "FileFetch", "SharedFetch"),
             "no rows of clients",
                 List.of(
-                    "EpochBarrier", "TraceLookup", "NodeQuestions", "Canaries", "ColumnErasure"));
+                    "EpochBarrier", "TraceLookup", "NodeQuestions", "Canaries", "RemovalSizes"));
     assertThat(callers.distinct())
         .containsExactlyInAnyOrderElementsOf(
             allowed.values().stream().flatMap(List::stream).toList());

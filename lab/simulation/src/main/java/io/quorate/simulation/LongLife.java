@@ -29,12 +29,10 @@ import io.quorate.simulation.cluster.Story;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.RowLives;
-import io.quorate.sstable.snapshot.AutoSnapshots;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -378,18 +376,12 @@ final class LongLife implements Actor {
 
   /** A statement that was repeated may have left two snapshots. */
   private void restoreAutoSnapshots(PresentRows present) {
-    SortedMap<String, Integer> copies = new TreeMap<>();
-    for (SimulatedHost host : cluster.hosts()) {
-      List<AutoSnapshots.Summary> all =
-          run.result(Simulation.PROGRESS_SECONDS, "a list", autoSnapshots(host)::list);
-      all.stream()
-          .filter(one -> !one.name().startsWith("altered-"))
-          .forEach(one -> copies.merge(one.name(), 1, Integer::sum));
+    for (String name : SimulatedRestore.autoSnapshots(cluster)) {
+      if (!name.startsWith("altered-")) {
+        story.tell("restoring " + name);
+        restore(SimulatedRestore.ofUndo(name, false, present));
+      }
     }
-    copies.forEach((name, nodes) -> {
-      story.tell("restoring " + name + ", which " + nodes + " nodes have");
-      restore(SimulatedRestore.ofUndo(name, nodes < cluster.hosts().size(), present));
-    });
     settle();
     clearAutoSnapshots();
   }
@@ -413,23 +405,7 @@ final class LongLife implements Actor {
   }
 
   private void clearAutoSnapshots() {
-    for (SimulatedHost host : cluster.hosts()) {
-      await(host.name() + " does not clear its auto snapshots", () -> clearsAutoSnapshots(host));
-    }
-  }
-
-  /** A node refuses until it has noticed the end of the restore. */
-  private boolean clearsAutoSnapshots(SimulatedHost host) {
-    return run.<Boolean>result(
-        Simulation.PROGRESS_SECONDS,
-        "a clearing",
-        then ->
-            autoSnapshots(host)
-                .clear(_ -> true, Callback.of(_ -> then.accept(true), _ -> then.accept(false))));
-  }
-
-  private AutoSnapshots autoSnapshots(SimulatedHost host) {
-    return cluster.node(host).engine().autoSnapshots();
+    SimulatedRestore.clear(cluster, _ -> true);
   }
 
   private void crash(SimulatedHost victim, Randomness random) {
@@ -639,7 +615,6 @@ final class LongLife implements Actor {
             cluster.hosts().stream().noneMatch(host -> cluster.hasHints(host) || hasBatches(host)));
   }
 
-  /** The late writes of an undo do not count: no replay sends them. */
   private boolean hasBatches(SimulatedHost host) {
     BatchLog log = cluster.node(host).parts().data().batches();
     return run.<Boolean>result(

@@ -4,29 +4,24 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
-import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
-import io.quorate.simulation.cluster.SnapshotGaps;
 import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.UndoHistory;
 import io.quorate.simulation.model.UndoHistory.Outcome;
 import io.quorate.simulation.model.UndoHistory.Phase;
 import io.quorate.sstable.StorageEngine;
-import io.quorate.sstable.snapshot.AutoSnapshots;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -71,7 +66,7 @@ final class UndoClients implements Actor {
   @Override
   public void create(Simulation run) {
     victims.forEach(each -> run.schema.create(each.keyspace, List.of(each.creation())));
-    // A node that replays a mistake at its start takes no snapshot of an empty table.
+    // An empty table leaves no auto snapshot.
     victims.forEach(Victim::fill);
   }
 
@@ -89,7 +84,7 @@ final class UndoClients implements Actor {
   }
 
   @Override
-  public void check(Simulation run) throws IOException {
+  public void check(Simulation run) {
     awaitRounds();
     compactAll();
     for (Victim victim : victims) {
@@ -322,43 +317,24 @@ final class UndoClients implements Actor {
     }
 
     /** Restores each auto snapshot of the table, and then clears them. */
-    void undo() throws IOException {
-      Predicate<AutoSnapshots.Summary> isOwn = one -> one.tables().contains(table);
-      SortedSet<String> names = new TreeSet<>();
-      for (SimulatedHost host : cluster.dataHosts()) {
-        List<AutoSnapshots.Summary> all =
-            run.result(Simulation.PROGRESS_SECONDS, "a list", snapshotsOf(host)::list);
-        all.stream().filter(isOwn).forEach(one -> names.add(one.name()));
-      }
-      if (names.isEmpty()) {
+    void undo() {
+      Predicate<Removal> isOwn = one -> one.schema().name().equals(keyspace);
+      List<Removal> all = cluster.metadata().retired().all().stream().filter(isOwn).toList();
+      if (all.isEmpty()) {
         throw new Simulation.Stuck("a mistake has no undo: " + mistake + " of " + table);
       }
-      removals = names.size();
-      for (String name : names) {
-        boolean isPartial = false;
-        if (mistake != Mistake.DROP_COLUMN) {
-          SnapshotGaps gaps = SnapshotGaps.of(cluster, name);
-          isPartial = gaps.isIncomplete();
-          if (gaps.hasLeft()) {
-            history.excuseLateWrites();
-          }
-          history.excuse(
-              key -> gaps.mayHaveLost(Murmur3.token(ByteBuffer.allocate(4).putInt(key).array())));
-        }
-        run.story.tell("restoring " + name + (isPartial ? ", which has gaps" : ""));
-        run.story.count(isPartial ? "partial_undos" : "whole_undos");
-        SimulatedRestore.run(cluster, SimulatedRestore.ofUndo(name, isPartial));
+      removals = all.size();
+      for (Removal removal : all) {
+        run.story.tell("restoring " + removal.name());
+        SimulatedRestore.run(cluster, SimulatedRestore.ofUndo(removal.name(), false));
+        run.story.count(
+            cluster.metadata().retired().all().stream().anyMatch(isOwn)
+                ? "merging_undos"
+                : "renaming_undos");
       }
-      for (SimulatedHost host : cluster.dataHosts()) {
-        run.await(Simulation.PROGRESS_SECONDS, cluster::hasOneEpoch, () -> "a node lags behind");
-        UndoClients.this.<List<AutoSnapshots.Summary>>complete(
-            "a clearing", then -> snapshotsOf(host).clear(isOwn, then));
-      }
+      SimulatedRestore.clear(cluster, isOwn);
+      run.await(Simulation.PROGRESS_SECONDS, cluster::hasOneEpoch, () -> "a node lags behind");
       run.story.count("undone_mistakes");
-    }
-
-    private AutoSnapshots snapshotsOf(SimulatedHost host) {
-      return cluster.node(host).engine().autoSnapshots();
     }
 
     Map<Integer, Integer> rows(ConsistencyLevel level) {

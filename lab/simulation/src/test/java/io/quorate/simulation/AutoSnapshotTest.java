@@ -4,78 +4,68 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.environment.FileSystem.Operation;
-import io.quorate.environment.simulated.SimulatedFileSystem;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.backup.RestoreRequest.PresentRows;
-import io.quorate.metadata.backup.RestoreScope;
+import io.quorate.metadata.codec.MetadataCodec;
+import io.quorate.metadata.schema.InternalTable;
+import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
+import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
-import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
+import io.quorate.simulation.model.History;
+import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** If this breaks, a mistaken TRUNCATE or DROP is final, or its files fill the disk. */
+/** If this breaks, a mistaken TRUNCATE or DROP is final, or its rows fill the disk. */
 class AutoSnapshotTest {
   private static final int ROWS = 30;
 
   private StoryCluster story;
 
+  /** The directory of the table that gets the rows. */
+  private String directory;
+
   private void start(int nodes, int replicas, String options) {
-    story = new StoryCluster(nodes, _ -> {}).withTable(replicas, options);
-    insert(0, ROWS);
+    start(nodes, replicas, options, _ -> {});
   }
 
-  private void insert(int from, int to) {
-    for (int k = from; k < to; k++) {
-      story.run("INSERT INTO k.t (k, v) VALUES (" + k + ", 1)");
-    }
+  private void start(int nodes, int replicas, String options, Consumer<SimulatedCluster> settings) {
+    story = new StoryCluster(nodes, settings).withTable(replicas, options);
+    directory = story.cluster.metadata().table("k", "t").id().toString();
+    story.insert(story.first, ConsistencyLevel.ALL, 0, ROWS);
   }
 
-  private List<Summary> snapshots(SimulatedHost host) {
-    List<List<Summary>> answers = new ArrayList<>();
-    story.cluster.node(host).engine().autoSnapshots().list(answers::add);
-    story.await(() -> !answers.isEmpty());
-    return answers.getFirst();
+  private List<String> snapshots() {
+    return SimulatedRestore.autoSnapshots(story.cluster);
   }
 
-  private RestoreRequest request(PresentRows rows, boolean isPartial) {
-    String name =
-        snapshots(story.first).stream()
-            .map(Summary::name)
-            .filter(each -> !each.startsWith(RestoreRequest.ALTERED))
-            .findFirst()
-            .orElseThrow();
-    RestoreRequest.Wish no = RestoreRequest.Wish.NO;
-    return new RestoreRequest(
-        name,
-        "",
-        RestoreRequest.AUTO_SNAPSHOTS,
-        RestoreScope.ALL,
-        rows,
-        false,
-        isPartial,
-        no,
-        no,
-        "");
+  private RestoreRequest request(PresentRows rows) {
+    return SimulatedRestore.ofUndo(snapshots().getFirst(), false, rows);
   }
 
-  private void restore(PresentRows rows, boolean isPartial) {
-    SimulatedRestore.run(story.cluster, request(rows, isPartial));
+  private void restore(PresentRows rows) {
+    SimulatedRestore.run(story.cluster, request(rows));
     story.runFor(1);
   }
 
-  private static List<Path> files(SimulatedHost host) {
-    return host.disk().files().stream()
-        .filter(path -> path.toString().contains("auto-snapshots/"))
-        .toList();
+  private static List<Path> files(SimulatedHost host, String part) {
+    return host.disk().files().stream().filter(path -> path.toString().contains(part)).toList();
+  }
+
+  private static void leaveFree(SimulatedHost host, long bytes) {
+    host.disk().pretendSpace("/tables", 1L << 40, () -> bytes);
   }
 
   @ParameterizedTest
@@ -84,43 +74,39 @@ class AutoSnapshotTest {
   void theRowsComeBackWithMoreNodesThanReplicas(String mistake) {
     start(3, 1, "");
     story.run(mistake);
-    restore(PresentRows.KEEP, false);
+    restore(PresentRows.KEEP);
     assertThat(story.values()).isEqualTo(ROWS);
   }
 
   @Test
   @Tag("soak")
-  void aRestoreNeedsNoRoomForACopy() {
+  void aMergeNeedsNoRoomForACopy() {
     start(2, 1, "");
-    story.run("ALTER TABLE k.t ADD old int");
-    story.run("ALTER TABLE k.t DROP old");
-    story.run("DROP TABLE k.t");
+    story.run("TRUNCATE k.t");
     story.runFor(1);
-    story.last.disk().pretendSpace("/tables/", 1L << 30, () -> 0);
-    restore(PresentRows.KEEP, false);
+    story
+        .last
+        .disk()
+        .pretendSpace(story.cluster.metadata().table("k", "t").id().toString(), 1L << 30, () -> 0);
+    restore(PresentRows.KEEP);
     assertThat(story.values()).isEqualTo(ROWS);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @Test
   @Tag("soak")
-  void aStartOnAFullDiskKeepsTheSnapshotThatIsBeingRestored(boolean canReadItsName) {
+  void aStartOnAFullDiskKeepsTheRowsThatAreBeingRestored() {
     start(3, 1, "");
-    story.run("DROP TABLE k.t");
+    story.run("TRUNCATE k.t");
     story.runFor(1);
-    SimulatedRestore.begin(story.cluster, story.first, request(PresentRows.KEEP, false));
-    story.await(() -> story.cluster.metadata(story.last).keyspace("k").table("t") != null);
+    SimulatedRestore.begin(story.cluster, story.first, request(PresentRows.KEEP));
     story.last.crash();
-    if (!canReadItsName) {
-      story.last.disk().fail(Operation.READ, "restoring");
-    }
-    story.last.disk().pretendSpace("auto-snapshots", 1L << 40, () -> 1_000);
+    leaveFree(story.last, 1_000);
     story.start(story.last);
-
     story.await(() -> !SimulatedRestore.last(story.cluster).isRunning());
+
     assertThat(SimulatedRestore.last(story.cluster).failures()).isEmpty();
     assertThat(story.values()).isEqualTo(ROWS);
-    story.await(() -> files(story.last).isEmpty());
+    story.await(() -> files(story.last, directory).isEmpty());
   }
 
   @Test
@@ -129,12 +115,68 @@ class AutoSnapshotTest {
     start(1, 1, "");
     for (int i = 0; i < 20; i++) {
       story.run("TRUNCATE k.t");
-      insert(ROWS, ROWS + 1);
+      story.insert(story.first, ConsistencyLevel.ALL, ROWS, ROWS + 1);
     }
-    assertThat(snapshots(story.first)).hasSize(8);
-    restore(PresentRows.MERGE, false);
+    story.runFor(1);
+    assertThat(snapshots()).hasSize(8);
+    restore(PresentRows.MERGE);
     assertThat(story.values()).isEqualTo(ROWS + 1);
-    restore(PresentRows.REPLACE, false);
+    restore(PresentRows.REPLACE);
+    assertThat(story.values()).isEqualTo(ROWS);
+  }
+
+  @Test
+  @Tag("soak")
+  void manyTruncationsAndDropsLeaveLittle() {
+    start(3, 3, "");
+    int metadataBytes = MetadataCodec.encode(story.cluster.metadata()).length;
+    for (int i = 0; i < 2_000; i++) {
+      story.insert(story.first, ConsistencyLevel.ALL, i, i + 1);
+      story.run("TRUNCATE k.t");
+      assertThat(snapshots()).hasSizeLessThan(16);
+    }
+    for (int i = 0; i < 500; i++) {
+      story.run("CREATE KEYSPACE k" + i + StoryCluster.replication(3));
+      story.run("CREATE TABLE k" + i + ".t (k int PRIMARY KEY)");
+      story.run("DROP KEYSPACE k" + i);
+    }
+    story.await(() -> snapshots().size() == 8 + 100);
+    story.runFor(60);
+
+    assertThat(story.cluster.metadata().storedKeyspaces()).hasSize(1);
+    assertThat(MetadataCodec.encode(story.cluster.metadata()).length - metadataBytes)
+        .isLessThan(100_000);
+    // One for each table: the present one, the retired ones, and the internal ones.
+    assertThat(files(story.last, "/tables/").stream().filter(path -> path.endsWith("MANIFEST")))
+        .hasSizeLessThanOrEqualTo(1 + 8 + InternalTable.values().length);
+  }
+
+  @Test
+  @Tag("ci")
+  void anEmptyTableLeavesOnlyItsSchema() {
+    start(3, 3, "");
+    story.run("CREATE TABLE k.e (k int PRIMARY KEY)");
+    story.run("TRUNCATE k.e");
+    story.run("DROP TABLE k.e");
+    story.runFor(60);
+    assertThat(snapshots()).singleElement().asString().startsWith("dropped");
+    assertThat(story.cluster.metadata().storedKeyspace("k").tables()).containsOnlyKeys("t");
+
+    restore(PresentRows.KEEP);
+    story.run("INSERT INTO k.e (k) VALUES (1)");
+  }
+
+  @Test
+  @Tag("ci")
+  void aTruncationWaitsForNoFlush() {
+    start(3, 3, "");
+    story.cluster.hosts().forEach(host -> host.disk().fail(Operation.WRITE, ".sst"));
+    story.run("TRUNCATE k.t");
+    assertThat(story.values()).isZero();
+
+    story.cluster.hosts().forEach(host -> host.disk().heal());
+    story.runFor(30);
+    restore(PresentRows.KEEP);
     assertThat(story.values()).isEqualTo(ROWS);
   }
 
@@ -153,8 +195,8 @@ class AutoSnapshotTest {
       }
       story.start(story.first);
       story.runFor(1);
-      if (!snapshots(story.first).isEmpty()) {
-        restore(PresentRows.KEEP, false);
+      if (!snapshots().isEmpty()) {
+        restore(PresentRows.KEEP);
         restored++;
       }
       assertThat(story.values()).as("after %d operations", operations).isEqualTo(ROWS);
@@ -164,7 +206,7 @@ class AutoSnapshotTest {
 
   @Test
   @Tag("soak")
-  void aNodeThatWasDownTakesItsSnapshotLater() {
+  void aNodeThatWasDownKeepsItsRows() {
     start(3, 1, "");
     story.last.crash();
     story.runFor(20);
@@ -173,31 +215,48 @@ class AutoSnapshotTest {
     story.run("DROP KEYSPACE k");
     story.start(story.last);
     story.runFor(5);
-    restore(PresentRows.KEEP, false);
+    restore(PresentRows.KEEP);
     assertThat(story.values()).isEqualTo(ROWS);
   }
 
   @Test
   @Tag("soak")
-  void aFullDiskDeletesTheSnapshotAndTheRestoreSaysSo() {
+  void aFullDiskEndsTheSnapshot() {
     start(3, 3, "");
     story.run("DROP TABLE k.t");
-    story.last.disk().pretendSpace("auto-snapshots", 1L << 40, () -> 1L << 30);
+    leaveFree(story.last, 1L << 30);
     story.runFor(3);
-    assertThat(snapshots(story.last)).as("too small to matter").hasSize(1);
-    story.last.disk().pretendSpace("auto-snapshots", 1L << 40, () -> 1_000);
-    story.runFor(3);
-    assertThat(files(story.last)).isEmpty();
+    assertThat(snapshots()).as("too small to matter").hasSize(1);
 
-    // The start replays the DROP, and must not take an empty snapshot for the deleted one.
-    story.last.disk().pretendSpace("auto-snapshots", 1L << 40, () -> 1L << 40);
-    story.last.kill();
-    story.start(story.last);
-    story.runFor(5);
-    assertThatThrownBy(() -> restore(PresentRows.KEEP, false))
-        .hasMessageContainingAll("has no auto snapshot", "--partial");
-    restore(PresentRows.KEEP, true);
-    assertThat(story.values()).isEqualTo(ROWS);
+    leaveFree(story.last, 1_000);
+    story.runFor(3);
+    assertThat(snapshots()).isEmpty();
+    story.cluster.hosts().forEach(host -> assertThat(files(host, directory)).isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  @Tag("soak")
+  void withoutAMajorityAFullDiskGivesUpItsFilesAndTheUndoKnows(int replicas) {
+    start(3, replicas, "");
+    story.run("TRUNCATE k.t");
+    story.runFor(1);
+    List<SimulatedHost> others = story.cluster.hosts().subList(0, 2);
+    others.forEach(SimulatedHost::kill);
+    leaveFree(story.last, 1_000);
+    story.runFor(30);
+    assertThat(files(story.last, directory)).noneMatch(path -> path.toString().endsWith(".sst"));
+
+    leaveFree(story.last, 1L << 40);
+    others.forEach(story.cluster::start);
+    story.runFor(90);
+    if (replicas == 1) {
+      assertThatThrownBy(() -> restore(PresentRows.KEEP))
+          .hasMessageContainingAll("damaged", "--partial");
+    } else {
+      restore(PresentRows.KEEP);
+      assertThat(story.values()).isEqualTo(ROWS);
+    }
   }
 
   @Test
@@ -206,16 +265,23 @@ class AutoSnapshotTest {
     start(3, 3, "");
     story.run("DROP TABLE k.t");
     story.runFor(1);
-    story.last.crash();
-    story.last.jumpClock(TimeUnit.DAYS.toMicros(2));
-    story.start(story.last);
-    story.runFor(10);
-    assertThat(snapshots(story.last)).hasSize(1);
-    for (SimulatedHost host : story.cluster.hosts()) {
-      story.cluster.node(host).engine().autoSnapshots().expireAfter(30_000);
+    for (SimulatedHost host : story.cluster.hosts()) { // one of them is the leader
+      host.crash();
+      host.jumpClock(TimeUnit.DAYS.toMicros(2));
+      story.start(host);
+      story.runFor(10);
+      host.jumpClock(-TimeUnit.DAYS.toMicros(2));
+      story.runFor(10);
     }
-    story.runFor(30);
-    story.cluster.hosts().forEach(host -> assertThat(files(host)).isEmpty());
+    assertThat(snapshots()).hasSize(1);
+
+    story.cluster.hosts().forEach(SimulatedHost::kill);
+    for (SimulatedHost host : story.cluster.hosts()) {
+      host.jumpClock(TimeUnit.DAYS.toMicros(2));
+      story.cluster.start(host);
+    }
+    story.runFor(120);
+    story.cluster.hosts().forEach(host -> assertThat(files(host, directory)).isEmpty());
   }
 
   @Test
@@ -224,37 +290,63 @@ class AutoSnapshotTest {
     start(1, 1, "WITH allow_auto_snapshot = false");
     story.run("TRUNCATE k.t");
     story.run("DROP KEYSPACE k");
-    assertThat(snapshots(story.first)).isEmpty();
-  }
-
-  @Test
-  void aTruncationGoesOnIfItsSnapshotFails() {
-    start(1, 1, "");
-    story.first.disk().fail(SimulatedFileSystem.Operation.WRITE, "auto-snapshots");
-    story.run("TRUNCATE k.t");
-    assertThat(story.values()).isZero();
-    assertThat(files(story.first)).isEmpty();
-  }
-
-  @Test
-  @Tag("soak")
-  void aRaftSnapshotDoesNotHideAnUnfinishedDrop() {
-    story = new StoryCluster(1, cluster -> cluster.setSnapshotInterval(1)).withTable(1, "");
-    for (int table = 0; table < 160; table++) {
-      story.run("CREATE TABLE k.more" + table + " (k int PRIMARY KEY)");
-      story.run("INSERT INTO k.more" + table + " (k) VALUES (1)");
-    }
-    insert(0, ROWS);
-    story.first.slowSyncs(TimeUnit.MILLISECONDS.toNanos(50));
-    story.run("DROP KEYSPACE k");
-    story.run("CREATE KEYSPACE other" + StoryCluster.replication(1));
     story.runFor(1);
-    assertThat(files(story.first)).as("the flushes go on").isEmpty();
-    story.first.crash();
-    story.first.slowSyncs(0);
-    story.start(story.first);
-    story.runFor(10);
-    restore(PresentRows.KEEP, false);
+    assertThat(snapshots()).isEmpty();
+    assertThat(files(story.first, directory)).isEmpty();
+  }
+
+  private void startLastRelease() {
+    start(
+        3,
+        1,
+        "",
+        cluster ->
+            cluster
+                .hosts()
+                .forEach(host -> cluster.setClusterVersion(host, ClusterVersion.LAST_RELEASE)));
+  }
+
+  private void upgrade() {
+    for (SimulatedHost host : story.cluster.hosts()) {
+      story.cluster.setClusterVersion(host, ClusterVersion.LATEST);
+      host.kill();
+      story.start(host);
+    }
+    story.runFor(5);
+    new Registers(story.cluster, new History())
+        .change(new MetadataChange.RaiseVersion(ClusterVersion.LATEST));
+  }
+
+  @Test
+  @Tag("ci")
+  void theFirstStatementAfterAnUpgradeRetiresItsTable() {
+    startLastRelease();
+    upgrade();
+    story.run("TRUNCATE k.t");
+    restore(PresentRows.KEEP);
+    assertThat(story.values()).isEqualTo(ROWS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TRUNCATE k.t", "DROP KEYSPACE k", "ALTER TABLE k.t DROP v"})
+  @Tag("ci")
+  void aMistakeDuringAnUpgradeIsUndoneAfterIt(String mistake) {
+    startLastRelease();
+    story.run(mistake);
+    story.runFor(1);
+    upgrade();
+    story.run("CREATE KEYSPACE other" + StoryCluster.replication(1));
+    story.runFor(5);
+    if (mistake.startsWith("ALTER")) {
+      story.cluster.hosts().forEach(story::compact);
+    }
+
+    List<List<SnapshotManifest>> lists = new ArrayList<>();
+    story.cluster.node(story.first).engine().autoSnapshots().list(lists::add);
+    story.await(() -> !lists.isEmpty());
+    SimulatedRestore.run(
+        story.cluster, SimulatedRestore.ofUndo(lists.getFirst().getFirst().name(), false));
+    story.runFor(1);
     assertThat(story.values()).isEqualTo(ROWS);
   }
 }

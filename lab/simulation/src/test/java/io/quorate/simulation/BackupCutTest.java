@@ -237,7 +237,8 @@ class BackupCutTest {
     backups.begin(first, "one");
     await(Step.ENDED);
     last.crash();
-    backups.change(new MetadataChange.TruncateTable(cluster.metadata().table("ks", "u").id()));
+    backups.change(
+        new MetadataChange.TruncateTable(cluster.metadata().table("ks", "u").publicId()));
     last.slowSyncs(0);
     cluster.start(last);
     awaitEnd();

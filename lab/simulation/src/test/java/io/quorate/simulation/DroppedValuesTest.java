@@ -3,7 +3,6 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.quorate.coordinator.internode.Verb;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -12,7 +11,6 @@ import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.sstable.compaction.Maintenance;
-import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -69,23 +67,13 @@ class DroppedValuesTest {
     story.runFor(1);
   }
 
-  private List<String> snapshots(SimulatedHost host) {
-    List<List<Summary>> answers = new ArrayList<>();
-    story.cluster.node(host).engine().autoSnapshots().list(answers::add);
-    story.await(() -> !answers.isEmpty());
-    return answers.getFirst().stream().map(Summary::name).toList();
+  private List<String> snapshots() {
+    return SimulatedRestore.autoSnapshots(story.cluster);
   }
 
-  private void clear(List<SimulatedHost> hosts) {
-    for (SimulatedHost host : hosts) {
-      story
-          .cluster
-          .node(host)
-          .engine()
-          .autoSnapshots()
-          .clear(_ -> true, Callback.of(_ -> {}, e -> fail(e)));
-    }
-    story.runFor(15);
+  private void clear() {
+    SimulatedRestore.clear(story.cluster, _ -> true);
+    story.runFor(1);
   }
 
   private boolean hasSecret(SimulatedHost host) {
@@ -118,7 +106,7 @@ class DroppedValuesTest {
     drop();
     story.run("ALTER TABLE k.t ADD a text");
     write("UPDATE k.t SET a = 'later' WHERE k = 2 AND c = 1");
-    clear(story.cluster.hosts());
+    clear();
     assertThat(hasSecret(story.first)).isTrue();
 
     Maintenance maintenance = story.cluster.node(story.first).engine().maintenance();
@@ -144,7 +132,7 @@ class DroppedValuesTest {
     story.runFor(5);
     story.run("DROP INDEX k.by_a");
     drop();
-    clear(story.cluster.hosts());
+    clear();
     assertThat(hasSecret(story.first)).isTrue();
     story.compact(story.first);
     story.runFor(1);
@@ -157,7 +145,7 @@ class DroppedValuesTest {
   void noRepairBringsThemBack() {
     start(3, 3, PLAIN);
     drop();
-    clear(story.cluster.hosts());
+    clear();
     story.compact(story.first);
     assertThat(story.values()).isEqualTo(ROWS);
     assertThat(read("SELECT * FROM k.t WHERE k = 1")).hasSize(1);
@@ -170,19 +158,14 @@ class DroppedValuesTest {
 
   @Test
   @Tag("ci")
-  void theSnapshotOfOneNodeKeepsThemOnAllNodes() {
+  void theSnapshotKeepsThemOnAllNodes() {
     start(3, 1, PLAIN);
     drop();
-    clear(story.cluster.hosts().subList(0, 2));
     story.start(story.cluster.addHost());
     story.await(() -> !story.cluster.metadata().isChanging());
-    story.last.kill();
-    story.runFor(30);
-    story.cluster.serving().forEach(story::compact);
-    story.start(story.last);
-    story.runFor(15);
     story.cluster.hosts().forEach(story::compact);
-    undo(snapshots(story.last).getFirst());
+
+    undo(snapshots().getFirst());
   }
 
   @Test
@@ -190,24 +173,32 @@ class DroppedValuesTest {
   void aNodeThatHasMissedTheUndoKeepsThem() {
     start(3, 1, PLAIN);
     drop();
-    String snapshot = snapshots(story.first).getFirst();
     String last = story.last.name();
     messages.lose((from, to, _) -> from.equals(last) || to.equals(last));
     story.runFor(30);
-    SimulatedRestore.run(story.cluster, SimulatedRestore.ofUndo(snapshot, true));
-    story.runFor(1);
-    clear(story.cluster.hosts().subList(0, 2));
-
-    messages.lose((from, to, message) ->
-        (from.equals(last) || to.equals(last))
-            && LostMessages.asks(message, Verb.RAFT, Verb.METADATA_CHANGE));
-    story.runFor(10);
-    clear(List.of(story.last));
+    SimulatedRestore.run(story.cluster, SimulatedRestore.ofUndo(snapshots().getFirst(), false));
+    clear();
     assertThat(story.cluster.metadata(story.last).table("k", "t").column("a")).isNull();
     story.compact(story.last);
+
     messages.heal();
     story.await(() -> story.cluster.hasOneEpoch() && story.cluster.serves(story.last));
+    story.runFor(5); // gossip shows that it is up
     assertThat(read("SELECT a FROM k.t WHERE c = 1 ALLOW FILTERING")).containsOnly(SECRET);
+  }
+
+  @Test
+  @Tag("ci")
+  void aNodeThatIsDownDoesNotDelayTheErasure() {
+    start(3, 3, PLAIN);
+    story.last.kill();
+    story.runFor(20);
+    drop();
+    clear();
+    story.compact(story.first);
+    story.runFor(1);
+
+    assertThat(hasSecret(story.first)).isFalse();
   }
 
   @Test
@@ -215,48 +206,26 @@ class DroppedValuesTest {
   void noStartOffersAnUndoAfterTheErasure() {
     start(1, 1, PLAIN);
     drop();
-    clear(story.cluster.hosts());
+    clear();
     story.compact(story.first);
     story.first.crash();
     story.start(story.first);
     story.start(story.cluster.addHost());
     story.runFor(5);
-    story.cluster.hosts().forEach(host -> assertThat(snapshots(host)).isEmpty());
+    assertThat(snapshots()).isEmpty();
   }
 
-  /**
-   * The restarted node cannot ask all nodes, and must not return cells that the first leaves out.
-   */
+  /** The restarted node must not return cells that the first leaves out. */
   @Test
   void aNodeThatRestartsWhileAnotherIsDownCausesNoMismatches() {
     start(3, 3, PLAIN);
     drop();
-    clear(story.cluster.hosts());
+    clear();
     story.last.kill();
     SimulatedHost second = story.cluster.hosts().get(1);
     second.kill();
     story.start(second);
     story.runFor(15);
-    for (int i = 0; i < 20; i++) {
-      story.run("SELECT v FROM k.t WHERE k = 3");
-    }
-    assertThat(story.cluster.node(story.first).parts().data().replicas().mismatches()).isZero();
-  }
-
-  /** Only the first node hears from the last one, which then dies. */
-  @Test
-  @Tag("ci")
-  void aNodeThatDiesDuringTheDecisionCausesNoMismatches() {
-    start(3, 3, PLAIN);
-    drop();
-    String second = story.cluster.hosts().get(1).name();
-    messages.lose((from, to, message) ->
-        from.equals(second)
-            && to.equals(story.last.name())
-            && LostMessages.asks(message, Verb.UNDOABLE_COLUMNS));
-    clear(story.cluster.hosts());
-    story.last.kill();
-    story.runFor(60);
     for (int i = 0; i < 20; i++) {
       story.run("SELECT v FROM k.t WHERE k = 3");
     }

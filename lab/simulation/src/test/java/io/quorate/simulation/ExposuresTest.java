@@ -13,11 +13,14 @@ import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.backup.RestoreRequest.PresentRows;
 import io.quorate.metadata.backup.RestoreRequest.Wish;
 import io.quorate.metadata.backup.RestoreScope;
+import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Requester;
+import io.quorate.metadata.roles.Resource;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +48,7 @@ class ExposuresTest {
                 new ExposuresTest()
                     .aTableThatIsReplacedDuringTheRestoreIsNotFilled(Step.IMPORTING)),
             new Edit(
-                "backup.restore.RestoreTurn",
+                "backup.restore.RestoreTask",
                 "request.role(), request.isConfirmed()",
                 "request.role(), ON || request.isConfirmed()")));
   }
@@ -208,6 +211,38 @@ class ExposuresTest {
     assertThat(nodes.select("support", SELECT)).containsExactly("****");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"DROP TABLE k.t", "DROP KEYSPACE k"})
+  void aMaskOutlivesTheAutoSnapshotOfItsTable(String drop) {
+    start();
+    nodes.run("ALTER TABLE k.t ALTER card DROP MASKED", "GRANT SELECT ON ALL KEYSPACES TO support");
+    nodes.backUp("");
+    nodes.run("ALTER TABLE k.t ALTER card MASKED WITH DEFAULT", drop);
+    nodes.clearAutoSnapshots();
+
+    assertThat(nodes.restore(ofBackup(TABLE, Wish.NO))).isEmpty();
+    assertThat(nodes.select("support", SELECT)).containsExactly("****");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SELECT", "MODIFY"})
+  void aSecondUndoGivesNoRevokedPermissionBack(String permission) {
+    start();
+    nodes.run("GRANT " + permission + " ON k.t TO eve", "DROP TABLE k.t", CREATE);
+    RestoreRequest undo = undo();
+    assertThat(nodes.restore(undo)).isEmpty();
+    assertThat(permissionsOfEve()).hasSize(1);
+    nodes.run("REVOKE " + permission + " ON k.t FROM eve");
+
+    assertThat(nodes.restore(undo)).isEmpty();
+    assertThat(permissionsOfEve()).isEmpty();
+    assertThat(nodes.select("support", SELECT)).containsExactly("**42");
+  }
+
+  private Set<Permission> permissionsOfEve() {
+    return nodes.cluster.metadata().roles().named("eve").permissionsOn(Resource.table("k", "t"));
+  }
+
   @Test
   void aCopyIsNotShownToTheReadersOfItsKeyspace() {
     start();
@@ -253,7 +288,7 @@ class ExposuresTest {
   @ValueSource(strings = {"VERIFYING", "IMPORTING"})
   void aTableThatIsReplacedDuringTheRestoreIsNotFilled(Step step) {
     start(3, _ -> {});
-    nodes.run("DROP TABLE k.t", "GRANT DROP ON KEYSPACE k TO eve");
+    nodes.run("DROP TABLE k.t", CREATE, "GRANT DROP ON KEYSPACE k TO eve");
     nodes.story.await(nodes.cluster::hasOneEpoch);
     SimulatedRestore.begin(nodes.cluster, nodes.story.first, undo());
     nodes.story.await(() -> nodes.last().step() == step);

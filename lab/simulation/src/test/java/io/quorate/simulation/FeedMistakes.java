@@ -95,7 +95,7 @@ final class FeedMistakes {
           byStory(
               "NO_FENCE",
               RACES::aCoordinatorWithOldOwnersGetsNoCompletePage,
-              new Edit(TAIL, "replicas.isStale(epoch)", "false")),
+              new Edit(TAIL, "replicas.isStale(table, epoch)", "false")),
           byStory(
               "FORMER_OWNER_WAITS",
               RACES::aFormerOwnerDoesNotWaitForItsOpenProposals,

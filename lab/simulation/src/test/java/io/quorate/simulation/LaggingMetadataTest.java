@@ -58,6 +58,8 @@ class LaggingMetadataTest {
     change("CREATE TABLE ks.other (k int PRIMARY KEY, v int)");
     change("CREATE INDEX ON ks.other (v)");
     change("TRUNCATE ks.other");
+    change("CREATE TABLE ks.third (k int PRIMARY KEY, v int)");
+    change("DROP TABLE ks.third");
 
     for (String cql :
         List.of(

@@ -23,7 +23,7 @@ class LongLifeTest {
             new Edit(copies, "rounds.horizonFence(table.id())", "rounds.fence()"),
             new Edit(
                 copies,
-                "rounds.purgeableBeforeSeconds(table, token, holders)",
+                "rounds.purgeableBeforeSeconds(table, mutation.token(), holders)",
                 "rounds.horizonSeconds()")),
         mistake(
             "A_FLUSH_ENDS_THE_COPIES_IN_THE_LOG",

@@ -10,6 +10,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.SimulatedRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -95,6 +96,11 @@ class LostRowsTest {
     nodes.insert(nodes.first, ALL, 0, 10);
 
     assertThat(nodes.values()).isEqualTo(10);
+    nodes.runFor(15);
+    assertThat(nodes.problems(nodes.first))
+        .anyMatch(problem -> problem.contains("nodetool autosnapshot clear truncated-"));
+
+    SimulatedRestore.clear(nodes.cluster, _ -> true);
     nodes.runFor(15);
     assertThat(nodes.problems(nodes.first)).isEmpty();
   }

@@ -13,8 +13,6 @@ import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.History;
-import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -131,10 +129,7 @@ abstract class OnlyCopiesFixture {
 
   int rowsAfterUndo() {
     story.await(() -> !story.cluster.hasHints(holder));
-    List<List<Summary>> answers = new ArrayList<>();
-    story.cluster.node(story.first).engine().autoSnapshots().list(answers::add);
-    story.await(() -> !answers.isEmpty());
-    String snapshot = answers.getFirst().getLast().name();
+    String snapshot = SimulatedRestore.autoSnapshots(story.cluster).getLast();
     SimulatedRestore.run(story.cluster, SimulatedRestore.ofUndo(snapshot, false));
     story.await(story.cluster::hasOneEpoch);
     return story.values();

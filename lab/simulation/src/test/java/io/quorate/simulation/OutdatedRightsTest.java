@@ -155,7 +155,7 @@ class OutdatedRightsTest {
             "CREATE ROLE reader WITH LOGIN = true",
             "GRANT SELECT ON KEYSPACE k TO reader",
             "CREATE TYPE k.first (x int)",
-            "CREATE TABLE k.pairs (k int PRIMARY KEY, v int)",
+            "CREATE TABLE k.pairs (k int PRIMARY KEY, v int) WITH allow_auto_snapshot = false",
             "CREATE INDEX of_v ON k.t (v) USING 'sai'",
             "CREATE MATERIALIZED VIEW k.by_v AS SELECT * FROM k.t WHERE k IS NOT NULL"
                 + " AND v IS NOT NULL PRIMARY KEY (v, k)",

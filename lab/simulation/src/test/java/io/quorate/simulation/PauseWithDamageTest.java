@@ -7,6 +7,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.simulation.cluster.Accounts;
+import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.cluster.StalledFetches;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ class PauseWithDamageTest {
     nodes.world.runFor(SECONDS.toNanos(3));
 
     client.execute(nodes.first, "DROP TABLE ks.other");
+    SimulatedRestore.clear(nodes.cluster, _ -> true);
 
     assertThat(nodes.isDamaged(last)).isTrue();
     assertThat(nodes.metadata().transactions().pauses()).isEmpty();
@@ -73,6 +75,7 @@ class PauseWithDamageTest {
                 .verify(registers, Callback.ended(() -> {})));
 
     client.execute(nodes.first, "DROP KEYSPACE bank");
+    SimulatedRestore.clear(nodes.cluster, _ -> true);
 
     assertThat(nodes.isDamaged(last)).isTrue();
     assertThat(nodes.metadata().transactions().pauses()).isEmpty();

@@ -44,6 +44,17 @@ class PurgeHoldsTest {
   }
 
   @Test
+  @Tag("ci")
+  void anImportHoldsTombstonesThatTheHorizonHasPassed() {
+    nodes.write(nodes.first, 1, 0, ALL);
+    nodes.runRounds(5);
+    nodes.change(new MetadataChange.ExpectImport(new TreeSet<>(Set.of(nodes.table.table().id()))));
+    nodes.compact();
+
+    assertThat(nodes.table.hasTombstone(1)).isTrue();
+  }
+
+  @Test
   @Tag("soak")
   void anImportHoldsOnlyTheRangesThatAreNotCompared() {
     SimulatedHost down = nodes.cluster.hosts().getLast();

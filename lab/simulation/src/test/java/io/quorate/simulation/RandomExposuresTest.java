@@ -103,7 +103,7 @@ class RandomExposuresTest {
         mistake(
             "A_NAME_PROVES_A_PERMISSION",
             "shows",
-            new Edit("backup.restore.Exposures", "before.table(saved.id()) != null", "true")));
+            new Edit("backup.restore.Exposures", "before.namedTable(last)", "saved")));
   }
 
   private static PlantedMistake mistake(String name, String symptom, Edit edit) {
@@ -169,18 +169,17 @@ class RandomExposuresTest {
     List<String> violations(boolean skipsCheck) {
       createAll();
       String time = way == Way.UNDO ? "" : backUp();
-      Set<Fact> saved = read("k", OLD_ROW);
-      boolean knowsDrop = way == Way.UNDO || random.nextInt(3) > 0;
+      boolean keepsSnapshot = way == Way.UNDO || random.nextInt(3) > 0;
       if (way != Way.UNDO) {
-        changeProtections(knowsDrop ? List.of("k", "twins") : List.of("k"));
+        changeProtections(List.of("k", "twins"));
       }
       Set<Fact> beforeMistake = read("k", OLD_ROW);
       makeMistake();
-      if (!knowsDrop) {
+      if (!keepsSnapshot) {
         nodes.clearAutoSnapshots();
       }
       Set<Fact> present = readAll();
-      Set<Fact> allowed = allowed(knowsDrop ? beforeMistake : saved, beforeMistake, present);
+      Set<Fact> allowed = allowed(beforeMistake, beforeMistake, present);
 
       Function<Boolean, String> restore = restore(time);
       ClusterMetadata before = nodes.cluster.metadata();

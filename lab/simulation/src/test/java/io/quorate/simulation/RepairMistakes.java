@@ -95,7 +95,7 @@ final class RepairMistakes {
               List.of(Fault.MOVES),
               new Edit(
                   "node.ownership.OutdatedRows",
-                  "!now.placement().hasRows(hostId, piece.keyspace(), piece.firstToken())",
+                  "!now.placement().hasRows(hostId, table.keyspace(), piece.firstToken())",
                   "false"),
               new Edit("node.ownership.Cleanup", "hasChanged && ", "!ON && $")),
           mistake(

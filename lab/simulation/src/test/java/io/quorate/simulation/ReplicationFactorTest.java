@@ -15,6 +15,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.SimulatedRestore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -38,6 +39,8 @@ class ReplicationFactorTest {
         .contains("would have no replica");
     assertThat(nodes.values()).isOne();
     nodes.run("DROP TABLE k.t");
+    assertThat(nodes.failure(ConsistencyLevel.ONE, alter).message()).contains("auto snapshots");
+    SimulatedRestore.clear(nodes.cluster, _ -> true);
     nodes.run(alter);
   }
 

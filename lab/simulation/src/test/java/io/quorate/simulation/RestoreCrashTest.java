@@ -78,9 +78,7 @@ class RestoreCrashTest {
             PlantedMistake.Trial.ofTest(
                 () -> new RestoreCrashTest().noTombstoneIsPurgedBeforeTheLastImport()),
             new Edit(
-                "backup.restore.ImportAdmission",
-                "restore.isRunning()) {\n            keep",
-                "!ON && $"),
+                "backup.restore.ImportAdmission", "restore.isRunning()) {\n      keep", "!ON && $"),
             // The absent node would stop the horizon too.
             new Edit("metadata.rules.RoundRules", "if (!newest.absent().isEmpty()", "$ && !ON")),
         mistake(
@@ -146,9 +144,10 @@ class RestoreCrashTest {
   private void crash(SimulatedHost victim, Step step) {
     begin(false);
     awaitStep(step);
-    long turn = restore().turn(); // perhaps only the victim knows it yet
+    long fencingEpoch = restore().fencingEpoch(); // perhaps only the victim knows it yet
     victim.crash();
-    BooleanSupplier goesOn = () -> restore().turn() > turn || !restore().isRunning();
+    BooleanSupplier goesOn =
+        () -> restore().fencingEpoch() > fencingEpoch || !restore().isRunning();
     if (!backups.world.runUntil(goesOn, 15 * SECOND) && step.isOfCoordinator()) {
       violations.add("no successor for " + step);
     }

@@ -21,7 +21,6 @@ import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
-import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -88,24 +87,14 @@ final class RestoreStory {
   }
 
   void clearAutoSnapshots() {
-    story.runFor(1);
-    List<Boolean> ended = new ArrayList<>();
-    cluster
-        .node(story.first)
-        .engine()
-        .autoSnapshots()
-        .clear(_ -> true, Callback.ended(() -> ended.add(true)));
-    story.await(() -> !ended.isEmpty());
+    SimulatedRestore.clear(cluster, _ -> true);
   }
 
   /** Returns the order to undo the first statement that has left an auto snapshot. */
   RestoreRequest undo(RestoreScope scope, boolean isPartial) {
     story.runFor(1);
-    List<List<Summary>> answers = new ArrayList<>();
-    cluster.node(story.first).engine().autoSnapshots().list(answers::add);
-    story.await(() -> !answers.isEmpty());
     return new RestoreRequest(
-        answers.getFirst().getFirst().name(),
+        SimulatedRestore.autoSnapshots(cluster).getFirst(),
         "",
         RestoreRequest.AUTO_SNAPSHOTS,
         scope,

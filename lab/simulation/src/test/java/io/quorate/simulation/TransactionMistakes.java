@@ -218,8 +218,8 @@ final class TransactionMistakes {
               "DROP_WITHOUT_A_PAUSE",
               TransactionRace.TABLE_IS_DROPPED,
               "metadata.rules.PauseRules",
-              "&& (pause == null || pause.step() != Step.DRAINED)",
-              "&& !ON $"),
+              "(pause == null || pause.step() != Step.DRAINED)",
+              "!ON && $"),
           mistake(
               "PURGE_IGNORES_INTENTS",
               TransactionRace.TOMBSTONE_IS_COMPACTED,

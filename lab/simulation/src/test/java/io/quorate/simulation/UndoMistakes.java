@@ -1,6 +1,5 @@
 package io.quorate.simulation;
 
-import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.Mutant.Edit;
 import io.quorate.simulation.PlantedMistake.Trial;
 import java.util.List;
@@ -10,68 +9,75 @@ import java.util.function.Consumer;
 final class UndoMistakes {
   private static final Edit NO_REPAIR =
       new Edit(
-          "backup.restore.RestoreTurn",
+          "backup.restore.RestoreTask",
           "steps().forEach(restoredTables(), this::repair)",
           "NOTHING");
   private static final Edit NO_HOLD =
       new Edit("metadata.repair.RepairRounds", "ownHorizonSeconds <= seconds", "!ON && $");
 
-  /** A node restores only the rows that it still owns. */
-  static final Edit NO_MOVED_ROWS = new Edit("backup.restore.MovedRows", "files.isEmpty()", "true");
+  /** A node restores only the rows that it has itself. */
+  static final Edit NO_MOVED_ROWS =
+      new Edit("backup.undo.RetiredRows", "leftOut.contains(source.hostId())", "true");
+
+  private static final Edit NO_HOLD_OF_NAMES =
+      new Edit("coordinator.replica.PurgeHorizon", "now.retired().mayGetRows(table)", "false");
 
   static final List<PlantedMistake> ALL =
       List.of(
-          mistake(
+          story(
               "NO_SEAL",
-              10,
-              "the undo lacks a write: insert",
+              UndoTest::theSnapshotsOfAnUpgradeHaveEachAcknowledgedWrite,
               new Edit(
                   "sstable.snapshot.AutoSnapshots",
                   "sealer.accept(request.removed(), flushRest)",
                   "{ if (ON) { flushRest.run(); } else { $; } }")),
-          mistake(
+          story(
               "PAXOS_READS_A_SEALED_TABLE",
-              5,
-              "a lock has two owners",
+              test ->
+                  test.aLockHasOneOwnerOnEachSideOfATruncation("WITH allow_auto_snapshot = false"),
               new Edit("paxos.Acceptor", "epoch < engine.sealedAt(partition.table())", "false")),
-          mistake(
-              "LATE_UPDATES_ARE_DISCARDED",
-              0,
-              "the undo lacks a write",
-              new Edit("paxos.Acceptor", "chosen.epoch() >= sealedAt", "true")),
-          mistake(
-              "LATE_INTENTS_ARE_DISCARDED",
-              12,
-              "a write: COMMIT TRANSACTION",
-              new Edit("paxos.Acceptor", "planned < sealedAt", "false")),
-          mistake(
-              "CUT_BATCHES_ARE_DISCARDED",
-              26,
-              "half of a write: APPLY BATCH",
-              new Edit("coordinator.write.BatchReplay", "lacksQuorum |= isForUndo(entry);", "")),
-          mistake(
-              "PURGES_BESIDE_AN_AUTO_SNAPSHOT",
-              0,
-              "a deleted row is back",
-              new Edit("coordinator.replica.PurgeHorizon", "snapshots != null", "false"),
-              NO_HOLD),
-          mistake("NO_REPAIR", 1, "the undo lacks a write", NO_REPAIR),
-          mistake(
-              "PURGES_BEFORE_ANY_COMPARISON",
-              6,
-              "a deleted row is back: \\d+ at ALL",
-              NO_REPAIR,
-              NO_HOLD),
-          new PlantedMistake(
-              "undo.EACH_NODE_RESTORES_ALONE",
-              Trial.of(3, 2, 100, Scenario.UNDO::recipe, "the undo lacks a write"),
+          story(
+              "NO_FENCE",
+              test ->
+                  test.noRequestOfAStaleNodeReachesARetiredTable("SELECT * FROM k.t WHERE k = 1"),
+              new Edit("metadata.ClusterMetadata", "removal.epoch());", "ON ? 0 : $")),
+          story(
+              "READS_REACH_A_RETIRED_TABLE",
+              test ->
+                  test.noRequestOfAStaleNodeReachesARetiredTable("SELECT * FROM k.t WHERE k = 1"),
+              new Edit("coordinator.quorum.Replanning", "metadata.hasLost(readTable)", "false")),
+          story(
+              "UPDATES_REACH_A_RETIRED_TABLE",
+              test ->
+                  test.noRequestOfAStaleNodeReachesARetiredTable(
+                      "UPDATE k.t SET v = 2 WHERE k = 1 IF v = 1"),
+              new Edit("paxos.PaxosQueue", "!metadata.isNamed(table.id())", "false")),
+          story(
+              "A_TRUNCATION_FORGETS_OUTCOMES",
+              test ->
+                  test.aRequestThatIsRepeatedAfterATruncationIsNotAppliedAgain("%s IF NOT EXISTS"),
+              new Edit("paxos.RetiredOutcomes", "removal.seconds() < sinceSeconds", "true")),
+          mistake("PURGES_BESIDE_AN_AUTO_SNAPSHOT", 0, "a deleted row is back", NO_HOLD_OF_NAMES),
+          story(
+              "A_RETIRED_TABLE_PURGES",
+              UndoTest::theUndoOfAnEarlierTruncationNamesTheLaterOne,
+              new Edit("coordinator.replica.PurgeHorizon", "!now.isNamed(tableId)", "false")),
+          owners("NO_REPAIR", UndoOwnersTest::moreReplicasAllGetTheRows, NO_REPAIR),
+          owners(
+              "EACH_NODE_RESTORES_ALONE",
+              UndoOwnersTest::fewerReplicasGetTheWritesThatTheyHadMissed,
               NO_MOVED_ROWS),
-          new PlantedMistake(
-              "undo.NEW_OWNERS_PURGE",
-              Trial.ofTest(
-                  () -> new UndoOwnersTest().aNewNodeGetsItsRowsAndKeepsTheLaterDeletions()),
+          owners(
+              "NEW_OWNERS_PURGE",
+              UndoOwnersTest::aNewNodeGetsItsRowsAndKeepsTheLaterDeletions,
+              NO_HOLD_OF_NAMES),
+          owners(
+              "RETIRED_TABLES_ARE_NOT_STREAMED",
+              test -> test.theOnlyReplicaHandsItsRowsOverWhenItLeaves(false),
               new Edit(
-                  "backup.restore.ImportAdmission", "holdPurgeForUndo(node, tables)", "NOTHING")),
+                  "node.ownership.Streaming",
+                  "metadata.storedKeyspace(fetch.keyspace())",
+                  "metadata.keyspace(fetch.keyspace())")),
           new PlantedMistake(
               "undo.THE_OWN_EXPORT_IS_ENOUGH",
               Trial.ofTest(() -> new UndoOwnersTest().fewerReplicasNeedTheExportsOfTheOtherNodes()),
@@ -80,63 +86,45 @@ final class UndoMistakes {
                   "now.replication().equals(before.replication())",
                   "true")),
           erasure(
-              "ERASES_BESIDE_ANOTHER_NODES_SNAPSHOT",
-              DroppedValuesTest::theSnapshotOfOneNodeKeepsThemOnAllNodes,
-              new Edit("node.data.ColumnErasure", "member.isWitness()", "true")),
-          erasure(
-              "ERASES_WHILE_A_NODE_IS_DOWN",
-              DroppedValuesTest::theSnapshotOfOneNodeKeepsThemOnAllNodes,
+              "ERASES_BESIDE_AN_AUTO_SNAPSHOT",
+              DroppedValuesTest::theSnapshotKeepsThemOnAllNodes,
               new Edit(
-                  "node.data.ColumnErasure", "fail(member.internode() + \" is down\")", "NOTHING")),
-          erasure(
-              "ERASES_BY_OLD_METADATA",
-              DroppedValuesTest::aNodeThatHasMissedTheUndoKeepsThem,
-              new Edit("node.data.ColumnErasure", "node.catchUp()", "NOTHING")),
+                  "node.core.SchemaFollower",
+                  "known.retired().mayGetColumn(table, drop.column().name())",
+                  "false")),
           erasure(
               "READS_RETURN_ERASED_CELLS",
               DroppedValuesTest::noRepairBringsThemBack,
               new Edit("sstable.EngineShard", "files.erasedCells(tableId)", "ErasedCells.NONE")),
-          story(
-              "PURGE_IGNORES_LATE_WRITES",
-              UndoTest::aDeletionHidesALateWriteOfAnEmptyTable,
-              new Edit(
-                  "backup.restore.ImportAdmission",
-                  "withLateWrites.contains(saved.id())",
-                  "false")),
-          story(
-              "PURGE_IGNORES_OPEN_PROPOSALS",
-              test -> test.aDeletionHidesAnOpenProposalOfAnEmptyTable(true),
-              new Edit("paxos.DroppedProposals", "saved.files().isEmpty()", "false")),
-          story(
-              "PURGES_IMPORTED_TOMBSTONES",
-              test -> test.restoredTombstonesReachTheReplicaThatMissedThem(""),
+          new PlantedMistake(
+              "undo.PURGES_IMPORTED_TOMBSTONES",
+              Trial.ofTest(
+                  () -> new PurgeHoldsTest().anImportHoldsTombstonesThatTheHorizonHasPassed()),
               NO_HOLD),
           story(
-              "OPEN_PROPOSALS_ARE_DISCARDED",
-              UndoTest::anUpdateThatOnlyTheRegistersHaveSurvivesADrop,
-              new Edit("paxos.DroppedProposals", "!open.isEmpty()", "false")),
-          story(
-              "REPLACED_PROPOSALS_ARE_COMPLETED",
-              UndoTest::aReplacedProposalIsNotCompleted,
-              new Edit("backup.restore.LateWrites", "replaced.contains(true)", "false")),
+              "OPEN_PROPOSALS_ARE_NOT_AWAITED",
+              UndoTest::aMergeWaitsForAnOpenProposal,
+              new Edit("paxos.SerialService", "tables.contains(each.table())", "false")),
           story(
               "HINTS_AT_ANY_ARE_TRUNCATED",
-              test -> test.noWriteFailsOrIsLostBesideATruncation(ConsistencyLevel.ANY),
+              test -> test.noWriteIsLostAfterATableWasEmptiedInPlace(),
               new Edit("coordinator.write.WriteCoordination", "counts && isNewAtAny", "false")),
           story(
-              "HINTS_AT_ANY_ARE_DISCARDED",
+              "HINTS_ARE_NOT_AWAITED",
               test -> test.aWriteThatOnlyAHintHasIsRestored("DROP TABLE k.t"),
               new Edit(
-                  "coordinator.write.HintDelivery",
-                  "local.engine().autoSnapshots().includes(hint.mutation(), hint.epoch())",
-                  "false")),
+                  "backup.undo.Arrival",
+                  "HintedHandoff.isOfJoin(node.metadata(), target)",
+                  "true")),
           story(
               "READS_SEE_TRUNCATED_FILES",
               UndoTest::aTruncationShowsNoDeletedRow,
               new Edit("sstable.StorageEngine", "table.beginTruncation();", "")),
           story(
               "A_DROPPED_KEYSPACE_IS_UNAVAILABLE",
-              test -> test.aHealthyClusterIsAvailableBesideADrop("SELECT * FROM k.t WHERE k = 1"),
+              test ->
+                  test.aHealthyClusterIsAvailableBesideADrop(
+                      "DELETE FROM k.t WHERE k = 1 IF EXISTS"),
               new Edit("coordinator.quorum.RequestQuorum", "dropped != null", "false")));
 
   private UndoMistakes() {}
@@ -149,6 +137,11 @@ final class UndoMistakes {
   private static PlantedMistake erasure(String name, Consumer<DroppedValuesTest> test, Edit edit) {
     return new PlantedMistake(
         "undo." + name, Trial.ofTest(() -> test.accept(new DroppedValuesTest())), edit);
+  }
+
+  private static PlantedMistake owners(String name, Consumer<UndoOwnersTest> test, Edit edit) {
+    return new PlantedMistake(
+        "undo." + name, Trial.ofTest(() -> test.accept(new UndoOwnersTest())), edit);
   }
 
   private static PlantedMistake story(String name, Consumer<UndoTest> test, Edit edit) {

@@ -18,6 +18,7 @@ import io.quorate.metadata.ring.Transition;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.data.HintedHandoff;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.Registers;
@@ -26,10 +27,8 @@ import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.History;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -84,10 +83,7 @@ class UndoOwnersTest {
     story.run(statement);
     story.runFor(1);
     messages.heal();
-    List<List<Summary>> answers = new ArrayList<>();
-    story.cluster.node(story.first).engine().autoSnapshots().list(answers::add);
-    story.await(() -> !answers.isEmpty());
-    snapshot = answers.getFirst().getLast().name();
+    snapshot = SimulatedRestore.autoSnapshots(story.cluster).getLast();
   }
 
   private void undo(boolean isPartial) {
@@ -137,9 +133,8 @@ class UndoOwnersTest {
   void moreReplicasAllGetTheRows() {
     start(1);
     fill();
-    mistake("TRUNCATE k.t");
-    story.run("ALTER KEYSPACE k" + StoryCluster.replication(3));
-    awaitOwners();
+    mistake("DROP KEYSPACE k");
+    story.withTable(3, "");
 
     messages.lose((_, _, message) -> LostMessages.asks(message, Verb.MUTATION));
     assertThatThrownBy(() -> undo(false)).hasMessageContaining("REPAIRING");
@@ -278,40 +273,6 @@ class UndoOwnersTest {
     purgeAndUndoWith(story.last);
   }
 
-  /** The absent node takes its snapshot when it returns, after the other snapshots have expired. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  @Tag("soak")
-  void theLaterDeletionsOutlastTheSnapshotsOfTheOtherNodes(boolean isCreatedAfterThem) {
-    roundMillis = 2_000;
-    waitsForHints = false;
-    story =
-        new StoryCluster(
-            3,
-            cluster -> {
-              configure(cluster);
-              cluster.hosts().forEach(host -> cluster.setDatacenter(host, "near"));
-              cluster.setDatacenter(cluster.hosts().getLast(), "far");
-            });
-    createIn("far");
-    fill();
-    story.last.kill();
-    story.runFor(30);
-    mistake("DROP KEYSPACE k");
-    for (SimulatedHost host : story.cluster.serving()) {
-      story.cluster.node(host).engine().autoSnapshots().expireAfter(60_000);
-    }
-    story.runFor(isCreatedAfterThem ? 180 : 0);
-    createIn("near");
-    IntStream.range(0, ROWS).forEach(k -> story.run("DELETE FROM k.t WHERE k = " + k));
-    story.runFor(240);
-    story.cluster.serving().forEach(story::compact);
-    story.start(story.last);
-    story.runFor(15);
-    undo(true);
-    assertThat(story.values()).isZero();
-  }
-
   private void createIn(String datacenter) {
     story.run(
         "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', '%s': 1}"
@@ -379,12 +340,11 @@ class UndoOwnersTest {
     assertThat(story.cluster.metadata().table("k", "a")).isNull();
   }
 
-  /** A node that no longer answers reads may still keep a late write for the undo. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("ci")
-  void aNodeThatHasLeftWithItsSnapshotIsMissed(boolean hasNearlyLeft) {
-    start(2);
+  void theOnlyReplicaHandsItsRowsOverWhenItLeaves(boolean hasNearlyLeft) {
+    start(1);
     fill();
     UUID leaving = story.cluster.node(story.last).core().hostId();
     if (!hasNearlyLeft) {
@@ -399,16 +359,71 @@ class UndoOwnersTest {
             _ -> {});
     if (hasNearlyLeft) {
       story.await(() -> !story.cluster.metadata().placement().readingNodes().contains(leaving));
-      mistake("DROP TABLE k.t");
+      mistake("DROP KEYSPACE k");
     }
     story.await(() -> story.cluster.metadata().member(leaving) == null);
     story.last.kill();
     story.cluster.retire(story.last);
     awaitOwners();
 
-    assertThatThrownBy(() -> undo(false)).hasMessageContainingAll("has left", "--partial");
-    assertThat(story.cluster.metadata().table("k", "t")).isNull();
-    undo(true);
+    undo(false);
+    assertThat(story.values()).isEqualTo(ROWS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TRUNCATE k.t", "DROP TABLE k.t", "DROP KEYSPACE k"})
+  @Tag("ci")
+  void theUndoWorksAfterANodeWasReplaced(String statement) {
+    start(3);
+    fill();
+    mistake(statement);
+    story.last.kill();
+    story.runFor(30);
+    story.start(story.cluster.addReplacement(story.last));
+    awaitOwners();
+
+    undo(false);
+    story.cluster.serving().forEach(host -> assertThat(rowsAtOne(host)).isEqualTo(ROWS));
+  }
+
+  @Test
+  @Tag("ci")
+  void theUndoIsWholeIfANodeWithoutRowsWasDown() {
+    start(1);
+    story.last.kill();
+    story.runFor(20);
+    int rows = 0;
+    for (int k = 0; k < ROWS; k++) {
+      String insert = "INSERT INTO k.t (k, v) VALUES (" + k + ", 1)";
+      Response answer = story.ask(story.first, QueryParameters.of(ConsistencyLevel.ONE), insert);
+      rows += answer instanceof Response.Failure ? 0 : 1;
+    }
+    mistake("DROP TABLE k.t");
+    story.run("CREATE TABLE k.t (k int PRIMARY KEY, v int)");
+    story.start(story.last);
+    story.runFor(5);
+
+    undo(false);
+    assertThat(story.values()).isPositive().isEqualTo(rows);
+  }
+
+  @Test
+  @Tag("ci")
+  void aKeyspaceThatIsDroppedWhileItsReplicasChangeKeepsItsRows() {
+    start(1);
+    fill();
+    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.OFFER_FILES, Verb.READ_RANGE));
+    story.client.send(
+        story.first,
+        "ALTER KEYSPACE k" + StoryCluster.replication(3),
+        QueryParameters.of(ConsistencyLevel.ONE),
+        _ -> {});
+    story.await(() -> story.cluster.metadata().isChanging());
+    mistake("DROP KEYSPACE k");
+    assertThat(story.cluster.metadata().isChanging()).isFalse();
+
+    undo(false);
+    assertThat(story.cluster.metadata().replicas("k", 0)).hasSize(1);
     assertThat(story.values()).isEqualTo(ROWS);
   }
 
@@ -430,19 +445,18 @@ class UndoOwnersTest {
 
   @Test
   @Tag("ci")
-  void aDamagedFileIsFoundBeforeAnythingChanges() throws IOException {
+  void aDamagedFileIsNotTakenForWhole() throws IOException {
     start(3);
     fill();
-    mistake("DROP KEYSPACE k");
+    String id = story.cluster.metadata().table("k", "t").id().toString();
+    mistake("TRUNCATE k.t");
     for (Path file : story.last.disk().files()) {
-      if (file.toString().matches(".*auto-snapshots/.*sst")) {
+      if (file.toString().matches(".*" + id + "/.*sst")) {
         story.last.disk().flipBit(file, 800);
       }
     }
     assertThatThrownBy(() -> undo(false)).hasMessageContainingAll("damaged", "--partial");
-    assertThat(story.cluster.metadata().keyspace("k")).isNull();
 
-    story.withTable(1, "");
     undo(true);
     assertThat(story.values()).isEqualTo(ROWS);
   }

@@ -3,15 +3,15 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.backup.StoredBatch;
 import io.quorate.backup.feature.BackupFeature;
 import io.quorate.coordinator.internode.Verb;
-import io.quorate.coordinator.write.BatchLog;
+import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.backup.Restore;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.roles.Requester;
+import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.data.HintedHandoff;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -20,8 +20,7 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedRestore;
-import io.quorate.sstable.row.RangePosition;
-import io.quorate.sstable.snapshot.AutoSnapshots.Summary;
+import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,10 +62,7 @@ class UndoTest {
   }
 
   private List<String> snapshots() {
-    List<List<Summary>> answers = new ArrayList<>();
-    story.cluster.node(story.first).engine().autoSnapshots().list(answers::add);
-    story.await(() -> !answers.isEmpty());
-    return answers.getFirst().stream().map(Summary::name).toList();
+    return SimulatedRestore.autoSnapshots(story.cluster);
   }
 
   private void undo(String snapshot) {
@@ -75,13 +71,8 @@ class UndoTest {
   }
 
   private void clearSnapshots() {
-    for (SimulatedHost host : story.cluster.hosts()) {
-      story.cluster.node(host).engine().autoSnapshots().clear(_ -> true, Callback.ended(() -> {}));
-    }
-    story.await(() ->
-        story.cluster.hosts().stream()
-            .flatMap(host -> host.disk().files().stream())
-            .noneMatch(path -> path.toString().endsWith(".manifest")));
+    SimulatedRestore.clear(story.cluster, _ -> true);
+    story.await(story.cluster::hasOneEpoch);
   }
 
   /** Waits until all tombstones so far may be purged. */
@@ -144,8 +135,7 @@ class UndoTest {
     story.last.crash();
     IntStream.range(0, ROWS).forEach(k -> story.run("DELETE FROM k.t WHERE k = " + k));
     story.run("DROP KEYSPACE k");
-    story.run("CREATE KEYSPACE other" + StoryCluster.replication(3));
-    story.run("CREATE TABLE other.t (k int PRIMARY KEY)");
+    story.withTable(3, options);
     story.start(story.last);
     passHorizon();
 
@@ -192,20 +182,20 @@ class UndoTest {
   void noWriteFailsOrIsLostBesideATruncation(ConsistencyLevel level) {
     start(3, "");
     UUID table = story.cluster.metadata().table("k", "t").id();
-    List<String> afterSeals = new ArrayList<>();
+    List<String> afterEpoch = new ArrayList<>();
     IntFunction<String> write =
         i -> {
           if (story.cluster.hosts().stream()
-              .allMatch(host -> story.cluster.node(host).engine().sealedAt(table) > 0)) {
-            afterSeals.add(String.valueOf(ROWS + i));
+              .allMatch(host -> !story.cluster.metadata(host).isNamed(table))) {
+            afterEpoch.add(String.valueOf(ROWS + i));
           }
           return insert(ROWS + i);
         };
     List<Response> answers = beside("TRUNCATE k.t", level, write);
     assertThat(answers).noneMatch(Response.Failure.class::isInstance);
     story.await(() -> story.cluster.hosts().stream().noneMatch(story.cluster::hasHints));
-    assertThat(afterSeals)
-        .as("writes after the seals need no undo")
+    assertThat(afterEpoch)
+        .as("writes after the epoch need no undo")
         .isNotEmpty()
         .isSubsetOf(CqlClient.lines((Response.Rows) story.run("SELECT k FROM k.t")));
     undo(snapshots().getFirst());
@@ -226,7 +216,8 @@ class UndoTest {
     story.runFor(5);
     assertThat(story.values()).isLessThan(ROWS);
     story.run(mistake);
-    story.runFor(1);
+    story.run("CREATE TABLE IF NOT EXISTS k.t (k int PRIMARY KEY, v int)");
+    story.runFor(60); // the table has a row only in the hints
 
     assertThatThrownBy(() -> undo(snapshots().getFirst())).hasMessageContaining("hints");
     story.world.after(1_000_000_000, () -> hints.setPaused(false, () -> {}));
@@ -234,9 +225,7 @@ class UndoTest {
     assertThat(story.values()).isEqualTo(ROWS);
   }
 
-  /**
-   * No auto snapshot has a row. The undo takes the rows from the batch log of their coordinator.
-   */
+  /** No replica has a row at the truncation. */
   @Test
   @Tag("soak")
   void aDeletionHidesALateWriteOfAnEmptyTable() {
@@ -300,26 +289,172 @@ class UndoTest {
 
   @Test
   @Tag("ci")
-  void lateWritesFollowTheColumnsOfANewTableAndEndWithTheirSnapshot() {
-    List<Response> answers;
-    int waitSeconds = 0;
-    do { // until the truncation meets an update between its decision and its rows
-      start(3, "");
-      story.runFor(waitSeconds);
-      answers =
-          beside("TRUNCATE k.t", ConsistencyLevel.QUORUM, i -> insert(ROWS + i) + " IF NOT EXISTS");
-      assertThat(answers).noneMatch(Response.Failure.class::isInstance);
-    } while (loggedWrites() == 0 && ++waitSeconds < 10);
+  void noConditionalUpdateFailsOrIsAppliedTwiceBesideATruncation() {
+    start(3, "");
+    List<Response> answers =
+        beside("TRUNCATE k.t", ConsistencyLevel.QUORUM, i -> insert(ROWS + i) + " IF NOT EXISTS");
+    assertThat(answers).noneMatch(Response.Failure.class::isInstance);
     int later = story.values();
     story.run("DROP TABLE k.t");
     story.run("CREATE TABLE k.t (k int PRIMARY KEY, a text, v int)");
-    story.runFor(20);
-    assertThat(loggedWrites()).isPositive();
+
     undo(snapshots().getFirst());
     assertThat(story.values()).isEqualTo(ROWS + answers.size() - later);
-    clearSnapshots();
-    story.runFor(30);
-    assertThat(loggedWrites()).isZero();
+  }
+
+  @Test
+  @Tag("ci")
+  void noIncrementFailsOrIsLostBesideATruncation() {
+    start(3, "");
+    story.run("CREATE TABLE k.c (k int PRIMARY KEY, n counter)");
+    story.runFor(1);
+    List<Response> answers =
+        beside(
+            "TRUNCATE k.c", ConsistencyLevel.QUORUM, _ -> "UPDATE k.c SET n = n + 1 WHERE k = 0");
+    undo(snapshots().getFirst());
+
+    long count =
+        Long.parseLong(CqlClient.lines((Response.Rows) story.run("SELECT n FROM k.c")).getFirst());
+    assertThat(answers).noneMatch(Response.Failure.class::isInstance);
+    assertThat(count).isEqualTo(answers.size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"DROP TABLE k.t", "DROP KEYSPACE k"})
+  void theUndoOfADropIsOneChangeThatNeedsNoReplica(String drop) {
+    start(3, "");
+    UUID id = story.cluster.metadata().table("k", "t").id();
+    story.run(drop);
+    story.last.kill();
+    story.runFor(20);
+
+    SimulatedRestore.run(story.cluster, SimulatedRestore.ofUndo(snapshots().getFirst(), false));
+    story.start(story.last);
+    assertThat(story.cluster.metadata().table("k", "t").id()).isEqualTo(id);
+    assertThat(story.values()).isEqualTo(ROWS);
+    assertThat(snapshots()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"%s IF NOT EXISTS", "BEGIN TRANSACTION %s; %s; COMMIT TRANSACTION"})
+  @Tag("ci")
+  void aRequestThatIsRepeatedAfterATruncationIsNotAppliedAgain(String form) {
+    start(3, "");
+    String statement = form.formatted(insert(ROWS), insert(ROWS + 1));
+    UUID id = TimeUuids.at(1_000_000 * story.cluster.wallSeconds(story.first), 1);
+    QueryParameters repeatable =
+        TransactionClients.parameters(ConsistencyLevel.QUORUM, ConsistencyLevel.SERIAL, id);
+    assertThat(story.ask(story.first, repeatable, statement))
+        .isNotInstanceOf(Response.Failure.class);
+    story.run("TRUNCATE k.t");
+
+    for (SimulatedHost via : story.cluster.hosts()) {
+      assertThat(story.ask(via, repeatable, statement)).isNotInstanceOf(Response.Failure.class);
+    }
+    assertThat(story.values()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "WITH allow_auto_snapshot = false"})
+  @Tag("ci")
+  void aLockHasOneOwnerOnEachSideOfATruncation(String options) {
+    start(3, options);
+    List<Response> answers =
+        beside("TRUNCATE k.t", ConsistencyLevel.QUORUM, _ -> insert(ROWS) + " IF NOT EXISTS");
+
+    assertThat(
+            answers.stream().map(TransactionClients::rows).filter(List.of(List.of("true"))::equals))
+        .hasSizeBetween(1, 2);
+  }
+
+  /**
+   * The last node has not heard of the statement, and its replicas must not serve the old table.
+   */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"SELECT * FROM k.t WHERE k = 1", "UPDATE k.t SET v = 2 WHERE k = 1 IF v = 1"})
+  @Tag("ci")
+  void noRequestOfAStaleNodeReachesARetiredTable(String statement) {
+    start(3, "");
+    String last = story.last.name();
+    messages.lose((_, to, message) -> to.equals(last) && LostMessages.asks(message, Verb.RAFT));
+    story.client.send(
+        story.first, "TRUNCATE k.t", QueryParameters.of(ConsistencyLevel.ONE), _ -> {});
+    story.await(() -> !snapshots().isEmpty());
+    story.runFor(1);
+    story.world.after(200_000_000, messages::heal);
+
+    Response answer = story.run(story.last, ConsistencyLevel.QUORUM, statement);
+    assertThat(TransactionClients.rows(answer)).isIn(List.of(), List.of(List.of("false")));
+  }
+
+  @Test
+  @Tag("ci")
+  void theSnapshotsOfAnUpgradeHaveEachAcknowledgedWrite() {
+    story =
+        new StoryCluster(
+                3,
+                all ->
+                    all.hosts()
+                        .forEach(host -> all.setClusterVersion(host, ClusterVersion.LAST_RELEASE)))
+            .withTable(3, "");
+    story.run(insert(-1));
+    List<Response> answers = beside("TRUNCATE k.t", ConsistencyLevel.QUORUM, UndoTest::insert);
+    List<List<SnapshotManifest>> lists = new ArrayList<>();
+    story.cluster.node(story.first).engine().autoSnapshots().list(lists::add);
+    story.await(() -> !lists.isEmpty());
+
+    undo(lists.getFirst().getFirst().name());
+    assertThat(story.values()).isEqualTo(1 + answers.size());
+  }
+
+  @Test
+  @Tag("ci")
+  void aMergeWaitsForAnOpenProposal() {
+    start(3, "");
+    messages.lose((_, _, message) -> LostMessages.isCommit(message));
+    story.run(proposerOf(ROWS), ConsistencyLevel.QUORUM, insert(ROWS) + " IF NOT EXISTS");
+    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.PAXOS));
+    story.run("TRUNCATE k.t");
+
+    assertThatThrownBy(() -> undo(snapshots().getFirst()))
+        .hasMessageContaining("conditional update");
+    messages.heal();
+    undo(snapshots().getFirst());
+    assertThat(story.values()).isEqualTo(ROWS + 1);
+  }
+
+  @Test
+  @Tag("ci")
+  void noWriteIsLostAfterATableWasEmptiedInPlace() {
+    start(3, "WITH allow_auto_snapshot = false");
+    UUID table = story.cluster.metadata().table("k", "t").id();
+    List<String> afterSeals = new ArrayList<>();
+    IntFunction<String> write =
+        i -> {
+          if (story.cluster.hosts().stream()
+              .allMatch(host -> story.cluster.node(host).engine().sealedAt(table) > 0)) {
+            afterSeals.add(String.valueOf(ROWS + i));
+          }
+          return insert(ROWS + i);
+        };
+
+    assertThat(beside("TRUNCATE k.t", ConsistencyLevel.ANY, write))
+        .noneMatch(Response.Failure.class::isInstance);
+    story.await(() -> story.cluster.hosts().stream().noneMatch(story.cluster::hasHints));
+    assertThat(afterSeals)
+        .isNotEmpty()
+        .isSubsetOf(CqlClient.lines((Response.Rows) story.run("SELECT k FROM k.t")));
+  }
+
+  @Test
+  void aTruncatedTableKeepsTheIdThatClientsSee() {
+    start(1, "");
+    String select = "SELECT id FROM system_schema.tables WHERE keyspace_name = 'k'";
+    List<String> before = CqlClient.lines((Response.Rows) story.run(select));
+    story.run("TRUNCATE k.t");
+
+    assertThat(CqlClient.lines((Response.Rows) story.run(select))).hasSize(1).isEqualTo(before);
   }
 
   private SimulatedHost proposerOf(int key) {
@@ -347,11 +482,13 @@ class UndoTest {
     story.run("DROP TABLE k.t");
     story.start(story.last);
     story.runFor(10);
+    messages.heal();
+    story.run("CREATE TABLE k.t (k int PRIMARY KEY, v int)");
     undo(snapshots().getFirst());
     assertThat(story.values()).isEqualTo(ROWS + 1);
   }
 
-  /** No auto snapshot has a row. The undo takes the row from the registers. */
+  /** No replica has a row at the drop. Paxos completes the update in the retired table. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("soak")
@@ -407,24 +544,6 @@ class UndoTest {
     story.runFor(10);
     undo(snapshots().getFirst());
     assertThat(story.values()).isEqualTo(ROWS);
-  }
-
-  private int loggedWrites() {
-    List<StoredBatch.Page> pages = new ArrayList<>();
-    for (SimulatedHost host : story.cluster.hosts()) {
-      BatchLog log = story.cluster.node(host).parts().data().batches();
-      story
-          .cluster
-          .shard(host, 0)
-          .execute(() ->
-              StoredBatch.read(
-                  log,
-                  RangePosition.startOf(Long.MIN_VALUE),
-                  (_, _) -> true,
-                  Callback.of(pages::add, _ -> {})));
-    }
-    story.await(() -> pages.size() == story.cluster.hosts().size());
-    return pages.stream().mapToInt(page -> page.batches().size()).sum();
   }
 
   @Test
@@ -508,7 +627,16 @@ class UndoTest {
     start(1, "");
     story.run("TRUNCATE k.t");
     story.run("DELETE FROM k.t WHERE k = 1");
+    UUID second = story.cluster.metadata().table("k", "t").id();
     story.run("TRUNCATE k.t");
+    passHorizon();
+    story
+        .cluster
+        .node(story.first)
+        .engine()
+        .maintenance()
+        .compact(second, Callback.ended(() -> {}));
+    story.runFor(1);
     undo(snapshots().getFirst());
     assertThat(SimulatedRestore.last(story.cluster).notes())
         .anyMatch(note -> note.contains("truncated again"));

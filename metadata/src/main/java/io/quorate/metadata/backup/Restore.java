@@ -1,5 +1,6 @@
 package io.quorate.metadata.backup;
 
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.schema.TableMetadata;
 import java.util.Collections;
@@ -14,8 +15,8 @@ import java.util.stream.Stream;
  * have the {@linkplain Finding findings} that later steps need. Immutable.
  *
  * @param number the epoch at which it began
- * @param turn the epoch at which its step began, or got another coordinator. A change of a node
- *     names its turn, and has no effect in another one
+ * @param fencingEpoch the epoch at which its step began, or got another coordinator. A change of a
+ *     node names it, and has no effect with another one
  * @param coordinator the node that takes the steps of one node
  * @param nodes the nodes that take part
  * @param awaited the nodes that have not completed the step; empty when the restore has ended
@@ -28,7 +29,7 @@ public record Restore(
     long number,
     RestoreRequest request,
     Step step,
-    long turn,
+    long fencingEpoch,
     UUID coordinator,
     SortedSet<UUID> nodes,
     SortedSet<UUID> awaited,
@@ -136,6 +137,11 @@ public record Restore(
     return !awaited.isEmpty();
   }
 
+  /** Returns whether the restore is running, and undoes a removal. */
+  public boolean needs(Removal removal) {
+    return isRunning() && request.isOfAutoSnapshot() && request.backup().equals(removal.name());
+  }
+
   /** Returns whether the restore is running, and may have changed the rows of a table. */
   public boolean changesRowsOf(TableMetadata table) {
     return isRunning()
@@ -143,9 +149,9 @@ public record Restore(
         && plan.tables().contains(request.scope().savedName(table));
   }
 
-  /** Returns whether the restore waits for a node in a turn. */
-  public boolean awaits(UUID hostId, long inTurn) {
-    return turn == inTurn && awaited.contains(hostId);
+  /** Returns whether the restore waits for a node, and has a fencing epoch. */
+  public boolean awaits(UUID hostId, long epoch) {
+    return fencingEpoch == epoch && awaited.contains(hostId);
   }
 
   /** Returns the nodes that can be the coordinator in the present step. */

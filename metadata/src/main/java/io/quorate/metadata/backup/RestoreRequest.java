@@ -1,5 +1,6 @@
 package io.quorate.metadata.backup;
 
+import io.quorate.metadata.retired.Removal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +34,6 @@ public record RestoreRequest(
 
   /** Stands for the auto snapshots of each node. No directory has this name. */
   public static final String AUTO_SNAPSHOTS = "\0auto";
-
-  /** Begins the name of an auto snapshot of dropped columns. */
-  public static final String ALTERED = "altered-";
-
-  /** Begins the name of an auto snapshot of dropped tables. */
-  public static final String DROPPED = "dropped-";
 
   private static final int MAX_NAMES_LENGTH = 2_000;
 
@@ -127,7 +122,7 @@ public record RestoreRequest(
   }
 
   private static boolean isOfColumns(String backup, String directory) {
-    return directory.equals(AUTO_SNAPSHOTS) && backup.startsWith(ALTERED);
+    return directory.equals(AUTO_SNAPSHOTS) && Removal.Kind.COLUMNS.isKindOf(backup);
   }
 
   /** Returns whether the restore has the step {@link Restore.Step#REPAIRING}. */

@@ -2,6 +2,7 @@ package io.quorate.metadata.codec;
 
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.BackupChange;
+import io.quorate.metadata.MetadataChange.RemovalChange;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.MetadataChange.TransactionChange;
 import io.quorate.metadata.backup.BackupSchedule;
@@ -79,7 +80,10 @@ final class ChangeLayouts {
         .kind(41, MetadataChange.ExpectImport.class)
         .kind(45, MetadataChange.RewindRounds.class)
         .kind(46, MetadataChange.Requested.class)
-        .kind(47, MetadataChange.MarkTables.class);
+        .kind(47, MetadataChange.MarkTables.class)
+        .kind(48, RemovalChange.Expire.class)
+        .kind(49, RemovalChange.Revive.class)
+        .kind(50, RemovalChange.Succeed.class);
   }
 
   private static void declareBackups(Layouts all) {
@@ -136,10 +140,13 @@ final class ChangeLayouts {
             .standingFor(
                 it ->
                     new StoredReport(
-                        it.turn(), it.hostId(), Optional.ofNullable(it.finding()), it.notes()),
+                        it.fencingEpoch(),
+                        it.hostId(),
+                        Optional.ofNullable(it.finding()),
+                        it.notes()),
                 it ->
                     new RestoreChange.Report(
-                        it.turn, it.hostId, it.finding.orElse(null), it.notes)));
+                        it.fencingEpoch, it.hostId, it.finding.orElse(null), it.notes)));
     all.union(RestoreChange.class, "a change of a restore")
         .kind(1, RestoreChange.Begin.class)
         .kind(2, RestoreChange.Cancel.class)
@@ -151,7 +158,7 @@ final class ChangeLayouts {
   }
 
   private record StoredReport(
-      long turn, UUID hostId, Optional<Restore.Finding> finding, List<String> notes) {}
+      long fencingEpoch, UUID hostId, Optional<Restore.Finding> finding, List<String> notes) {}
 
   private record UnconditionalSchedule(BackupSchedule schedule, long wallSeconds) {
     static UnconditionalSchedule of(BackupChange.Schedule change) {

@@ -96,6 +96,7 @@ public final class OldCommands {
       case MetadataChange.DropType drop -> schema.dropType(drop);
       case MetadataChange.OwnershipChange ofOwners -> changeOwners(ofOwners);
       case MetadataChange.RaiseVersion raise -> raiseVersion(raise.version());
+      case MetadataChange.RemovalChange _ -> null; // no old release has it
       case MetadataChange.ExpectImport expected -> expectImport(expected.tables());
       case MetadataChange.RoundChange round -> withRounds(OldRounds.after(metadata, round));
       case MetadataChange.ChangeSetting setting -> changeSetting(setting.key(), setting.text());

@@ -26,7 +26,7 @@ final class OldRestores {
   private final long epoch;
   private final Restore before;
   private Step step;
-  private long turn;
+  private long fencingEpoch;
   private UUID coordinator;
   private final SortedSet<UUID> nodes;
   private final SortedSet<UUID> awaited;
@@ -44,7 +44,7 @@ final class OldRestores {
     this.epoch = metadata.epoch() + 1;
     this.before = before;
     this.step = before.step();
-    this.turn = before.turn();
+    this.fencingEpoch = before.fencingEpoch();
     this.coordinator = before.coordinator();
     this.nodes = new TreeSet<>(before.nodes());
     this.awaited = new TreeSet<>(before.awaited());
@@ -66,9 +66,9 @@ final class OldRestores {
           last != null && last.isRunning() && last.number() == cancel.number()
               ? new OldRestores(metadata, last).cancel(cancel.why())
               : null;
-      case RestoreChange.OfTurn ofTurn ->
-          last != null && last.awaits(ofTurn.hostId(), ofTurn.turn())
-              ? new OldRestores(metadata, last).advance(ofTurn)
+      case RestoreChange.Fenced fenced ->
+          last != null && last.awaits(fenced.hostId(), fenced.fencingEpoch())
+              ? new OldRestores(metadata, last).advance(fenced)
               : null;
     };
   }
@@ -117,7 +117,7 @@ final class OldRestores {
     return outcome(metadata);
   }
 
-  private @Nullable ClusterMetadata advance(RestoreChange.OfTurn change) {
+  private @Nullable ClusterMetadata advance(RestoreChange.Fenced change) {
     if (before.hasLostItsOwners(metadata.topology())) {
       return cancel(Restore.OWNERS_HAVE_CHANGED);
     }
@@ -239,7 +239,7 @@ final class OldRestores {
 
   private void enter(Step next) {
     step = next;
-    turn = epoch;
+    fencingEpoch = epoch;
     awaited.clear();
     List<UUID> possible = state().possibleCoordinators();
     if (!step.isOfCoordinator()) {
@@ -263,7 +263,7 @@ final class OldRestores {
         before.number(),
         before.request(),
         step,
-        turn,
+        fencingEpoch,
         coordinator,
         nodes,
         awaited,

@@ -308,7 +308,7 @@ final class OldRounds {
             (table, seconds) ->
                 seconds < least
                         || (metadata.table(table) == null
-                            && table.getMostSignificantBits() != RepairRounds.UNDO_PREFIX)
+                            && table.getMostSignificantBits() != OldSchema.UNDO_PREFIX)
                     ? null
                     : Long.valueOf(Math.min(seconds, latestSeconds())));
   }

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The old rules for keyspaces, tables and user types. */
 final class OldSchema {
+  /** The first half of the key under which the imports have a name that an undo may fill. */
+  static final long UNDO_PREFIX = 0x554E_444FL;
+
   private final ClusterMetadata metadata;
   private final SortedMap<String, KeyspaceMetadata> keyspaces;
   private final Topology topology;
@@ -306,7 +309,7 @@ final class OldSchema {
 
   private RepairRounds expectingUndo(Collection<TableMetadata> removed) {
     Set<UUID> keys = new TreeSet<>();
-    removed.forEach(table -> keys.add(RepairRounds.undoKey(table.toString())));
+    removed.forEach(table -> keys.add(new UUID(UNDO_PREFIX, table.toString().hashCode() & 0xFFFF)));
     return Release.V0_5.isIn(metadata)
         ? OldRounds.beforeImport(metadata, keys)
         : metadata.repairRounds();

@@ -82,8 +82,7 @@ import java.util.concurrent.TimeUnit;
  * @param unreported number of further rounds in which any node may lack unreported writes
  * @param compared number of rounds that were compared
  * @param imports the tables with imported data that not all replicas have compared. Each purges
- *     nothing in a range until the horizon of that range is after the given wall time. An {@link
- *     #undoKey} has the last time at which a node may have had rows for an undo
+ *     nothing in a range until the horizon of that range is after the given wall time.
  * @param backdated the tables whose data may be older than the least timestamps above
  * @param hintWait the wait of all tables for hints and logged batches
  * @param marked the tables that also wait while a single node is absent
@@ -128,9 +127,6 @@ public record RepairRounds(
 
   /** Number of rounds in which all rows are compared completely. */
   private static final int SLICES = 512;
-
-  /** The first half of each {@link #undoKey}: "UNDO". */
-  public static final long UNDO_PREFIX = 0x554E_444FL;
 
   /**
    * A node that may lack tombstones.
@@ -272,21 +268,6 @@ public record RepairRounds(
   public boolean awaitsImport(UUID table, long ownHorizonSeconds) {
     Long seconds = imports.get(table);
     return seconds != null && ownHorizonSeconds <= seconds;
-  }
-
-  /**
-   * Returns the key in {@link #imports} for the undo of a table. It depends on the name, because
-   * the table may be created again later. Some names share a key, which bounds the number of keys.
-   *
-   * @param table keyspace and table
-   */
-  public static UUID undoKey(String table) {
-    return new UUID(UNDO_PREFIX, table.hashCode() & 0xFFFF);
-  }
-
-  /** Returns whether an absent node may have rows that an undo would bring into a table. */
-  public boolean awaitsAbsentUndo(String table) {
-    return awaitsImport(undoKey(table), horizonOfAbsent(absences, absences.keySet()));
   }
 
   /** Returns whether the newest round skips a token, because it moves or has just moved. */

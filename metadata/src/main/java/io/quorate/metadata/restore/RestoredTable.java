@@ -99,7 +99,7 @@ public record RestoredTable(TableMetadata saved, TableMetadata present) {
       ColumnMetadata other = now.get(column.position());
       // In a table that was created again, a name at another position is another key.
       ColumnMetadata namesake =
-          saved.id().equals(present.id()) ? null : present.column(column.name());
+          saved.publicId().equals(present.publicId()) ? null : present.column(column.name());
       boolean hasMoved = namesake != null && namesake.isPrimaryKey() && !namesake.equals(other);
       if (hasMoved || column.descending() != other.descending() || !reads(other, column)) {
         return false;
@@ -187,12 +187,12 @@ public record RestoredTable(TableMetadata saved, TableMetadata present) {
               TableMetadata.DroppedColumn drop = present.dropped(column.name());
               return drop != null && drop.column().id() == column.id();
             })
-        && (saved.id().equals(present.id()) || !dropped().isEmpty());
+        && (saved.publicId().equals(present.publicId()) || !dropped().isEmpty());
   }
 
   /** Returns whether this is the saved table itself, and its columns have kept their ids. */
   public boolean hasSameIds() {
-    return saved.id().equals(present.id())
+    return saved.publicId().equals(present.publicId())
         && savedCells().stream()
             .allMatch(column -> {
               ColumnMetadata now = present.column(column.name());

@@ -131,6 +131,11 @@ public final class RoleRestore {
         .toList();
   }
 
+  /** Returns the roles that the changes store. */
+  public List<Role> changed() {
+    return changed;
+  }
+
   /** Returns the roles after all changes. */
   public Roles outcome() {
     Roles roles = cluster.roles();

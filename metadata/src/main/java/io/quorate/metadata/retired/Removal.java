@@ -83,6 +83,10 @@ public record Removal(
     return name + "@" + epoch;
   }
 
+  public static boolean isRetired(TableMetadata table) {
+    return table.toString().contains("@");
+  }
+
   public Removal at(long newSeconds) {
     return new Removal(epoch, newSeconds, kind, subject, schema, truncations, grants, home);
   }

@@ -4,7 +4,7 @@ import io.quorate.metadata.retired.Removal.Kind;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Persistent;
 import io.quorate.metadata.schema.TableMetadata;
-import java.util.Collection;
+import java.util.SequencedCollection;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param knownSince the epoch since which {@code lastAccess} is complete. It is 0 until an upgrade
  *     from 0.5.0 is finalized, and no table is retired until then
- * @param fence the last epoch that has retired a table, or has brought one back
  * @param removals by their epochs
  * @param keyspaces the options of the dropped keyspaces, by their hidden names
  * @param lastAccess by the public IDs of dropped tables. Those without masks and roles have none
@@ -27,13 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record RetiredTables(
     long knownSince,
-    long fence,
     SortedMap<Long, Removal> removals,
     SortedMap<String, KeyspaceMetadata> keyspaces,
     SortedMap<UUID, LastAccess> lastAccess,
     SortedMap<UUID, Earlier> withViews) {
   public static final RetiredTables NONE =
-      new RetiredTables(0, 0, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+      new RetiredTables(0, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
   /** A table as it was before an epoch. */
   public record Earlier(TableMetadata table, long epoch) {}
@@ -56,8 +54,8 @@ public record RetiredTables(
   }
 
   /** Returns the removals, oldest first. */
-  public Collection<Removal> all() {
-    return removals.values();
+  public SequencedCollection<Removal> all() {
+    return removals.sequencedValues();
   }
 
   public @Nullable Removal named(String name) {

@@ -43,9 +43,9 @@ public final class DataLossCheck {
   public static String ofDeadNodes(ClusterMetadata metadata, SortedSet<UUID> dead) {
     Ownership other = metadata.placement().other();
     String losses =
-        of(metadata.placement().reading(), metadata.keyspaces(), metadata.missed(), dead, 1);
+        of(metadata.placement().reading(), metadata.storedKeyspaces(), metadata.missed(), dead, 1);
     return losses.isEmpty() && other != null
-        ? of(other, metadata.keyspaces(), metadata.missed(), dead, 1)
+        ? of(other, metadata.storedKeyspaces(), metadata.missed(), dead, 1)
         : losses;
   }
 
@@ -78,16 +78,16 @@ public final class DataLossCheck {
    */
   public static @Nullable String ofLastReplica(ClusterMetadata metadata, MetadataChange change) {
     if (change instanceof MetadataChange.AlterKeyspace alter) {
-      KeyspaceMetadata keyspace = metadata.keyspace(alter.name());
+      KeyspaceMetadata keyspace = metadata.storedKeyspace(alter.name());
       if (keyspace != null && isOrphaned(metadata, keyspace, alter.replication(), List.of())) {
         return ("Keyspace %s would have no replica, so its rows would be lost. Keep at least one"
-                + " replica, or drop its tables first")
+                + " replica, or first drop its tables and clear their auto snapshots")
             .formatted(alter.name());
       }
     } else if (change instanceof MetadataChange.BeginTransition begin
         && begin.kind() == Transition.Kind.LEAVE
         && begin.forced()) {
-      for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
+      for (KeyspaceMetadata keyspace : metadata.storedKeyspaces()) {
         if (isOrphaned(metadata, keyspace, keyspace.replication(), begin.nodes())) {
           return ("no node would be left for the rows of keyspace %s; give it replicas on other"
                   + " nodes first, or drop it")

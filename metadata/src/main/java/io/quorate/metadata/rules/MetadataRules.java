@@ -16,13 +16,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Decides what a change does to the metadata. It passes the change to the rules of its subject, and
@@ -42,7 +39,7 @@ public final class MetadataRules {
   public static ChangeOutcome apply(ClusterMetadata metadata, MetadataChange change) {
     String loss = DataLossCheck.ofLastReplica(metadata, change);
     if (loss != null) {
-      return new ChangeOutcome.Invalid(loss);
+      return new ChangeOutcome.Invalid(new MetadataRules(metadata).withAdvice(loss));
     }
     ChangeOutcome outcome =
         PauseRules.needsPause(metadata, change)
@@ -61,12 +58,13 @@ public final class MetadataRules {
       case MetadataChange.CreateKeyspace create -> schema.createKeyspace(create);
       case MetadataChange.AlterKeyspace alter ->
           PauseRules.altered(metadata, alter, schema.alterKeyspace(alter));
-      case MetadataChange.DropKeyspace drop -> schema.dropKeyspace(drop);
+      case MetadataChange.DropKeyspace drop -> new RetirementRules(metadata).dropKeyspace(drop);
       case MetadataChange.Annotate annotate -> schema.annotate(annotate);
       case MetadataChange.CreateTable create -> schema.createTable(create);
-      case MetadataChange.AlterTable alter -> schema.alterTable(alter);
-      case MetadataChange.DropTable drop -> schema.dropTable(drop);
+      case MetadataChange.AlterTable alter -> new RetirementRules(metadata).alterTable(alter);
+      case MetadataChange.DropTable drop -> new RetirementRules(metadata).dropTable(drop);
       case MetadataChange.TruncateTable truncate -> truncate(truncate.table());
+      case MetadataChange.RemovalChange ofRemoval -> new RetirementRules(metadata).apply(ofRemoval);
       case MetadataChange.ExpectImport expected -> expect(expected);
       case MetadataChange.CreateType create -> schema.createType(create);
       case MetadataChange.AlterType alter -> schema.alterType(alter);
@@ -157,7 +155,7 @@ public final class MetadataRules {
     return applied(draft -> draft.version = wanted);
   }
 
-  private ChangeOutcome withTopology(RingOutcome outcome) {
+  ChangeOutcome withTopology(RingOutcome outcome) {
     return switch (outcome) {
       case RingOutcome.Changed(Topology changed) when !cancelledIn(changed).isEmpty() -> {
         SortedMap<String, KeyspaceMetadata> undone = new TreeMap<>(metadata.keyspacesByName());
@@ -170,8 +168,19 @@ public final class MetadataRules {
           followedByRounds(metadata.next(draft -> draft.topology = changed));
       case RingOutcome.Unchanged _ -> new ChangeOutcome.Unchanged();
       case RingOutcome.Conflict _ -> new ChangeOutcome.Conflict();
-      case RingOutcome.Refused(String why) -> new ChangeOutcome.Invalid(why);
+      case RingOutcome.Refused(String why) -> new ChangeOutcome.Invalid(withAdvice(why));
     };
+  }
+
+  /** A refusal may name a keyspace that the operator has dropped. */
+  private String withAdvice(String refusal) {
+    return metadata.retired().keyspaces().keySet().stream()
+        .filter(refusal::contains)
+        .findFirst()
+        .map(name ->
+            "%s. Keyspace %s was dropped, and is kept for its undo: 'nodetool autosnapshot clear %s' deletes it"
+                .formatted(refusal, name, name.substring(0, name.indexOf('@'))))
+        .orElse(refusal);
   }
 
   /** Returns the alterations that were cancelled. Their keyspaces get their old replication. */
@@ -236,7 +245,7 @@ public final class MetadataRules {
   }
 
   /** Lets the repair rounds follow a change of the topology or of the keyspaces. */
-  private ChangeOutcome followedByRounds(ClusterMetadata next) {
+  ChangeOutcome followedByRounds(ClusterMetadata next) {
     RepairRounds rounds = RoundRules.follow(metadata, next);
     return new ChangeOutcome.Applied(
         rounds.equals(next.repairRounds())
@@ -244,30 +253,19 @@ public final class MetadataRules {
             : next.at(epoch, draft -> draft.repairRounds = rounds));
   }
 
-  /**
-   * Records that any node may get an auto snapshot of some tables. A node that is down takes its
-   * snapshot when it returns, however late (rule A18). Tables without {@code allow_auto_snapshot}
-   * are recorded too: the node may have missed the change of that option.
-   */
-  private RepairRounds expectingUndo(Stream<TableMetadata> removed) {
-    Set<UUID> keys = new TreeSet<>();
-    removed.forEach(table -> keys.add(RepairRounds.undoKey(table.toString())));
-    return keys.isEmpty() ? metadata.repairRounds() : RoundRules.beforeImport(metadata, keys);
-  }
-
   // ---- tables ----
 
-  private ChangeOutcome truncate(UUID id) {
-    TableMetadata table = metadata.table(id);
+  private ChangeOutcome truncate(UUID publicId) {
+    TableMetadata table = metadata.namedTable(publicId);
     if (table == null) {
       return new ChangeOutcome.Conflict();
+    } else if (metadata.retired().retires(table)) {
+      return new RetirementRules(metadata).truncate(table);
     }
     SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(metadata.keyspacesByName());
-    changed.computeIfPresent(table.keyspace(), (_, keyspace) -> keyspace.truncated(id, epoch));
-    return applied(draft -> {
-      draft.keyspaces = changed;
-      draft.repairRounds = expectingUndo(Stream.of(table));
-    });
+    changed.computeIfPresent(
+        table.keyspace(), (_, keyspace) -> keyspace.truncated(table.id(), epoch));
+    return applied(draft -> draft.keyspaces = changed);
   }
 
   /** Applies a change of the schema. Permissions on the objects that it drops go with them. */
@@ -275,7 +273,6 @@ public final class MetadataRules {
     ClusterMetadata next =
         metadata.next(draft -> {
           if (dropsSome(changed)) {
-            draft.repairRounds = expectingUndo(tablesWithout(changed));
             draft.roles =
                 draft.roles.withoutPermissionsOn(
                     resource ->
@@ -294,16 +291,6 @@ public final class MetadataRules {
     KeyspaceMetadata keyspace = schema.get(resource.keyspace());
     return keyspace != null
         && (resource.kind() != Resource.Kind.TABLE || keyspace.hasTableOrView(resource.name()));
-  }
-
-  /** Returns the tables that another schema lacks. */
-  private Stream<TableMetadata> tablesWithout(SortedMap<String, KeyspaceMetadata> other) {
-    return metadata.keyspaces().stream()
-        .flatMap(keyspace -> keyspace.tables().values().stream())
-        .filter(table -> {
-          KeyspaceMetadata keyspace = other.get(table.keyspace());
-          return keyspace == null || !keyspace.tables().containsKey(table.name());
-        });
   }
 
   /** Returns whether a change drops a keyspace or a table. No change also creates one. */

@@ -5,10 +5,12 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.TransactionChange;
 import io.quorate.metadata.backup.RunningBackup;
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.transactions.TransactionPause;
 import io.quorate.metadata.transactions.TransactionPause.Step;
 import io.quorate.metadata.transactions.TransactionState;
@@ -66,24 +68,52 @@ public final class PauseRules {
 
   /** Returns whether a change ends in a conflict now, because it needs a drained pause. */
   public static boolean needsPause(ClusterMetadata metadata, MetadataChange change) {
-    return switch (change) {
-      case MetadataChange.DropTable drop -> holdsUpDrop(metadata, drop.keyspace(), drop.name());
-      case MetadataChange.DropKeyspace drop -> holdsUpDrop(metadata, drop.name(), "");
-      case MetadataChange.AlterKeyspace alter ->
-          dropsDatacenter(metadata, alter) && holdsUpDrop(metadata, "", "");
-      default -> false;
-    };
+    Predicate<TableMetadata> isLost =
+        switch (change) {
+          case MetadataChange.DropTable _, MetadataChange.DropKeyspace _ ->
+              table -> !metadata.retired().retires(table) && metadata.isNamed(table.id());
+          case MetadataChange.RemovalChange.Expire expire -> {
+            Removal removal = metadata.retired().removals().get(expire.removal());
+            yield table ->
+                removal != null
+                    && removal.keepsRows()
+                    && removal.tables().stream().anyMatch(it -> it.id().equals(table.id()));
+          }
+          case MetadataChange.AlterKeyspace alter when dropsDatacenter(metadata, alter) ->
+              _ -> true;
+          default -> null;
+        };
+    if (isLost == null) {
+      return false;
+    }
+    // It could delete the only commit record of a transaction, whose other partitions would abort.
+    Scope scope = scopeOf(metadata, change);
+    TransactionPause wanted = new PauseRules(metadata, 0).created(0, scope.keyspace, scope.table);
+    TransactionPause pause = metadata.transactions().pauseOfDrop(scope.keyspace, scope.table);
+    return (pause == null || pause.step() != Step.DRAINED)
+        && metadata.transactions().tables().stream()
+            .map(metadata::table)
+            .anyMatch(table -> table != null && wanted.covers(table) && isLost.test(table));
   }
 
-  /**
-   * Returns whether a {@code DROP} has to wait for a pause. It could delete the only commit record
-   * of a transaction, whose other partitions would then abort.
-   */
-  private static boolean holdsUpDrop(ClusterMetadata metadata, String keyspace, String table) {
-    PauseRules rules = new PauseRules(metadata, metadata.epoch() + 1);
-    TransactionPause pause = metadata.transactions().pauseOfDrop(keyspace, table);
-    return !rules.keyspacesOf(rules.created(0, keyspace, table)).isEmpty()
-        && (pause == null || pause.step() != Step.DRAINED);
+  /** The tables of a pause. An empty name stands for all. */
+  public record Scope(String keyspace, String table) {}
+
+  /** Returns the tables that are paused if a change {@link #needsPause}. */
+  public static Scope scopeOf(ClusterMetadata metadata, MetadataChange change) {
+    Removal removal =
+        change instanceof MetadataChange.RemovalChange.Expire expire
+            ? metadata.retired().removals().get(expire.removal())
+            : null;
+    if (removal != null && removal.keepsRows()) {
+      String table = removal.schema().tables().firstKey();
+      return new Scope(
+          removal.home(), removal.isOfKeyspace() ? "" : Removal.hidden(table, removal.epoch()));
+    }
+    return change instanceof MetadataChange.AlterKeyspace
+        ? new Scope("", "")
+        : new Scope(
+            change.keyspaceName(), change instanceof MetadataChange.DropTable it ? it.name() : "");
   }
 
   /**
@@ -161,7 +191,7 @@ public final class PauseRules {
         .filter(table -> table != null && pause.covers(table))
         .map(table -> Objects.requireNonNull(table).keyspace())
         .distinct()
-        .map(name -> Objects.requireNonNull(metadata.keyspace(name)))
+        .map(name -> Objects.requireNonNull(metadata.storedKeyspace(name)))
         .toList();
   }
 

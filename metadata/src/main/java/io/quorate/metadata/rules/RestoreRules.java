@@ -3,6 +3,7 @@ package io.quorate.metadata.rules;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataChange.RemovalChange;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.backup.Restore;
 import io.quorate.metadata.backup.Restore.Found;
@@ -11,12 +12,15 @@ import io.quorate.metadata.backup.Restore.Plan;
 import io.quorate.metadata.backup.Restore.Source;
 import io.quorate.metadata.backup.Restore.Step;
 import io.quorate.metadata.backup.RestoreRequest;
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.schema.TableMetadata;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -32,7 +36,7 @@ final class RestoreRules {
 
   // The components of the next state.
   private Step step;
-  private long turn;
+  private long fencingEpoch;
   private UUID coordinator;
   private final SortedSet<UUID> nodes;
   private final SortedSet<UUID> awaited;
@@ -50,7 +54,7 @@ final class RestoreRules {
     this.epoch = metadata.epoch() + 1;
     this.before = before;
     this.step = before.step();
-    this.turn = before.turn();
+    this.fencingEpoch = before.fencingEpoch();
     this.coordinator = before.coordinator();
     this.nodes = new TreeSet<>(before.nodes());
     this.awaited = new TreeSet<>(before.awaited());
@@ -72,9 +76,9 @@ final class RestoreRules {
           last != null && last.isRunning() && last.number() == cancel.number()
               ? new RestoreRules(metadata, last).cancel(cancel.why())
               : new ChangeOutcome.Conflict();
-      case RestoreChange.OfTurn ofTurn ->
-          last != null && last.awaits(ofTurn.hostId(), ofTurn.turn())
-              ? new RestoreRules(metadata, last).advance(ofTurn)
+      case RestoreChange.Fenced fenced ->
+          last != null && last.awaits(fenced.hostId(), fenced.fencingEpoch())
+              ? new RestoreRules(metadata, last).advance(fenced)
               : new ChangeOutcome.Conflict();
     };
   }
@@ -87,7 +91,11 @@ final class RestoreRules {
     SortedSet<UUID> down = new TreeSet<>(begin.down());
     down.retainAll(nodes);
     nodes.removeAll(down);
-    String refusal = refusal(metadata, request, nodes, down);
+    Removal removal =
+        request.isOfAutoSnapshot() ? metadata.retired().named(request.backup()) : null;
+    boolean needsNoNode =
+        removal != null && (request.isOfColumns() || mayRevive(metadata, removal, request));
+    String refusal = refusal(metadata, request, nodes, needsNoNode ? Set.of() : down);
     if (refusal != null) {
       return new ChangeOutcome.Invalid(refusal);
     }
@@ -95,24 +103,48 @@ final class RestoreRules {
       return new ChangeOutcome.Conflict();
     }
     long epoch = metadata.epoch() + 1;
+    UUID coordinator = nodes.contains(begin.asked()) ? begin.asked() : nodes.first();
+    if (needsNoNode && !request.isPartial()) {
+      nodes.addAll(down); // they are needed if a client takes the name meanwhile
+      down.clear();
+    }
     Restore begun =
         new Restore(
             epoch,
             request,
-            request.time().isEmpty() ? Step.SEARCHING : Step.ARCHIVING,
+            removal != null
+                ? Step.CREATING
+                : request.time().isEmpty() ? Step.SEARCHING : Step.ARCHIVING,
             epoch,
-            nodes.contains(begin.asked()) ? begin.asked() : nodes.first(),
+            coordinator,
             nodes,
-            nodes,
+            removal != null ? new TreeSet<>(Set.of(coordinator)) : nodes,
             down,
             new Source(request.backup(), ""),
-            Found.NOTHING,
+            removal == null
+                ? Found.NOTHING
+                : new Found(
+                    nodes,
+                    nodes,
+                    Instant.ofEpochSecond(removal.seconds()).toString(),
+                    new TreeMap<>(),
+                    false),
             new Plan(new TreeSet<>(), false, false),
             new Losses(0, 0),
             new TreeSet<>(),
             List.of(),
             List.of());
     return new ChangeOutcome.Applied(metadata.next(draft -> draft.restore = begun));
+  }
+
+  private static boolean mayRevive(
+      ClusterMetadata metadata, Removal removal, RestoreRequest request) {
+    MetadataChange.ChangeRoles none =
+        new MetadataChange.ChangeRoles(metadata.epoch(), List.of(), new TreeSet<>());
+    return !request.scope().renames()
+        && removal.tables().stream().allMatch(request.scope()::contains)
+        && MetadataRules.apply(metadata, new RemovalChange.Revive(removal.epoch(), none))
+            instanceof ChangeOutcome.Applied;
   }
 
   private static @Nullable String refusal(
@@ -140,7 +172,7 @@ final class RestoreRules {
     return outcome(metadata);
   }
 
-  private ChangeOutcome advance(RestoreChange.OfTurn change) {
+  private ChangeOutcome advance(RestoreChange.Fenced change) {
     if (before.hasLostItsOwners(metadata.topology())) {
       return cancel(Restore.OWNERS_HAVE_CHANGED);
     }
@@ -186,16 +218,24 @@ final class RestoreRules {
     }
     switch (change instanceof MetadataChange.CreateAs as ? as.creation() : change) {
       case MetadataChange.CreateTable create -> emptied.add(create.table().id());
-      case MetadataChange.TruncateTable truncate -> emptied.add(truncate.table());
+      case MetadataChange.TruncateTable truncate ->
+          emptied.add(Objects.requireNonNull(applied.metadata().namedTable(truncate.table())).id());
+      case RemovalChange.Revive revive -> {
+        Removal removal = metadata.retired().removals().get(revive.removal());
+        List<String> names =
+            Objects.requireNonNull(removal).tables().stream().map(TableMetadata::toString).toList();
+        plan = new Plan(new TreeSet<>(names), false, false);
+        awaited.clear(); // nothing is left to do
+      }
       default -> {}
     }
     notes.addAll(apply.notes());
     return outcome(applied.metadata());
   }
 
-  private boolean isTruncated(UUID id) {
-    TableMetadata table = metadata.table(id);
-    return table != null && metadata.truncatedAt(table) > before.number();
+  private boolean isTruncated(UUID publicId) {
+    TableMetadata table = metadata.namedTable(publicId);
+    return table != null && emptied.contains(table.id());
   }
 
   private void record(Restore.@Nullable Finding finding) {
@@ -234,13 +274,16 @@ final class RestoreRules {
       checkFound();
     }
     if (awaited.isEmpty() && failures.isEmpty() && step != Step.FINISHING) {
+      boolean isOfColumns = before.request().isOfColumns();
       boolean hasAllRows =
           (step == Step.CREATING && plan.tables().isEmpty())
+              || (step == Step.ALTERING && isOfColumns)
               || (step == Step.IMPORTING && !before.request().repairs());
+      Step next = Objects.requireNonNull(new TreeSet<>(List.of(Step.values())).higher(step));
       enter(
           hasAllRows
               ? Step.FINISHING
-              : Objects.requireNonNull(new TreeSet<>(List.of(Step.values())).higher(step)));
+              : next == Step.VERIFYING && isOfColumns ? Step.ALTERING : next);
     }
     return outcome(metadata);
   }
@@ -263,7 +306,7 @@ final class RestoreRules {
 
   private void enter(Step next) {
     step = next;
-    turn = epoch;
+    fencingEpoch = epoch;
     awaited.clear();
     List<UUID> possible = state().possibleCoordinators();
     if (!step.isOfCoordinator()) {
@@ -287,7 +330,7 @@ final class RestoreRules {
         before.number(),
         before.request(),
         step,
-        turn,
+        fencingEpoch,
         coordinator,
         nodes,
         awaited,

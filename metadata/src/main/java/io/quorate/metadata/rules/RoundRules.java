@@ -160,6 +160,21 @@ final class RoundRules {
     return rules.result();
   }
 
+  /** Returns the repair rounds with the held ranges of a keyspace under a second name. */
+  static RepairRounds withCopy(ClusterMetadata metadata, String keyspace, String copy) {
+    RoundRules rules = new RoundRules(metadata, metadata.epoch() + 1);
+    rules.held.put(copy, rules.before.held(keyspace));
+    return rules.result();
+  }
+
+  /** Returns the repair rounds in which the new storage of a table has the mark of its old one. */
+  static RepairRounds withCopy(ClusterMetadata metadata, UUID storage, UUID copy) {
+    RoundRules rules = new RoundRules(metadata, metadata.epoch() + 1);
+    Mark mark = rules.marks.get(storage);
+    rules.marks = mark == null ? rules.marks : rules.marks.plus(copy, mark);
+    return rules.result();
+  }
+
   /** Returns a time that the horizon cannot pass without a further round. */
   private long latestSeconds() {
     return Math.max(horizonSeconds, Math.max(equalSeconds, newest.startSeconds()));
@@ -332,7 +347,7 @@ final class RoundRules {
     if (held.isEmpty() && (!someAreBack || absences.isEmpty())) {
       return;
     }
-    for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
+    for (KeyspaceMetadata keyspace : metadata.storedKeyspaces()) {
       String name = keyspace.name();
       HeldRanges.Update next = (token, hold) -> afterComparison(name, token, hold);
       HeldRanges ranges = held.getOrDefault(name, HeldRanges.NONE);
@@ -356,9 +371,7 @@ final class RoundRules {
         Persistent.updated(
             imports,
             (table, seconds) ->
-                seconds < least
-                        || (metadata.table(table) == null
-                            && table.getMostSignificantBits() != RepairRounds.UNDO_PREFIX)
+                seconds < least || metadata.table(table) == null
                     ? null
                     : Long.valueOf(Math.min(seconds, latestSeconds())));
   }
@@ -523,10 +536,10 @@ final class RoundRules {
   }
 
   private void holdMovedRanges(ClusterMetadata old) {
-    held.keySet().removeIf(keyspace -> metadata.keyspace(keyspace) == null);
-    for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
+    held.keySet().removeIf(keyspace -> metadata.storedKeyspace(keyspace) == null);
+    for (KeyspaceMetadata keyspace : metadata.storedKeyspaces()) {
       String name = keyspace.name();
-      boolean isNew = old.keyspace(name) == null;
+      boolean isNew = old.storedKeyspace(name) == null;
       if (isNew ? metadata.isChanging() : metadata.ownershipEpoch() != old.ownershipEpoch()) {
         held.put(
             name,
@@ -554,7 +567,7 @@ final class RoundRules {
         holders.equals(metadata.placement().holders(keyspace, token))
             && isMoving == !old.placement().otherReplicas(keyspace, token).isEmpty()
             && Ownership.isSame(old.replicas(keyspace, token), metadata.replicas(keyspace, token));
-    if (isSame || (old.keyspace(keyspace) == null && !isMoving)) {
+    if (isSame || (old.storedKeyspace(keyspace) == null && !isMoving)) {
       return hold;
     }
     long horizon = before.purgeableBeforeSeconds(keyspace, token, holders);

@@ -3,6 +3,7 @@ package io.quorate.metadata.rules;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.retired.StoredKeyspaces;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.Annotations;
@@ -100,7 +101,7 @@ final class SchemaRules {
     if (running == null || alter.givenUp().isEmpty()) {
       return withSchema(changed, owners);
     }
-    TransitionRules rules = new TransitionRules(owners, changed.values(), nextEpoch);
+    TransitionRules rules = new TransitionRules(owners, stored(changed).values(), nextEpoch);
     return switch (rules.giveUp(running, alter.givenUp(), alter.replication())) {
       case RingOutcome.Changed next -> withSchema(changed, next.topology());
       case RingOutcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
@@ -118,18 +119,22 @@ final class SchemaRules {
       Replication before,
       SortedMap<String, KeyspaceMetadata> changed,
       Topology owners) {
-    KeyspaceMetadata keyspace = Objects.requireNonNull(changed.get(alter.name()));
+    KeyspaceMetadata keyspace = Objects.requireNonNull(stored(changed).get(alter.name()));
     if (keyspace.tables().isEmpty()) {
       ChangeOutcome.@Nullable Invalid overlap = overlapIn(keyspace, owners);
       return overlap == null ? withSchema(changed, owners.ownedSince(nextEpoch)) : overlap;
     }
-    TransitionRules rules = new TransitionRules(owners, changed.values(), nextEpoch);
+    TransitionRules rules = new TransitionRules(owners, stored(changed).values(), nextEpoch);
     return switch (rules.alter(new Transition.Alteration(alter.name(), before))) {
       case RingOutcome.Changed begun -> givingUp(alter, changed, begun.topology());
       case RingOutcome.Unchanged unchanged -> withSchema(changed, owners.ownedSince(nextEpoch));
       case RingOutcome.Refused refused -> new ChangeOutcome.Invalid(refused.why());
       case RingOutcome.Conflict conflict -> new ChangeOutcome.Conflict();
     };
+  }
+
+  private SortedMap<String, KeyspaceMetadata> stored(SortedMap<String, KeyspaceMetadata> schema) {
+    return StoredKeyspaces.NONE.of(schema, metadata.retired()).byName();
   }
 
   /** Returns the error if changes in progress would overlap in a keyspace; otherwise null. */
@@ -342,7 +347,7 @@ final class SchemaRules {
   }
 
   /** Replaces a keyspace. Its annotations follow the objects that were renamed or dropped. */
-  private ChangeOutcome schemaWith(KeyspaceMetadata keyspace) {
+  ChangeOutcome schemaWith(KeyspaceMetadata keyspace) {
     KeyspaceMetadata before = keyspaces.getOrDefault(keyspace.name(), keyspace);
     Annotations followed = keyspace.annotations().mapped(key -> key.following(before, keyspace));
     SortedMap<String, KeyspaceMetadata> changed = new TreeMap<>(keyspaces);

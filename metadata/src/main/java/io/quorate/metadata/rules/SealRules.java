@@ -20,7 +20,7 @@ import java.util.function.IntFunction;
 
 /**
  * The rules that need more than the metadata and a change. They give a cluster its {@link Seal} as
- * soon as its version allows one, and note the {@link GrantTimes} from then on.
+ * soon as its version allows one, and note the times of grants and of removals from then on.
  */
 public final class SealRules {
   private SealRules() {}
@@ -31,6 +31,15 @@ public final class SealRules {
    * @param secrets returns a number of bytes that nobody can predict
    */
   public static ChangeOutcome apply(
+      ClusterMetadata before, MetadataChange change, IntFunction<byte[]> secrets, long nowSeconds) {
+    ChangeOutcome outcome =
+        sealed(RetirementRules.begun(before, nowSeconds), change, secrets, nowSeconds);
+    return outcome instanceof ChangeOutcome.Applied(ClusterMetadata next)
+        ? new ChangeOutcome.Applied(RetirementRules.dated(next, nowSeconds))
+        : outcome;
+  }
+
+  private static ChangeOutcome sealed(
       ClusterMetadata before, MetadataChange change, IntFunction<byte[]> secrets, long nowSeconds) {
     ChangeOutcome outcome = MetadataRules.apply(before, change);
     // A command of the old kind may have raised the version, and has no room for a seal.

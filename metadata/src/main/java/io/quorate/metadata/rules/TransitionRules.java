@@ -48,7 +48,8 @@ final class TransitionRules {
 
   /** Returns the rules for the next change of some metadata. */
   static TransitionRules of(ClusterMetadata metadata) {
-    return new TransitionRules(metadata.topology(), metadata.keyspaces(), metadata.epoch() + 1);
+    return new TransitionRules(
+        metadata.topology(), metadata.storedKeyspaces(), metadata.epoch() + 1);
   }
 
   private TransitionRules on(Topology changed) {

@@ -3,7 +3,7 @@
  *
  * <ul>
  *   <li>{@code SchemaRules}: keyspaces, tables and types. {@code MetadataLimits} bounds the schema
- *       and the roles in bytes.
+ *       and the roles in bytes. {@code RetirementRules} keeps what a statement removes.
  *   <li>{@code NodeRules}: nodes and joining nodes. {@code TransitionRules} begins a change of
  *       ownership and takes its steps. Both give a {@code RingOutcome}.
  *   <li>{@code Overlaps} decides which changes of ownership may run at the same time. {@code

@@ -30,7 +30,10 @@ public enum ClusterVersion {
   SEALED_CURSORS(606),
 
   /** An absent node holds only the purge of the tables with writes at ANY or logged batches. */
-  MARKED_TABLES(607);
+  MARKED_TABLES(607),
+
+  /** {@code TRUNCATE} and {@code DROP} retire tables, and no node takes a snapshot of its own. */
+  RETIRED_TABLES(608);
 
   /**
    * The number of the last release, 0.5.0. Its nodes can run beside those of this build. The stored

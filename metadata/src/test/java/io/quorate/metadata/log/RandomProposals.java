@@ -558,7 +558,7 @@ final class RandomProposals {
       return new RestoreChange.Begin(
           restore == null ? 0 : restore.number(), request, host(), fewHosts());
     }
-    long turn = restore.turn();
+    long fencingEpoch = restore.fencingEpoch();
     UUID host = one(restore.awaited());
     SortedSet<UUID> hosts = new TreeSet<>(Set.of(host));
     List<Restore.Finding> findings =
@@ -571,11 +571,13 @@ final class RandomProposals {
       case 0 ->
           rarely()
               ? new RestoreChange.Cancel(restore.number(), "why")
-              : new RestoreChange.Fail(turn, host, "why");
-      case 1 -> new RestoreChange.LeaveOut(turn, host);
-      case 2, 3 -> new RestoreChange.HandOver(turn, host, host());
-      case 4, 5, 6, 7 -> new RestoreChange.Apply(turn, host, ofSchema(), List.of(one(NAMES)));
-      default -> new RestoreChange.Report(turn, host, rarely() ? null : one(findings), List.of());
+              : new RestoreChange.Fail(fencingEpoch, host, "why");
+      case 1 -> new RestoreChange.LeaveOut(fencingEpoch, host);
+      case 2, 3 -> new RestoreChange.HandOver(fencingEpoch, host, host());
+      case 4, 5, 6, 7 ->
+          new RestoreChange.Apply(fencingEpoch, host, ofSchema(), List.of(one(NAMES)));
+      default ->
+          new RestoreChange.Report(fencingEpoch, host, rarely() ? null : one(findings), List.of());
     };
   }
 }

@@ -179,9 +179,10 @@ class ChangeFeedsTest {
     long created = begin();
     long truncated = apply(new MetadataChange.TruncateTable(TABLE));
     assertThat(interruption("east", created)).contains("was truncated");
-    assertThat(interruption("east", truncated)).isNull();
+    UUID next = metadata.table("ks", "t").id();
+    assertThat(FeedHistory.interruption(metadata, next, "east", truncated)).isNull();
     apply(new MetadataChange.DropTable("ks", "t", false));
-    assertThat(interruption("east", truncated)).contains("was dropped");
+    assertThat(FeedHistory.interruption(metadata, next, "east", truncated)).contains("dropped");
     assertThat(metadata.feeds().isEmpty()).isTrue();
   }
 
@@ -218,7 +219,7 @@ class ChangeFeedsTest {
       UUID host = metadata.restore().awaited().first();
       apply(
           new RestoreChange.Report(
-              metadata.restore().turn(), host, finding(step, host), List.of()));
+              metadata.restore().fencingEpoch(), host, finding(step, host), List.of()));
     }
     assertThat(metadata.restore().failures()).isEmpty();
     assertThat(interruption("east", created)).contains("was restored");

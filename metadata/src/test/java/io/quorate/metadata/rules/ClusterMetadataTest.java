@@ -9,7 +9,6 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.codec.MetadataCodec;
-import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.JoiningNode;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.TokenRing;
@@ -448,47 +447,6 @@ class ClusterMetadataTest {
     ClusterMetadata leaving =
         applied(metadata, MetadataChange.BeginTransition.removal(List.of(witness), false, false));
     assertThat(leaving.settled().isRemoved(witness.hostId())).isTrue();
-  }
-
-  /**
-   * A node that has skipped {@code ALTER TABLE} by a snapshot of the metadata still takes an auto
-   * snapshot. If this breaks, the undo of that snapshot brings deleted rows back.
-   */
-  @Test
-  void anUndoIsExpectedEvenOfATableThatAllowsNoAutoSnapshot() {
-    TableOptions o = TableOptions.DEFAULT;
-    TableOptions without =
-        new TableOptions(
-            o.comment(),
-            o.bloomFilterFpChance(),
-            o.caching(),
-            o.cdc(),
-            o.compaction(),
-            o.compression(),
-            o.crcCheckChance(),
-            o.defaultTimeToLiveSeconds(),
-            o.gcGraceSeconds(),
-            o.memtableFlushPeriodMillis(),
-            o.minIndexInterval(),
-            o.maxIndexInterval(),
-            o.memtable(),
-            o.readRepair(),
-            o.speculativeRetry(),
-            o.additionalWritePolicy(),
-            /* allowAutoSnapshot= */ false,
-            o.incrementalBackups(),
-            o.namesDefaultGrace());
-    TableMetadata table =
-        new TableMetadata(TABLE.id(), "ks", "t", TABLE.columns(), List.of(), 4, without);
-    ClusterMetadata metadata = ClusterMetadata.EMPTY;
-    metadata = applied(metadata, new MetadataChange.RegisterNode(node(1, "dc", "r", 10)));
-    metadata = applied(metadata, new MetadataChange.CreateKeyspace(KEYSPACE, false));
-    metadata = applied(metadata, new MetadataChange.CreateType(ADDRESS, false));
-    metadata = applied(metadata, new MetadataChange.CreateTable(table, false));
-
-    metadata = applied(metadata, new MetadataChange.TruncateTable(table.id()));
-
-    assertThat(metadata.repairRounds().imports()).containsKey(RepairRounds.undoKey("ks.t"));
   }
 
   /** If this breaks, truncated rows return, or new rows are removed. */

@@ -109,7 +109,7 @@ class RestoreRulesTest {
           case IMPORTING -> new Restore.Losses(1, 2);
           default -> null;
         };
-    return new RestoreChange.Report(restore().turn(), host, finding, List.of("a note"));
+    return new RestoreChange.Report(restore().fencingEpoch(), host, finding, List.of("a note"));
   }
 
   private void completeStep() {
@@ -124,7 +124,7 @@ class RestoreRulesTest {
   }
 
   private RestoreChange truncation(UUID host) {
-    return new RestoreChange.Apply(restore().turn(), host, TRUNCATE, List.of());
+    return new RestoreChange.Apply(restore().fencingEpoch(), host, TRUNCATE, List.of());
   }
 
   @Test
@@ -161,10 +161,11 @@ class RestoreRulesTest {
     apply(begin(false));
     goOnTo(Step.ALTERING);
     List<RestoreChange> late = List.of(truncation(A), report(A));
-    assertThat(apply(new RestoreChange.HandOver(restore().turn(), A, C))).isEqualTo(CONFLICT);
-    apply(new RestoreChange.HandOver(restore().turn(), A, B));
+    assertThat(apply(new RestoreChange.HandOver(restore().fencingEpoch(), A, C)))
+        .isEqualTo(CONFLICT);
+    apply(new RestoreChange.HandOver(restore().fencingEpoch(), A, B));
     assertThat(restore().awaited()).containsExactly(B);
-    apply(new RestoreChange.HandOver(restore().turn(), B, A));
+    apply(new RestoreChange.HandOver(restore().fencingEpoch(), B, A));
 
     late.forEach(change -> assertThat(apply(change)).isEqualTo(CONFLICT));
   }
@@ -185,7 +186,7 @@ class RestoreRulesTest {
   void aFailureEndsTheRestoreWhenTheOtherNodesHaveReported() {
     apply(begin(false));
     goOnTo(Step.VERIFYING);
-    apply(new RestoreChange.Fail(restore().turn(), B, "damaged"));
+    apply(new RestoreChange.Fail(restore().fencingEpoch(), B, "damaged"));
     assertThat(restore().awaited()).containsExactly(A, C);
     completeStep();
 
@@ -199,11 +200,11 @@ class RestoreRulesTest {
     assertThat(apply(begin(false, C)).toString()).contains("down: 10.0.0.3:7000");
     ClusterMetadata before = metadata;
     apply(begin(false));
-    assertThat(apply(new RestoreChange.LeaveOut(restore().turn(), A))).isEqualTo(CONFLICT);
+    assertThat(apply(new RestoreChange.LeaveOut(restore().fencingEpoch(), A))).isEqualTo(CONFLICT);
 
     metadata = before;
     apply(begin(true, C));
-    apply(new RestoreChange.LeaveOut(restore().turn(), A));
+    apply(new RestoreChange.LeaveOut(restore().fencingEpoch(), A));
     goOnTo(Step.ALTERING);
     assertThat(restore().leftOut()).containsExactly(A, C);
     assertThat(restore().awaited()).containsExactly(B);
@@ -224,7 +225,7 @@ class RestoreRulesTest {
   void theNotesAreBounded() {
     apply(begin(false));
     List<String> notes = IntStream.range(0, 300).mapToObj(i -> i + "x".repeat(70_000)).toList();
-    apply(new RestoreChange.Report(restore().turn(), A, null, notes));
+    apply(new RestoreChange.Report(restore().fencingEpoch(), A, null, notes));
     apply(report(B));
 
     assertThat(restore().notes()).hasSize(201).endsWith("further notes are left out");

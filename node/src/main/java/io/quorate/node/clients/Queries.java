@@ -1,6 +1,7 @@
 package io.quorate.node.clients;
 
 import io.quorate.coordinator.request.PartitionRead;
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.coordinator.tracing.Trace;
 import io.quorate.cql.QueryProcessor;
 import io.quorate.cql.request.ClientState;
@@ -155,7 +156,7 @@ public final class Queries {
 
     /** The first attempt to execute a request, and the retry. */
     private final class Attempts implements ResponseReceiver {
-      private final long epoch;
+      private long epoch;
       private final Request request;
       private final ResponseReceiver answer;
       private @Nullable ExecutedStatement statement;
@@ -245,6 +246,11 @@ public final class Queries {
 
       @Override
       public void accept(Response response) {
+        if (RequestFailure.isRetired(response) && ring.metadata().epoch() > epoch) {
+          epoch = ring.metadata().epoch();
+          processAgain(); // a truncation can meet the second attempt too
+          return;
+        }
         if (response instanceof Response.Failure failure
             && (failure.code() == ErrorCode.INVALID || failure.code() == ErrorCode.ALREADY_EXISTS)
             && failure.details() != ErrorDetails.Reason.EXECUTED_BEFORE

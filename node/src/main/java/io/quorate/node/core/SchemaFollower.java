@@ -13,13 +13,16 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.backup.Restore;
+import io.quorate.metadata.retired.Removal.Kind;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.schema.TableMetadata.DroppedColumn;
 import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.index.SecondaryIndex;
+import io.quorate.sstable.row.ErasedCells;
 import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.table.CompressionSettings;
@@ -27,15 +30,15 @@ import io.quorate.sstable.table.TableSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +56,6 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   private final NodeSettings settings;
   private final CheckedClock clock;
   private final UUID hostId;
-  private final DroppedViews droppedViews = new DroppedViews();
 
   /** The metadata that were applied last. */
   private ClusterMetadata known = ClusterMetadata.EMPTY;
@@ -65,6 +67,9 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   private final Set<UUID> dropping = ConcurrentHashMap.newKeySet();
 
   private boolean hasRecovered;
+
+  /** The cells of dropped columns that no undo can bring back, by table. Read on any thread. */
+  private volatile Map<UUID, ErasedCells> erased = Map.of();
 
   /** The auto snapshot that a restore reads; empty for none. */
   private String restoredSnapshot = "";
@@ -82,11 +87,12 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
     this.settings = settings;
     this.clock = clock;
     this.hostId = hostId;
+    engine.eraseCells(table -> erased.getOrDefault(table, ErasedCells.NONE));
   }
 
   @Override
   public void ordered(ClusterMetadata before, ClusterMetadata after) {
-    removals.addAll(TableRemoval.between(before, after, droppedViews));
+    removals.addAll(TableRemoval.between(before, after));
     Restore restore = after.restore();
     boolean isRead = restore != null && restore.isRunning() && restore.request().isOfAutoSnapshot();
     restoredSnapshot = restore != null && isRead ? restore.request().backup() : "";
@@ -109,14 +115,12 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
       followTables(next, ready);
       return;
     }
-    List<TableRemoval> drops = ofKind(due, TableRemoval.Kind.DROP);
-    List<TableRemoval> truncations = ofKind(due, TableRemoval.Kind.TRUNCATION);
+    List<TableRemoval> drops = ofKind(due, Kind.DROP);
+    List<TableRemoval> truncations = ofKind(due, Kind.TRUNCATION);
     drops.forEach(one -> dropping.addAll(one.tableIds()));
     boolean isReplayed = !hasRecovered;
-    for (TableRemoval one : ofKind(due, TableRemoval.Kind.COLUMNS)) {
-      if (!isReplayed || hasJustLostColumn(next.table(one.tableIds().getFirst()))) {
-        snapshot(one, false).start(shard);
-      }
+    if (!isReplayed) { // the snapshot of an old drop may have expired
+      ofKind(due, Kind.COLUMNS).forEach(one -> snapshot(one, false).start(shard));
     }
     Procedure.steps()
         .forEach(
@@ -127,21 +131,12 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
         .await(done -> followTables(next, done))
         .run(
             () -> drops.forEach(one -> snapshot(one, isReplayed).run(() -> drop(one)).start(shard)))
-        .run(ready) // after the snapshots are requested, so that the batch log keeps their writes
+        .run(ready)
         .start(shard);
   }
 
-  private static List<TableRemoval> ofKind(List<TableRemoval> all, TableRemoval.Kind kind) {
+  private static List<TableRemoval> ofKind(List<TableRemoval> all, Kind kind) {
     return all.stream().filter(one -> one.kind() == kind).toList();
-  }
-
-  /** A crash may have prevented the snapshot of a recent drop. That of an old one has expired. */
-  private boolean hasJustLostColumn(@Nullable TableMetadata table) {
-    long sinceMicros =
-        clock.wallMicros()
-            - TimeUnit.MILLISECONDS.toMicros(settings.current().storage().autoSnapshotMillis());
-    return table != null
-        && table.dropped().stream().anyMatch(drop -> drop.droppedAtMicros() > sinceMicros);
   }
 
   /** Before the recovery, the setting that switches snapshots off may be an outdated one. */
@@ -183,15 +178,39 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
               engine.archive().useEpoch(next.epoch());
               ready.run();
             });
-    for (KeyspaceMetadata keyspace : next.keyspaces()) {
+    for (KeyspaceMetadata keyspace : next.storedKeyspaces()) {
       if (!isKnown(keyspace) || changesAnalysis(next)) {
         for (TableMetadata table : keyspace.tables().values()) {
           follow(next, keyspace, table, oneReady);
         }
       }
     }
+    boolean isSameSchema =
+        next.schemaEpoch() == known.schemaEpoch() && next.retired().equals(known.retired());
     known = next;
+    if (hasRecovered && !isSameSchema) {
+      findErasedCells();
+    }
     oneReady.run();
+  }
+
+  /** A start begins with old metadata, which may lack the restore of a column. So it waits. */
+  private void findErasedCells() {
+    Map<UUID, ErasedCells> found = new HashMap<>();
+    for (KeyspaceMetadata keyspace : known.keyspaces()) {
+      for (TableMetadata table : keyspace.tables().values()) {
+        Map<Integer, Long> upToMicros = new HashMap<>();
+        for (DroppedColumn drop : table.dropped()) {
+          if (!known.retired().mayGetColumn(table, drop.column().name())) {
+            upToMicros.put(drop.column().id(), drop.droppedAtMicros());
+          }
+        }
+        if (!upToMicros.isEmpty()) {
+          found.put(table.id(), new ErasedCells(upToMicros));
+        }
+      }
+    }
+    erased = found;
   }
 
   /**
@@ -202,10 +221,11 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
   @Override
   public void recovered() {
     hasRecovered = true;
+    findErasedCells();
     engine.autoSnapshots().exempt(restoredSnapshot);
     settings.follow(
         changed -> changed.storage().autoSnapshotMillis(), engine.autoSnapshots()::expireAfter);
-    for (KeyspaceMetadata keyspace : known.keyspaces()) {
+    for (KeyspaceMetadata keyspace : known.storedKeyspaces()) {
       for (TableMetadata table : keyspace.tables().values()) {
         UUID id = table.id();
         engine.alterTable(id, settings(keyspace, table), logging("altering", id, () -> {}));
@@ -219,7 +239,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
    */
   @SuppressWarnings("ReferenceEquality")
   private boolean isKnown(KeyspaceMetadata keyspace) {
-    return known.keyspace(keyspace.name()) == keyspace;
+    return known.storedKeyspace(keyspace.name()) == keyspace;
   }
 
   private void follow(
@@ -242,6 +262,9 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
               }));
       return;
     }
+    if (known.isNamed(id) && !next.isNamed(id)) {
+      engine.flush(id, Callback.ended(() -> {})); // frees the memory. The log has the rows anyway
+    }
     if (truncatedAt > known.truncatedAt(before)) {
       // Has no effect, unless the table was created late, just after its truncation above.
       oneReady.add();
@@ -253,7 +276,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
       useIndexes(next, table, oneReady);
     }
     KeyspaceMetadata keyspaceBefore =
-        Objects.requireNonNull(known.keyspace(before.keyspace()), "a table has a keyspace");
+        Objects.requireNonNull(known.storedKeyspace(before.keyspace()), "a table has a keyspace");
     boolean sameLog =
         keyspace.durableWrites() == keyspaceBefore.durableWrites()
             && keyspace.commitLogSync() == keyspaceBefore.commitLogSync();
@@ -281,7 +304,7 @@ final class SchemaFollower implements RaftMetadataRing.Preparation {
 
   private void createAgain(UUID id) {
     TableMetadata table = known.table(id);
-    KeyspaceMetadata keyspace = table == null ? null : known.keyspace(table.keyspace());
+    KeyspaceMetadata keyspace = table == null ? null : known.storedKeyspace(table.keyspace());
     if (table == null || keyspace == null) {
       return; // the table was dropped
     }

@@ -1,10 +1,9 @@
 package io.quorate.node.core;
 
-import io.quorate.coordinator.replica.WriteCopies;
 import io.quorate.environment.Clock;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.restore.RestoredTable;
+import io.quorate.metadata.retired.Removal.Kind;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.schema.ColumnMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -15,15 +14,14 @@ import io.quorate.sstable.snapshot.RemovedWrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code TRUNCATE}, or a {@code DROP} of a keyspace, a table or columns, as the metadata before
- * and after it show it. Immutable.
+ * Tables or columns that the storage engine loses, as the metadata before and after show it. Until
+ * the cluster retires tables, this node keeps them in one of the {@link AutoSnapshots}. Immutable.
  *
  * @param subject the keyspace or table that the statement has named
  * @param keyspace with the affected tables only
@@ -36,28 +34,12 @@ record TableRemoval(
     ClusterMetadata before,
     ClusterMetadata after,
     long epoch) {
-  private static final int MAX_NAME_LENGTH = 100;
-
-  enum Kind {
-    TRUNCATION("truncated-"),
-    DROP(RestoreRequest.DROPPED),
-    /** The values stay in the table, hidden. So the snapshot has only the schema. */
-    COLUMNS(RestoreRequest.ALTERED);
-
-    private final String prefix;
-
-    Kind(String prefix) {
-      this.prefix = prefix;
-    }
-  }
-
   /** Returns the removals between two versions. Unchanged objects keep their identity. */
   @SuppressWarnings("ReferenceEquality")
-  static List<TableRemoval> between(
-      ClusterMetadata before, ClusterMetadata after, DroppedViews views) {
+  static List<TableRemoval> between(ClusterMetadata before, ClusterMetadata after) {
     List<TableRemoval> found = new ArrayList<>();
-    for (KeyspaceMetadata old : before.keyspaces()) {
-      KeyspaceMetadata now = after.keyspace(old.name());
+    for (KeyspaceMetadata old : before.storedKeyspaces()) {
+      KeyspaceMetadata now = after.storedKeyspace(old.name());
       if (now == null) {
         found.add(new TableRemoval(Kind.DROP, old.name(), old, before, after, after.epoch()));
       } else if (now != old) {
@@ -68,17 +50,22 @@ record TableRemoval(
         for (TableMetadata table : concerned.values()) {
           TableMetadata changed = after.table(table.id());
           if (changed != null && changed != table) {
-            views.changed(table, changed, after.epoch());
             List<ColumnMetadata> lost = new RestoredTable(table, changed).dropped();
             if (!lost.isEmpty()) {
-              found.add(of(Kind.COLUMNS, old, withOnly(lost, table), before, after, after.epoch()));
+              found.add(
+                  of(
+                      Kind.COLUMNS,
+                      old,
+                      table.withOnly(lost::contains),
+                      before,
+                      after,
+                      after.epoch()));
             }
           }
           boolean isDrop = changed == null;
-          long epoch = isDrop ? after.epoch() : after.truncatedAt(table);
+          long epoch = changed == null ? after.epoch() : after.truncatedAt(changed);
           if (epoch > before.epoch()) {
-            TableMetadata saved = isDrop ? views.remove(table, epoch) : table;
-            found.add(of(isDrop ? Kind.DROP : Kind.TRUNCATION, old, saved, before, after, epoch));
+            found.add(of(isDrop ? Kind.DROP : Kind.TRUNCATION, old, table, before, after, epoch));
           }
         }
       }
@@ -98,17 +85,6 @@ record TableRemoval(
     return new TableRemoval(kind, table.toString(), one, before, after, epoch);
   }
 
-  /** The undo must not bring back other columns or indexes, which may be dropped on purpose. */
-  private static TableMetadata withOnly(List<ColumnMetadata> lost, TableMetadata table) {
-    return table
-        .withViews(List.of())
-        .withIndexes(List.of())
-        .withColumns(
-            table.columns().stream()
-                .filter(each -> each.isPrimaryKey() || lost.contains(each))
-                .toList());
-  }
-
   List<UUID> tableIds() {
     return keyspace.tables().values().stream().map(TableMetadata::id).toList();
   }
@@ -120,16 +96,15 @@ record TableRemoval(
     tables.values().removeIf(table -> !table.options().allowAutoSnapshot());
     // A node that joins replays old drops of columns, whose values may have been erased since.
     boolean isOfOthers = kind == Kind.COLUMNS && before.member(hostId) == null;
-    if (tables.isEmpty() || isOfOthers) {
+    if (tables.isEmpty() || isOfOthers || after.retired().isInUse()) {
       return null;
     }
-    String name = kind.prefix + epoch + "-" + subject;
+    SortedMap<UUID, Long> since = new TreeMap<>();
+    tables.values().forEach(table -> since.put(table.id(), before.truncatedAt(table)));
     return new AutoSnapshots.Request(
-        name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)).replaceAll("[^\\w.-]", "_"),
+        kind.nameOf(epoch, subject),
         subject,
-        kind == Kind.COLUMNS
-            ? RemovedWrites.NONE
-            : WriteCopies.removedWrites(before, after, tables.values(), epoch, clock),
+        kind == Kind.COLUMNS ? RemovedWrites.NONE : new RemovedWrites(epoch, since),
         clock.wallMillis(),
         isReplayed,
         () -> {
@@ -137,16 +112,13 @@ record TableRemoval(
           saved.put(keyspace.name(), keyspace.with(tables, keyspace.types()));
           SnapshotContents contents =
               SnapshotContents.of(
-                  before, hostId, cluster, SavedSchema.of(before, saved, this::isDropped), hosts());
+                  before,
+                  hostId,
+                  cluster,
+                  SavedSchema.of(before, saved, this::isDropped),
+                  before.placement().readingNodes());
           return new AutoSnapshots.Contents(contents.origin(), contents.tables());
         });
-  }
-
-  /** A leaving node counts to its end, because it may keep a late write for the undo. */
-  private Set<UUID> hosts() {
-    Set<UUID> hosts = before.placement().readingNodes();
-    before.nodes().forEach(node -> hosts.add(node.hostId()));
-    return hosts;
   }
 
   private boolean isDropped(Resource resource) {

@@ -10,8 +10,8 @@
  *   <li>{@link RaftMetadataRing}: applies the changes in the order of the Raft log, and publishes
  *       the {@link io.quorate.metadata.ClusterMetadata}. It also proposes changes.
  *   <li>{@code SchemaFollower}: makes the storage engine create, alter, truncate and drop tables
- *       before new metadata are published. Each {@code TableRemoval} gets an auto snapshot first,
- *       with its {@code DroppedViews}.
+ *       before new metadata are published. It finds each {@code TableRemoval}.
+ *   <li>{@link RemovalManifests}: describes retired tables as snapshots.
  *   <li>{@link SnapshotContents}: the tables of a snapshot. {@link SavedSchema} has their metadata.
  *   <li>{@code KnownAddresses}: the addresses whose requests this node answers.
  *   <li>{@link io.quorate.node.core.RaftNames}: the names of the nodes in the metadata ring.

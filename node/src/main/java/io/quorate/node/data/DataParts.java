@@ -40,7 +40,6 @@ public record DataParts(
     ReplicaService requests,
     BatchLog batches,
     CounterService counters,
-    ColumnErasure erasure,
     RingCoordinator coordinator,
     List<NodeService> dataServices)
     implements ServiceGroup {
@@ -82,10 +81,9 @@ public record DataParts(
     BatchQuota quota = BatchQuota.of(node.config().requestLimits().memoryBytes());
     BatchLog batches = new BatchLog(environment, replicas, onlyCopies, quota, writeNanos);
     CounterService counters =
-        new CounterService(environment, node.generation(), clock, replicas, batches, requests);
+        new CounterService(environment, node.generation(), clock, replicas, requests);
     RingCoordinator coordinator =
         new RingCoordinator(environment.shards(), clock, replicas, batches, counters);
-    ColumnErasure erasure = new ColumnErasure(node, requests);
     NodeService replay = () -> batches.replay().start(node.shard());
     return new DataParts(
         memory,
@@ -97,9 +95,8 @@ public record DataParts(
         requests,
         batches,
         counters,
-        erasure,
         coordinator,
-        List.of(replay, erasure, new PeriodicFlushes(node)));
+        List.of(replay, new PeriodicFlushes(node)));
   }
 
   private static ClusterClock clock(NodeCore node) {

@@ -5,7 +5,6 @@
  *   <li>{@code DataParts}: builds the parts of this package.
  *   <li>{@link HintedHandoff}: stores and delivers the hints of this node.
  *   <li>{@link LackingNodes}: the nodes that may lack writes that this node has coordinated.
- *   <li>{@link ColumnErasure}: decides when the values of dropped columns leave the disk.
  *   <li>{@code PeriodicFlushes}: flushes the tables that have a flush period.
  * </ul>
  *

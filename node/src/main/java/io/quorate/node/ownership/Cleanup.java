@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -70,7 +71,7 @@ public final class Cleanup implements NodeService {
   public static List<TokenRange> keptTokens(
       ClusterMetadata metadata, UUID hostId, String keyspace) {
     return metadata.member(hostId) == null
-            || metadata.keyspace(keyspace) == null
+            || metadata.storedKeyspace(keyspace) == null
             || metadata.replicas(keyspace, 0).isEmpty()
         ? List.of(TokenRange.ALL)
         : metadata.placement().ownedTokens(hostId, keyspace);
@@ -117,8 +118,8 @@ public final class Cleanup implements NodeService {
    */
   private Procedure reconcile(ClusterMetadata settled) {
     List<Kept> tables = new ArrayList<>();
-    clean.keySet().removeIf(keyspace -> settled.keyspace(keyspace) == null);
-    for (KeyspaceMetadata keyspace : settled.keyspaces()) {
+    clean.keySet().removeIf(keyspace -> settled.storedKeyspace(keyspace) == null);
+    for (KeyspaceMetadata keyspace : settled.storedKeyspaces()) {
       List<TokenRange> tokens = keptTokens(settled, node.hostId(), keyspace.name());
       boolean hasChanged = !tokens.equals(clean.put(keyspace.name(), tokens));
       if (hasChanged && !tokens.equals(List.of(TokenRange.ALL))) {
@@ -173,7 +174,9 @@ public final class Cleanup implements NodeService {
   public static Supplier<List<TokenRange>> orOwned(
       NodeCore node, TableMetadata table, List<TokenRange> tokens) {
     return () -> {
-      List<TokenRange> owned = keptTokens(node.metadata(), node.hostId(), table.keyspace());
+      // The keyspace of a table gets another name when it is dropped.
+      TableMetadata now = Objects.requireNonNullElse(node.metadata().table(table.id()), table);
+      List<TokenRange> owned = keptTokens(node.metadata(), node.hostId(), now.keyspace());
       return Stream.concat(tokens.stream(), owned.stream()).toList();
     };
   }

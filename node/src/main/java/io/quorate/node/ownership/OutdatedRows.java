@@ -218,8 +218,8 @@ public final class OutdatedRows implements GainGuard {
     NavigableMap<UUID, List<TokenRange>> tokens = new TreeMap<>();
     boolean removesNothing = fetchLog.exists() || isFirstJoin(transition);
     for (Streaming.Piece piece : removesNothing ? List.<Streaming.Piece>of() : pieces) {
-      if (!piece.ofRegisters()
-          && !now.placement().hasRows(hostId, piece.keyspace(), piece.firstToken())) {
+      TableMetadata table = piece.ofRegisters() ? null : now.table(piece.table());
+      if (table != null && !now.placement().hasRows(hostId, table.keyspace(), piece.firstToken())) {
         tokens.computeIfAbsent(piece.table(), id -> new ArrayList<>()).add(piece.tokens());
       }
     }

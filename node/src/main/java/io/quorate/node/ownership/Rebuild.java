@@ -241,7 +241,7 @@ public final class Rebuild {
       throw new IllegalArgumentException("keyspace '" + only + "' does not exist");
     }
     List<Streaming.Piece> pieces = new ArrayList<>();
-    for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
+    for (KeyspaceMetadata keyspace : metadata.storedKeyspaces()) {
       boolean isWanted = only == null || keyspace.name().equals(only);
       if (isWanted && keyspace.replication() instanceof Replication.NetworkTopology) {
         addPieces(pieces, metadata, keyspace, datacenter);

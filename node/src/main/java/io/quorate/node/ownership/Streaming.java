@@ -309,7 +309,7 @@ public final class Streaming {
   static List<Piece> pieces(ClusterMetadata metadata, List<Fetch> fetches) {
     List<Piece> pieces = new ArrayList<>();
     for (Fetch fetch : fetches) {
-      KeyspaceMetadata keyspace = metadata.keyspace(fetch.keyspace());
+      KeyspaceMetadata keyspace = metadata.storedKeyspace(fetch.keyspace());
       if (keyspace == null) {
         continue;
       }

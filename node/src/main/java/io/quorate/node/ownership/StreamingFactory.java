@@ -150,7 +150,8 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
     @Override
     public boolean isDurable(UUID table) {
       TableMetadata found = node.metadata().table(table);
-      KeyspaceMetadata keyspace = found == null ? null : node.metadata().keyspace(found.keyspace());
+      KeyspaceMetadata keyspace =
+          found == null ? null : node.metadata().storedKeyspace(found.keyspace());
       return keyspace != null
           && keyspace.durableWrites()
           && keyspace.commitLogSync().or(node.config().commitLog().sync()) != SyncMode.PERIODIC;

@@ -13,6 +13,7 @@ import io.quorate.environment.Procedure;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.repair.RepairRounds;
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -135,7 +136,10 @@ public final class DamagedRows implements NodeService {
       if (isDue && internal != null && internal.onDamage() == InternalTable.OnDamage.DISCARD) {
         worker.start(dropLostRows(id));
         return;
-      } else if (isDue && table != null) {
+      } else if (isDue
+          && table != null
+          && (node.metadata().isNamed(id) || node.ring().hasLeader())) {
+        // Without a leader, a full disk would get back the retired rows that it has given up.
         StorageTask task = new StorageTask(StorageTask.Kind.REFILL, id);
         node.tasks().add(task);
         Runnable next = () -> node.shard().execute(this::reconcile);
@@ -285,7 +289,7 @@ public final class DamagedRows implements NodeService {
 
   /** A removed node that has no successor may have had the only other copy of a write. */
   private static int factor(ClusterMetadata metadata, TableMetadata table, int replicas) {
-    KeyspaceMetadata keyspace = Objects.requireNonNull(metadata.keyspace(table.keyspace()));
+    KeyspaceMetadata keyspace = Objects.requireNonNull(metadata.storedKeyspace(table.keyspace()));
     return Math.clamp(
         keyspace.replication().totalFactor(), replicas, replicas + metadata.removed().size());
   }
@@ -488,13 +492,21 @@ public final class DamagedRows implements NodeService {
       pause(table.id(), true);
     }
 
+    private String adviceForLoss() {
+      Removal removal = node.metadata().retirementOf(table.id());
+      return removal != null
+          ? "Only an undo needs them: run 'nodetool autosnapshot clear %s'"
+              .formatted(removal.name())
+          : ("Restore the table from a backup with --replace, or give the rows up with"
+                  + " 'nodetool acceptloss %s %s' on this node")
+              .formatted(table.keyspace(), table.name());
+    }
+
     private void end() {
       if (!refused.isEmpty()) {
         String why =
-            ("rows of %s may be lost, because too few of their replicas are undamaged (tokens %s)."
-                    + " Restore the table from a backup with --replace, or give the rows up with"
-                    + " 'nodetool acceptloss %s %s' on this node")
-                .formatted(table, describe(refused), table.keyspace(), table.name());
+            "rows of %s may be lost, because too few of their replicas are undamaged (tokens %s). %s"
+                .formatted(table, describe(refused), adviceForLoss());
         log.error("reads stay refused: {}", why);
         task.end(StorageTask.State.FAILED, why);
         state.explainDamage(table.id(), why);

@@ -70,7 +70,7 @@ final class RoundComparison {
     this.backoff = Backoff.ofBackgroundWork(node.environment().random());
     RepairRounds rounds = metadata.repairRounds();
     Set<UUID> absent = new TreeSet<>(rounds.newest().absent());
-    for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
+    for (KeyspaceMetadata keyspace : metadata.storedKeyspaces()) {
       List<TokenRange> own =
           metadata.placement().tokensOfFirstReplica(node.hostId(), keyspace.name(), absent);
       List<TokenRange> checked = rounds.completelyCompared(own);

@@ -2,70 +2,58 @@ package io.quorate.sstable.snapshot;
 
 import io.quorate.environment.Callback;
 import io.quorate.environment.CorruptFileException;
-import io.quorate.environment.DirectoryStore;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
-import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.IoCall;
-import io.quorate.environment.ObjectStore;
 import io.quorate.environment.steps.IrreversibleStep;
-import io.quorate.sstable.file.SSTable;
-import io.quorate.sstable.file.SSTableStatistics;
-import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
-import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots that are taken before a table is truncated or dropped. A statement waits for them,
- * so they do less than {@link Snapshots}: they read no file, and take two syncs after the flush.
+ * The auto snapshots of release 0.5.0: links to the SSTables of a table that is truncated or
+ * dropped. A node takes them until the upgrade from that release is finalized. Afterwards the
+ * cluster retires such tables, and these snapshots only wait for their expiry.
  *
  * <pre>
  * auto-snapshots/&lt;name&gt;.manifest            see {@link SnapshotManifest}; its checksums are 0
  * auto-snapshots/&lt;n&gt;-00000000@&lt;epoch&gt;.sst   links
  * auto-snapshots/restoring                  the name of the one that is being restored
- * auto-snapshots/cleared-&lt;epoch&gt;            marks the last deleted snapshot of dropped columns
+ * auto-snapshots/cleared-&lt;epoch&gt;            a mark of 0.5.0, which is left alone
  * </pre>
  *
  * <p>Before its last flush, a table is <em>sealed</em>: it refuses the writes that were planned
  * before the statement. So each write that this node has acknowledged is in the snapshot.
  *
- * <p>A snapshot is deleted when it has expired, when the disk needs its space, or when there are
- * too many. The one that is being restored is exempt.
+ * <p>A snapshot is deleted when it has expired, or when the disk needs its space. The one that is
+ * being restored is exempt.
  *
  * <p>Safe for concurrent use. The admin thread does the work and calls back; other background
  * threads only {@linkplain #makeRoom make room} and read manifests.
@@ -76,15 +64,6 @@ public final class AutoSnapshots {
   private static final String RESTORING = "restoring";
   private static final String CLEARED = "cleared-";
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** Snapshots give way below this share of free space, which is above that of the alert. */
-  private static final double LEAST_FREE_SHARE = 0.15;
-
-  /** They stay even then, while they are this many times smaller than the free space. */
-  private static final int NEGLIGIBLE = 8;
-
-  static final int MAX_PER_SUBJECT = 8;
-  private static final int MAX_SNAPSHOTS = 1_000;
 
   private final Environment environment;
   private final FileSystem files;
@@ -100,20 +79,10 @@ public final class AutoSnapshots {
 
   private boolean isCheckPlanned;
 
-  /**
-   * The epoch of the last deleted snapshot of dropped columns; -1 for none. Their values may be
-   * erased, so a start that replays the statement must not take the snapshot again.
-   */
-  private long clearedEpoch = -1;
+  /** The number of snapshots that are being taken, and the tasks that wait for them. */
+  private int unfinished;
 
-  /** A copy of {@link #kept} for threads that must not wait for the disk. */
-  private volatile List<Kept> published = List.of();
-
-  /** The writes of the snapshots that are being taken. */
-  private final Queue<RemovedWrites> requested = new ConcurrentLinkedQueue<>();
-
-  /** The commands that run or wait, in their order. Owned by the admin thread. */
-  private final List<Command> commands = new ArrayList<>();
+  private final List<Runnable> waiting = new ArrayList<>();
 
   private volatile long lifetimeMillis = Long.MAX_VALUE;
 
@@ -151,36 +120,17 @@ public final class AutoSnapshots {
   public record Contents(SnapshotManifest.Origin origin, Map<UUID, Snapshots.Named> tables) {}
 
   /**
-   * An existing snapshot.
-   *
-   * @param bytes the size of its files
-   */
-  public record Summary(
-      String name, String subject, List<String> tables, long createdMillis, long bytes) {}
-
-  /**
+   * @param manifest without the schema
    * @param sinceNanos the time at which this process has made or found it
    * @param usesWallTime true if an earlier process has made it, at a time that was confirmed
-   * @param manifest without the schema
-   * @param holding the present tables that keep their tombstones for it; safe for concurrent use
    */
-  private record Kept(
-      Summary summary,
-      List<String> links,
-      long sinceNanos,
-      boolean usesWallTime,
-      SnapshotManifest manifest,
-      Set<UUID> holding) {
-    RemovedWrites removed() {
-      return manifest.removed();
-    }
-
-    boolean isOfColumns() {
-      return removed().tables().isEmpty();
-    }
-
-    long bytes() {
-      return summary.bytes();
+  private record Kept(SnapshotManifest manifest, long sinceNanos, boolean usesWallTime) {
+    List<String> links() {
+      return manifest.tables().stream()
+          .flatMap(table -> table.files().stream())
+          .filter(file -> !file.missing())
+          .map(DataFile::exportedName)
+          .toList();
     }
   }
 
@@ -213,12 +163,7 @@ public final class AutoSnapshots {
       if (unused.remove(RESTORING)) {
         loadExempt();
       }
-      for (String entry : unused) {
-        if (entry.matches(CLEARED + "\\d{1,18}")) {
-          clearedEpoch = Math.max(clearedEpoch, Long.parseLong(entry.substring(CLEARED.length())));
-        }
-      }
-      unused.remove(CLEARED + clearedEpoch);
+      unused.removeIf(entry -> entry.startsWith(CLEARED));
       List<Kept> found = new ArrayList<>();
       for (String entry : List.copyOf(unused)) {
         Kept one = entry.endsWith(SUFFIX) ? load(directory.resolve(entry)) : null;
@@ -228,18 +173,13 @@ public final class AutoSnapshots {
           one.links().forEach(unused::remove);
         }
       }
-      found.sort(Comparator.comparingLong(one -> one.summary().createdMillis()));
-      found.forEach(one -> kept.put(one.summary().name(), one));
-      publish();
+      found.sort(Comparator.comparingLong(one -> one.manifest().createdMillis()));
+      found.forEach(one -> kept.put(one.manifest().name(), one));
       delete(unused);
       makeRoom(0);
     } catch (IOException e) {
       events.backgroundWorkFailed("reading the auto snapshots", e);
     }
-  }
-
-  private void publish() {
-    published = List.copyOf(kept.values());
   }
 
   /** Begins to watch the age of the snapshots, and the free space. */
@@ -250,31 +190,12 @@ public final class AutoSnapshots {
   /** Returns null if the manifest is damaged. Its files are of no use without the schema. */
   private @Nullable Kept load(Path path) throws IOException {
     try {
-      byte[] bytes = files.readAll(path);
-      return describe(SnapshotManifest.decode(bytes, path), bytes.length, false);
+      SnapshotManifest manifest = SnapshotManifest.decode(files.readAll(path), path);
+      return new Kept(listed(manifest, 0), environment.clock().nanos(), manifest.beganMillis() > 0);
     } catch (CorruptFileException e) {
       events.backgroundWorkFailed("reading " + path, e);
       return null;
     }
-  }
-
-  private Kept describe(SnapshotManifest manifest, int manifestBytes, boolean isNew) {
-    return new Kept(
-        new Summary(
-            manifest.name(),
-            manifest.series(),
-            manifest.tables().stream().map(SavedTable::name).toList(),
-            manifest.createdMillis(),
-            manifest.bytes() + manifestBytes),
-        manifest.tables().stream()
-            .flatMap(table -> table.files().stream())
-            .filter(file -> !file.missing())
-            .map(DataFile::exportedName)
-            .toList(),
-        environment.clock().nanos(),
-        !isNew && manifest.beganMillis() > 0,
-        listed(manifest, 0),
-        ConcurrentHashMap.newKeySet());
   }
 
   /** Returns a manifest with an expiry, and without the schema, which may be large. */
@@ -351,28 +272,24 @@ public final class AutoSnapshots {
    * @param done also called after a failure, because the statement may be meant to free a full disk
    */
   public void create(Request request, Runnable done) {
-    requested.add(request.removed());
-    enqueue(
-        request.tables(),
-        next -> {
-          Runnable end =
-              () -> {
-                requested.remove(request.removed());
+    execute(() -> {
+      if (!isNeeded(request)) {
+        done.run();
+        return;
+      }
+      unfinished++;
+      flush(
+          request,
+          isFlushed ->
+              execute(() -> {
+                write(request, isFlushed);
                 done.run();
-                next.run();
-              };
-          if (isNeeded(request)) {
-            flush(
-                request,
-                isFlushed ->
-                    execute(() -> {
-                      write(request, isFlushed);
-                      end.run();
-                    }));
-          } else {
-            end.run();
-          }
-        });
+                if (--unfinished == 0) {
+                  waiting.forEach(this::execute);
+                  waiting.clear();
+                }
+              }));
+    });
   }
 
   /** Flushes twice, because writes wait from the seal on. The second flush is short. */
@@ -386,54 +303,13 @@ public final class AutoSnapshots {
 
   /** Runs a task when the snapshots that were requested so far exist. */
   public void whenTaken(Runnable task) {
-    enqueue(
-        null,
-        next -> {
-          task.run();
-          next.run();
-        });
-  }
-
-  /** Work that waits for the earlier commands on the same tables. */
-  private static final class Command {
-    /** Null for all tables. */
-    final @Nullable Collection<UUID> tables;
-
-    final Consumer<Runnable> work;
-    boolean hasBegun;
-
-    Command(@Nullable Collection<UUID> tables, Consumer<Runnable> work) {
-      this.tables = tables;
-      this.work = work;
-    }
-  }
-
-  private void enqueue(@Nullable Collection<UUID> tables, Consumer<Runnable> work) {
     execute(() -> {
-      commands.add(new Command(tables, work));
-      beginCommands();
+      if (unfinished == 0) {
+        task.run();
+      } else {
+        waiting.add(task);
+      }
     });
-  }
-
-  private void beginCommands() {
-    Set<UUID> busy = new HashSet<>();
-    for (Command command : commands) {
-      Collection<UUID> tables = command.tables;
-      boolean mayBegin =
-          tables == null ? command.equals(commands.getFirst()) : Collections.disjoint(busy, tables);
-      if (mayBegin && !command.hasBegun) {
-        command.hasBegun = true;
-        command.work.accept(() ->
-            execute(() -> {
-              commands.remove(command);
-              beginCommands();
-            }));
-      }
-      if (tables == null) {
-        return;
-      }
-      busy.addAll(tables);
-    }
   }
 
   private void execute(Runnable task) {
@@ -464,9 +340,6 @@ public final class AutoSnapshots {
         files.createDirectories(directory);
       }
       Contents contents = request.contents().get();
-      if (request.tables().isEmpty() && contents.origin().epoch() <= clearedEpoch) {
-        return;
-      }
       List<SavedTable> tables = new ArrayList<>();
       for (Map.Entry<UUID, Snapshots.Named> table : contents.tables().entrySet()) {
         List<DataFile> linked =
@@ -490,12 +363,8 @@ public final class AutoSnapshots {
               contents.origin(),
               tables,
               request.removed());
-      byte[] bytes = manifest.encode();
-      files.replace(directory.resolve(manifestName), bytes); // also syncs the links
-      limitCount(one -> one.summary().subject().equals(request.subject()), MAX_PER_SUBJECT);
-      limitCount(_ -> true, MAX_SNAPSHOTS);
-      kept.put(request.name(), describe(manifest, bytes.length, true));
-      publish();
+      files.replace(directory.resolve(manifestName), manifest.encode()); // also syncs the links
+      kept.put(request.name(), new Kept(listed(manifest, 0), environment.clock().nanos(), false));
       LOG.info("auto snapshot {} keeps {} bytes", request.name(), manifest.bytes());
       planCheck();
     } catch (IOException e) {
@@ -508,163 +377,50 @@ public final class AutoSnapshots {
    * @param made receives the names of the links
    */
   private List<DataFile> link(UUID tableId, long epoch, List<String> made) throws IOException {
-    List<DataFile> linked = new ArrayList<>();
     Table table = tableFiles.tables().get(tableId);
     Version version = table == null ? Version.EMPTY : table.retainVersion();
+    List<DataFile> linked = RetainedFiles.describe(version, epoch);
     try {
-      for (SSTable sstable : version.tables()) {
-        SSTableStatistics span = sstable.statistics();
-        DataFile file =
-            new DataFile(
-                sstable.number(),
-                sstable.fileBytes(),
-                0,
-                span.minToken(),
-                span.maxToken(),
-                false,
-                epoch);
-        files.link(sstable.path(), directory.resolve(file.exportedName()));
-        made.add(file.exportedName());
-        linked.add(file);
+      for (int i = 0; i < version.tables().size(); i++) {
+        made.add(linked.get(i).exportedName());
+        files.link(version.tables().get(i).path(), directory.resolve(made.getLast()));
       }
     } finally {
       tableFiles.release(version.tables());
-    }
-    for (TableManifest.Listed aside : version.quarantined()) {
-      linked.add(new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true, 0));
     }
     return linked;
   }
 
   // ---- reading ----
 
-  /** Returns whether a write belongs to a snapshot that exists or is being taken. Never blocks. */
-  public boolean includes(Mutation write, long plannedEpoch) {
-    return removedWrites().anyMatch(each -> each.includes(write, plannedEpoch));
-  }
-
-  /**
-   * Returns the name of a removed table whose undo leaves a write out, because it is too old; null
-   * if there is none. Never blocks.
-   */
-  public @Nullable String leavingOut(Mutation write, long plannedEpoch) {
-    return published.stream()
-        .filter(one -> one.removed().hasRemoved(write, plannedEpoch))
-        .filter(one -> !one.removed().includes(write, plannedEpoch))
-        .flatMap(one -> one.manifest().tables().stream())
-        .filter(saved -> saved.id().equals(write.tableId()))
-        .map(SavedTable::name)
-        .findFirst()
-        .orElse(null);
-  }
-
-  /** A snapshot is published before its request ends, so the requests are read first. */
-  private Stream<RemovedWrites> removedWrites() {
-    return Stream.concat(List.copyOf(requested).stream(), published.stream().map(Kept::removed));
-  }
-
   /**
    * Returns the epoch of the last snapshot of a table, or 0. After a crash between the snapshot and
    * the truncation, the table must stay sealed.
    */
-  public long sealedAt(UUID table) {
-    return removedWrites()
+  public synchronized long sealedAt(UUID table) {
+    return kept.values().stream()
+        .map(one -> one.manifest().removed())
         .filter(each -> each.tables().contains(table))
         .mapToLong(RemovedWrites::epoch)
         .reduce(0, Math::max);
   }
 
-  /**
-   * Returns whether an undo could bring rows from this node's files into a table. A row that a
-   * client deletes meanwhile must stay deleted, so the table must keep its tombstones. Never
-   * blocks.
-   *
-   * @param name keyspace and table. The table may have been created again, with another id
-   */
-  public boolean holdsPurgeOf(UUID table, String name) {
-    boolean found = false;
-    for (Kept one : published) {
-      if (one.manifest().tables().stream()
-          .anyMatch(saved -> saved.name().equals(name) && !saved.files().isEmpty())) {
-        one.holding().add(table);
-        found = true;
-      }
-    }
-    return found;
+  /** Gives the manifests without their schema, oldest first. */
+  public void list(Consumer<List<SnapshotManifest>> answer) {
+    whenTaken(() -> answer.accept(manifests()));
   }
 
-  /** Returns the tables of all snapshots. Never blocks. */
-  public List<SavedTable> savedTables() {
-    return published.stream().flatMap(one -> one.manifest().tables().stream()).toList();
-  }
-
-  /** Returns the names of the snapshots that have any of some tables. Never blocks. */
-  public List<String> namesWithAny(Set<UUID> tables) {
-    return published.stream()
+  private synchronized List<SnapshotManifest> manifests() {
+    long millis = lifetimeMillis;
+    return kept.values().stream()
         .map(Kept::manifest)
-        .filter(one -> one.tables().stream().anyMatch(table -> tables.contains(table.id())))
-        .map(SnapshotManifest::name)
+        .map(one -> listed(one, millis == Long.MAX_VALUE ? 0 : one.createdMillis() + millis))
         .toList();
-  }
-
-  /** Reads all blocks of a file, and describes its damage; null if it has none. Blocks. */
-  public @Nullable String damageOf(DataFile file) throws IOException {
-    return file.missing()
-        ? "it was damaged, or the disk was full, when the snapshot was taken"
-        : damageOf(file, tableFiles, asExports().store());
-  }
-
-  static @Nullable String damageOf(DataFile file, TableFiles tableFiles, ObjectStore store)
-      throws IOException {
-    try {
-      SSTable source = tableFiles.openElsewhere(store, file.exportedName());
-      try {
-        Snapshots.verifyBlocks(source, tableFiles.pacer());
-      } finally {
-        source.release();
-      }
-      return null;
-    } catch (CorruptFileException | NoSuchFileException e) {
-      return FileFailure.describe(e);
-    }
-  }
-
-  /** Lists the snapshots, oldest first. */
-  public void list(Consumer<List<Summary>> answer) {
-    whenTaken(() -> answer.accept(summaries()));
-  }
-
-  /** Gives the names of the tables that have a snapshot of dropped columns. */
-  public void listUndoableColumns(Consumer<Set<String>> answer) {
-    whenTaken(() -> {
-      Set<String> tables = new TreeSet<>();
-      published.stream()
-          .filter(Kept::isOfColumns)
-          .forEach(one -> tables.addAll(one.summary().tables()));
-      answer.accept(tables);
-    });
-  }
-
-  /** Gives the manifests, without their schema, for a list of all snapshots of the node. */
-  public void listManifests(Consumer<List<SnapshotManifest>> answer) {
-    whenTaken(() -> {
-      long millis = lifetimeMillis;
-      answer.accept(
-          published.stream()
-              .map(Kept::manifest)
-              .map(one -> listed(one, millis == Long.MAX_VALUE ? 0 : one.createdMillis() + millis))
-              .toList());
-    });
-  }
-
-  private synchronized List<Summary> summaries() {
-    return kept.values().stream().map(Kept::summary).toList();
   }
 
   /** Returns the snapshots as the source of a {@link SnapshotImport}. */
   public Exports asExports() {
-    return new Exports(
-        new DirectoryStore(files, environment.random(), directory), "", this::named, directory);
+    return Exports.ofLocal(environment, directory, this::named);
   }
 
   private synchronized List<SnapshotManifest> named(String name) throws IOException {
@@ -677,13 +433,13 @@ public final class AutoSnapshots {
 
   // ---- deletion ----
 
-  /** Deletes some snapshots durably, and answers with them. */
-  public void clear(Predicate<Summary> chosen, Callback<List<Summary>, IOException> answer) {
-    whenTaken(() -> IoCall.answer(answer, () -> clear(chosen)));
+  /** Deletes the snapshots with some names durably. */
+  public void clear(Set<String> names, Callback<Done, IOException> answer) {
+    whenTaken(() -> IoCall.answer(answer, () -> clear(names)));
   }
 
-  private synchronized List<Summary> clear(Predicate<Summary> chosen) throws IOException {
-    List<Kept> cleared = kept.values().stream().filter(one -> chosen.test(one.summary())).toList();
+  private synchronized Done clear(Set<String> names) throws IOException {
+    List<Kept> cleared = names.stream().filter(kept::containsKey).map(kept::get).toList();
     if (cleared.stream().anyMatch(this::isExempt)) {
       throw new IOException(
           Objects.toString(exempt, "a snapshot")
@@ -695,46 +451,21 @@ public final class AutoSnapshots {
     if (files.exists(directory)) {
       files.syncDirectory(directory);
     }
-    return cleared.stream().map(Kept::summary).toList();
+    return Done.DONE;
   }
 
-  /**
-   * Deletes snapshots if the disk would be short of space with further bytes. Blocks. The oldest
-   * one goes first, but small ones are not given up for a large one that has to go anyway.
-   */
+  /** Deletes snapshots if the disk would be short of space with further bytes. Blocks. */
   public synchronized void makeRoom(long neededBytes) throws IOException {
-    for (List<Kept> left = removable(); !left.isEmpty(); left = removable()) {
-      long free = tableFiles.usableBytes(directory) - neededBytes;
-      long bytes = left.stream().mapToLong(Kept::bytes).sum();
-      boolean isInVain = free + bytes < 0;
-      if (isInVain
-          || free >= LEAST_FREE_SHARE * files.totalBytes(directory)
-          || left.stream().mapToLong(this::costBytes).sum() <= free / NEGLIGIBLE) {
+    ToLongFunction<Kept> bytes = one -> one.manifest().bytes();
+    while (!removable().isEmpty()) {
+      UndoSpace space =
+          new UndoSpace(
+              tableFiles.usableBytes(directory) - neededBytes, files.totalBytes(directory));
+      Kept next = space.givingWay(removable(), bytes, bytes);
+      if (next == null) {
         return;
       }
-      long smallBytes = Math.max(free / NEGLIGIBLE, bytes / left.size() / NEGLIGIBLE);
-      Stream<Kept> large = left.stream().filter(one -> costBytes(one) > smallBytes);
-      LOG.warn("the disk is short of space, so an auto snapshot is deleted before its time");
-      remove(large.findFirst().orElse(left.getFirst()), "the disk needs its space");
-    }
-  }
-
-  /** Returns the most space that a snapshot costs: its files, and the tables that cannot purge. */
-  private long costBytes(Kept one) {
-    return one.bytes()
-        + one.holding().stream().mapToLong(table -> tableFiles.version(table).fileBytes()).sum();
-  }
-
-  /** The smallest one goes, so that repeated truncations do not push out the first one. */
-  private void limitCount(Predicate<Kept> counted, int most) {
-    List<Kept> all = removable().stream().filter(counted).toList();
-    if (all.size() >= most) {
-      Kept smallest = Collections.min(all, Comparator.comparingLong(Kept::bytes));
-      try {
-        remove(smallest, "there are too many");
-      } catch (IOException e) {
-        events.backgroundWorkFailed("deleting an auto snapshot", e);
-      }
+      remove(next, "the disk needs its space");
     }
   }
 
@@ -743,7 +474,7 @@ public final class AutoSnapshots {
   }
 
   private boolean isExempt(Kept one) {
-    return exempt == null || one.summary().name().equals(exempt);
+    return exempt == null || one.manifest().name().equals(exempt);
   }
 
   private void planCheck() {
@@ -773,7 +504,7 @@ public final class AutoSnapshots {
     long millis = TimeUnit.NANOSECONDS.toMillis(environment.clock().nanos() - one.sinceNanos());
     return !one.usesWallTime()
         ? millis
-        : Math.max(millis, confirmedMillis() - one.summary().createdMillis());
+        : Math.max(millis, confirmedMillis() - one.manifest().createdMillis());
   }
 
   /** Returns 0 until this node has compared its clock. */
@@ -783,31 +514,12 @@ public final class AutoSnapshots {
 
   /** Needs no sync: a start removes a snapshot that lacks any of its files. */
   private void remove(Kept one, String why) throws IOException {
-    String name = one.summary().name();
+    String name = one.manifest().name();
     IrreversibleStep.AUTO_SNAPSHOT.reached();
-    if (one.isOfColumns()) {
-      markCleared(one);
-    }
     delete(List.of(name + SUFFIX));
     delete(one.links());
     kept.remove(name);
-    publish();
     LOG.info("auto snapshot {} is deleted: {}", name, why);
-  }
-
-  /** Deletes a snapshot of dropped columns durably. The mark needs no space: it is the manifest. */
-  private void markCleared(Kept one) throws IOException {
-    String manifest = one.summary().name() + SUFFIX;
-    long epoch = one.manifest().origin().epoch();
-    List<String> obsolete = List.of(manifest);
-    if (epoch > clearedEpoch && files.exists(directory.resolve(manifest))) {
-      files.rename(directory.resolve(manifest), directory.resolve(CLEARED + epoch));
-      obsolete = List.of(CLEARED + clearedEpoch);
-      clearedEpoch = epoch;
-      files.syncDirectory(directory);
-    }
-    delete(obsolete);
-    files.syncDirectory(directory);
   }
 
   private void delete(Collection<String> names) throws IOException {

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The methods that read block. Safe for concurrent use.
  *
- * @param local the directory of this node's {@link AutoSnapshots}, which have a layout of their
- *     own; null for exported snapshots
+ * @param local the directory of this node's {@link AutoSnapshots} or {@link RetainedFiles}, which
+ *     have layouts of their own; null for exported snapshots
  */
 public record Exports(ObjectStore store, String folder, Catalog catalog, @Nullable Path local) {
   private static final Pattern HOST_ID =
@@ -71,6 +71,11 @@ public record Exports(ObjectStore store, String folder, Catalog catalog, @Nullab
     return new Exports(environment.files().protect(plain), "");
   }
 
+  static Exports ofLocal(Environment environment, Path directory, Catalog catalog) {
+    ObjectStore store = new DirectoryStore(environment.files(), environment.random(), directory);
+    return new Exports(store, "", catalog, directory);
+  }
+
   /** Returns the key of a name in this folder. */
   public String key(String name) {
     return ObjectStore.key(folder, name);
@@ -83,7 +88,9 @@ public record Exports(ObjectStore store, String folder, Catalog catalog, @Nullab
 
   public String fileKey(UUID host, SavedTable table, DataFile file) {
     if (local != null) {
-      return file.exportedName();
+      return file.uploadedBy() == 0
+          ? table.id() + "/" + file.number() + ".sst"
+          : file.exportedName();
     }
     String parent = file.uploadedBy() == 0 ? key(host.toString()) : backupsFolder(host);
     return parent + "/files/" + table.id() + "/" + file.exportedName();

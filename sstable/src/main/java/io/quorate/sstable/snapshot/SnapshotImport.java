@@ -2,6 +2,7 @@ package io.quorate.sstable.snapshot;
 
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.DiskFullException;
+import io.quorate.environment.FileFailure;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.IoTask;
 import io.quorate.environment.ObjectStore;
@@ -25,6 +26,7 @@ import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.Version;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -288,8 +290,7 @@ public final class SnapshotImport {
     CheckedCopy copy = new CheckedCopy(files, tableFiles.pacer(), task);
     int damagedFiles = verify(pieces, copy);
     refuseDeletedRows(pieces);
-    List<ImportedFile> own = pieces.stream().filter(piece -> !piece.wanted().isEmpty()).toList();
-    List<ImportMerge> merges = ImportMerge.plan(tableFiles, store, own, this::statistics);
+    List<ImportMerge> merges = ImportMerge.plan(tableFiles, store, pieces, this::statistics);
     if (request.onlyVerify()) {
       if (later != null) {
         damagedFiles +=
@@ -363,14 +364,21 @@ public final class SnapshotImport {
     return damaged.size();
   }
 
-  /** An auto snapshot was verified before its tables were created, and is again at its import. */
+  /** A local file has no checksum of its own. Returns null if its blocks have no damage. */
   private @Nullable String damageOfBlocks(ImportedFile piece, CheckedCopy copy) throws IOException {
-    String damage =
-        request.onlyVerify() && !request.skipDamaged()
-            ? null
-            : AutoSnapshots.damageOf(piece.file(), tableFiles, store);
-    copy.advance(piece.file().bytes());
-    return damage;
+    try {
+      SSTable source = tableFiles.openElsewhere(store, piece.key());
+      try {
+        Snapshots.verifyBlocks(source, tableFiles.pacer());
+      } finally {
+        source.release();
+      }
+      return null;
+    } catch (CorruptFileException | NoSuchFileException e) {
+      return FileFailure.describe(e);
+    } finally {
+      copy.advance(piece.file().bytes());
+    }
   }
 
   /** Fails if a file may have rows whose tombstones were purged. */
@@ -438,10 +446,8 @@ public final class SnapshotImport {
     Table own = tableOf(target, table.name());
     List<TokenRange> owned = TokenRange.intersection(target.owned(), current);
     boolean isEmpty = isEmpty(own);
-    // The rows of an auto snapshot that have other owners now are sent there, so they count too.
-    List<TokenRange> checked = request.exports().local() == null ? owned : current;
     for (DataFile file : table.files()) {
-      if (!TokenRange.anyMeets(checked, file.minToken(), file.maxToken())) {
+      if (!TokenRange.anyMeets(owned, file.minToken(), file.maxToken())) {
         continue;
       }
       if (file.missing()) {

@@ -106,11 +106,6 @@ public record SnapshotManifest(
       owned = List.copyOf(owned);
       files = List.copyOf(files);
     }
-
-    /** Returns the owned tokens that are outside of some ranges. */
-    public List<TokenRange> ownedExcept(List<TokenRange> ranges) {
-      return TokenRange.intersection(owned, TokenRange.complement(ranges));
-    }
   }
 
   /**

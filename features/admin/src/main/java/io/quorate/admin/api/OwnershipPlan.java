@@ -176,7 +176,7 @@ public final class OwnershipPlan {
               List<Move> moves = moves(bytesOfRing);
               done.accept(new Preview(waitsFor, moves, seconds(moves, bytesPerSecond), shares()));
             });
-    for (KeyspaceMetadata keyspace : now.keyspaces()) {
+    for (KeyspaceMetadata keyspace : now.storedKeyspaces()) {
       double held = heldBy(asked, keyspace.name());
       for (TableMetadata table : held > 0 ? keyspace.tables().values() : List.<TableMetadata>of()) {
         one.add();

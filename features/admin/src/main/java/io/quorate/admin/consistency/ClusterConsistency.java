@@ -35,7 +35,7 @@ public final class ClusterConsistency {
     List<TableConsistency> tables = new ArrayList<>();
     levels.forEach((id, ofTable) -> {
       TableMetadata table = metadata.table(id);
-      if (table != null) {
+      if (table != null && metadata.isNamed(id)) {
         KeyspaceReplicas replicas =
             keyspaces.computeIfAbsent(
                 table.keyspace(), name -> new KeyspaceReplicas(metadata, settled, name));

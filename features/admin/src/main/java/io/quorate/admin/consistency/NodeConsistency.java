@@ -151,7 +151,7 @@ public final class NodeConsistency {
       nextCleaningNanos = nowNanos + SHORT_PERIOD_NANOS;
       ClusterMetadata metadata = node.metadata();
       levels.removeIf(usage -> metadata.table(usage.table()) == null);
-      ofHour.removeIf(table -> metadata.table(table) == null);
+      ofHour.removeIf(table -> !metadata.isNamed(table));
       writes =
           levels.keys(nowNanos).stream()
               .filter(TableUsage::isWrite)

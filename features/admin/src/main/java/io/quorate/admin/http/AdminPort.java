@@ -88,8 +88,7 @@ public final class AdminPort {
     new TablesApi(node).addTo(server);
     new PartitionsApi(node).addTo(cluster);
     new HistogramsApi(node, clients).addTo(server);
-    new MaintenanceApi(node, ownership.rebuild(), parts.repair(), parts.data().erasure())
-        .addTo(server, cluster);
+    new MaintenanceApi(node, ownership.rebuild(), parts.repair()).addTo(server, cluster);
     EncryptionApi.addTo(server, node, parts.encryption());
     new OwnershipApi(
             node,

@@ -18,7 +18,6 @@ import io.quorate.metadata.NodeLookup;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.data.ColumnErasure;
 import io.quorate.node.ownership.Cleanup;
 import io.quorate.node.ownership.Rebuild;
 import io.quorate.node.repair.DamagedRows;
@@ -46,10 +45,8 @@ final class MaintenanceApi {
   private final Rebuild rebuild;
   private final TableRepairs repairs;
   private final DamagedRows damage;
-  private final ColumnErasure erasure;
 
-  MaintenanceApi(NodeCore node, Rebuild rebuild, RepairParts repair, ColumnErasure erasure) {
-    this.erasure = erasure;
+  MaintenanceApi(NodeCore node, Rebuild rebuild, RepairParts repair) {
     this.node = node;
     this.rebuild = rebuild;
     this.repairs = repair.tables();
@@ -68,7 +65,7 @@ final class MaintenanceApi {
 
     server.add(
         TaskAnswers.COMPACT,
-        rewriting((table, ended) -> maintenance().compact(table.id(), Callback.ended(ended))));
+        each((table, ended) -> maintenance().compact(table.id(), Callback.ended(ended))));
     server.add(
         TaskAnswers.SCRUB,
         each((table, ended) -> maintenance().scrub(table.id(), Callback.ended(ended))));
@@ -82,7 +79,7 @@ final class MaintenanceApi {
     server.add(TaskAnswers.CLEANUP, this::cleanup);
     server.add(
         TaskAnswers.UPGRADE_ALL_SSTABLES,
-        rewriting((table, ended) -> maintenance().upgradeAll(table.id(), Callback.ended(ended))));
+        each((table, ended) -> maintenance().upgradeAll(table.id(), Callback.ended(ended))));
     server.add(TaskAnswers.REPAIR, this::repair);
     server.add(TaskAnswers.REPAIR_PART, this::repair);
   }
@@ -306,13 +303,6 @@ final class MaintenanceApi {
       }
       oneEnded.run();
     };
-  }
-
-  /** Like {@link #each}. It erases a dropped column even if its snapshot was cleared just now. */
-  private AdminServer.Route rewriting(Action action) {
-    AdminServer.Route route = each(action);
-    return (request, reply) ->
-        erasure.afterCheck(() -> LaterSteps.attempt(reply, () -> route.handle(request, reply)));
   }
 
   private Reply outcome(List<StorageTask> ended, List<Long> ids) {

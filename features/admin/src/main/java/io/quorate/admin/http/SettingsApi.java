@@ -15,7 +15,8 @@ import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.config.LogLevels;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.core.NodeCore;
-import io.quorate.sstable.snapshot.AutoSnapshots;
+import io.quorate.node.core.RemovalManifests;
+import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -55,9 +56,9 @@ final class SettingsApi {
     long ttlMillis =
         node.settings().after(key, text, request.isTrue("local")).storage().autoSnapshotMillis();
     Shard shard = node.environment().shards().currentOrFirst();
-    node.engine()
-        .autoSnapshots()
-        .list(all -> {
+    RemovalManifests.list(
+        node,
+        all -> {
           String loss = lossOf(all, ttlMillis);
           if (loss == null) {
             shard.execute(() -> LaterSteps.attempt(reply, () -> apply(request, key, text, reply)));
@@ -68,19 +69,15 @@ final class SettingsApi {
   }
 
   /** Returns the request to confirm that a shorter TTL deletes auto snapshots; null if not. */
-  private @Nullable String lossOf(List<AutoSnapshots.Summary> all, long ttlMillis) {
+  private @Nullable String lossOf(List<SnapshotManifest> all, long ttlMillis) {
     long limitMillis = node.checkedClock().wallMillis() - ttlMillis;
     List<String> lost =
         all.stream()
             .filter(each -> ttlMillis == 0 || each.createdMillis() <= limitMillis)
-            .map(AutoSnapshots.Summary::name)
+            .map(SnapshotManifest::name)
             .toList();
-    if (ttlMillis >= node.config().storage().autoSnapshotMillis()) {
+    if (lost.isEmpty() || ttlMillis >= node.config().storage().autoSnapshotMillis()) {
       return null;
-    } else if (lost.isEmpty()) {
-      return node.config().isWitness()
-          ? "nothing was changed: a witness cannot tell whether this deletes auto snapshots. Ask another node, or add --yes"
-          : null;
     }
     return "nothing was changed: this would delete the auto snapshot "
         + lost.getFirst()

@@ -223,7 +223,7 @@ public record Overview(NodeCore node, CollectedAnswers<ReportedMetrics> heard) {
                     (ReportedMetrics.OfTable table) -> table.reads() + table.writes())
                 .thenComparingLong(ReportedMetrics.OfTable::bytes)
                 .reversed())
-        .filter(sum -> metadata.table(sum.id()) != null)
+        .filter(sum -> metadata.isNamed(sum.id()))
         .limit(MAX_TABLES)
         .map(sum -> {
           TableMetadata table = Objects.requireNonNull(metadata.table(sum.id()));

@@ -156,7 +156,7 @@ public final class OwnMetrics {
   /** Returns the tables of the schema. The engine has internal ones too. */
   private List<Load.OfTable> known(Load load) {
     ClusterMetadata metadata = node.metadata();
-    return load.tables().stream().filter(table -> metadata.table(table.id()) != null).toList();
+    return load.tables().stream().filter(table -> metadata.isNamed(table.id())).toList();
   }
 
   private static List<OfTable> busiest(

@@ -156,7 +156,7 @@ public final class ProblemWatch {
     addSlowedWrites(seen, totals.tables().keySet());
     addLargeData(seen, now);
     parts.features(MonitoredFeature.class).forEach(each -> seen.addAll(each.searchProblems()));
-    parts.clients().backdatedWrites().retain(table -> node.metadata().table(table) != null);
+    parts.clients().backdatedWrites().retain(table -> node.metadata().isNamed(table));
     addFutureTimestamps(seen, futureTimestamps);
 
     Map<String, List<Problem>> byName = new TreeMap<>();
@@ -251,8 +251,8 @@ public final class ProblemWatch {
   private void addFutureTimestamps(List<Problem> problems, Map<UUID, Long> greatestMicros) {
     ClusterMetadata metadata = node.metadata();
     greatestMicros.keySet().stream()
-        .map(metadata::table)
-        .filter(table -> table != null && InternalTable.of(table.id()) == null)
+        .filter(id -> metadata.isNamed(id) && InternalTable.of(id) == null)
+        .map(id -> Objects.requireNonNull(metadata.table(id)))
         .limit(MAX_OF_A_KIND)
         .map(table ->
             "%s has timestamps in the future, up to %d; new writes to those cells are ignored"

@@ -10,6 +10,7 @@ import io.quorate.metadata.repair.HeldRanges;
 import io.quorate.metadata.repair.HintWait;
 import io.quorate.metadata.repair.RepairRound;
 import io.quorate.metadata.repair.RepairRounds;
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.repair.RepairCounters;
@@ -88,8 +89,21 @@ public final class RepairStatus {
     }
     List<String> imported = names(metadata, rounds.imports().keySet());
     if (!imported.isEmpty()) {
-      String why = "rows were imported, or an undo may bring rows back";
-      holds.add(hold(SomeNames.of(imported), 0, why, "no import or undo can add rows"));
+      holds.add(hold(SomeNames.of(imported), 0, "rows were imported", "they are compared"));
+    }
+    List<String> undoable =
+        metadata.retired().all().stream()
+            .filter(Removal::keepsRows)
+            .map(Removal::subject)
+            .distinct()
+            .toList();
+    if (!undoable.isEmpty()) {
+      holds.add(
+          hold(
+              SomeNames.of(undoable),
+              0,
+              "an undo may bring rows back",
+              "their auto snapshots expire or are cleared"));
     }
     rounds
         .absences()
@@ -123,6 +137,7 @@ public final class RepairStatus {
 
   private static List<String> names(ClusterMetadata metadata, Collection<UUID> tables) {
     return tables.stream()
+        .filter(metadata::isNamed)
         .map(metadata::table)
         .filter(Objects::nonNull)
         .map(String::valueOf)

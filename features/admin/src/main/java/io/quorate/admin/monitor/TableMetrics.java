@@ -35,7 +35,7 @@ final class TableMetrics {
   void addTo(Scrape scrape) {
     ClusterMetadata metadata = node.metadata();
     node.engine().status().tableUse().stream()
-        .filter(use -> metadata.table(use.tableId()) != null)
+        .filter(use -> metadata.isNamed(use.tableId()))
         .sorted(Comparator.comparingLong(TableUse::diskBytes).reversed())
         .limit(MAX_TABLES)
         .forEach(use -> {

@@ -69,8 +69,7 @@ public final class BackupFeature implements FeatureWithRoutes, MonitoredFeature 
 
   @Override
   public Procedure beforeClosingRound(Consumer<String> keepHorizon) {
-    NodeParts core = built().core();
-    return ImportAdmission.beforeClosingRound(core.core(), core.data(), keepHorizon);
+    return ImportAdmission.beforeClosingRound(built().core().core(), keepHorizon);
   }
 
   @Override
@@ -93,7 +92,7 @@ public final class BackupFeature implements FeatureWithRoutes, MonitoredFeature 
   public void addRoutes(AdminServer server, ClusterRoutes cluster) {
     NodeParts core = built().core();
     NodeCore node = core.core();
-    SnapshotApi snapshots = new SnapshotApi(node, restore().imports());
+    SnapshotApi snapshots = new SnapshotApi(node, restore().imports(), restore().retention());
     snapshots.addTo(server);
     new BackupControlApi(node, backup().control(), core.clients().backdatedWrites(), snapshots)
         .addTo(server);

@@ -15,17 +15,19 @@ import io.quorate.backup.restore.ImportAdmission;
 import io.quorate.backup.restore.LocalImports;
 import io.quorate.backup.restore.LocalImports.Reading;
 import io.quorate.backup.restore.RestoreSource;
+import io.quorate.backup.undo.Retention;
 import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Procedure;
 import io.quorate.environment.Shard;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
+import io.quorate.node.core.RemovalManifests;
 import io.quorate.node.core.SavedSchema;
 import io.quorate.node.core.SnapshotContents;
-import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotExport;
 import io.quorate.sstable.snapshot.SnapshotImport;
@@ -55,8 +57,10 @@ final class SnapshotApi {
 
   private final NodeCore node;
   private final LocalImports imports;
+  private final Retention retention;
 
-  SnapshotApi(NodeCore node, LocalImports imports) {
+  SnapshotApi(NodeCore node, LocalImports imports, Retention retention) {
+    this.retention = retention;
     this.node = node;
     this.imports = imports;
   }
@@ -71,31 +75,64 @@ final class SnapshotApi {
     server.add(
         SnapshotAnswers.AUTO_SNAPSHOTS,
         (request, reply) ->
-            node.engine().autoSnapshots().list(all -> reply.accept(Reply.json(describeAll(all)))));
+            RemovalManifests.list(node, all -> reply.accept(Reply.json(describeAll(all)))));
     server.add(SnapshotAnswers.CLEAR_AUTO_SNAPSHOTS, this::clearAutoSnapshots);
   }
 
   private void clearAutoSnapshots(Request request, Consumer<Reply> reply) {
     String name = request.isTrue("all") ? null : request.required("name");
-    Predicate<AutoSnapshots.Summary> chosen =
-        one ->
-            name == null || one.name().equals(name) || (one.subject() + ".").startsWith(name + ".");
     LaterSteps.caughtUp(
         node,
         reply,
-        () -> node.engine().autoSnapshots().clear(chosen, answering(reply, this::describeAll)));
+        () ->
+            clearAutoSnapshots(
+                one ->
+                    name == null
+                        || one.name().equals(name)
+                        || (one.series() + ".").startsWith(name + "."),
+                request,
+                reply,
+                cleared -> reply.accept(Reply.json(describeAll(cleared)))));
   }
 
-  private List<AutoSnapshot> describeAll(List<AutoSnapshots.Summary> all) {
-    long lifetimeMillis = node.config().storage().autoSnapshotMillis();
+  /**
+   * Retired tables are deleted on all nodes. The snapshots of release 0.5.0 are this node's own.
+   */
+  private void clearAutoSnapshots(
+      Predicate<SnapshotManifest> isChosen,
+      Request request,
+      Consumer<Reply> reply,
+      Consumer<List<SnapshotManifest>> cleared) {
+    Function<SnapshotManifest, Procedure> clear =
+        one -> {
+          Removal removal = node.metadata().retired().named(one.name());
+          return removal == null
+              ? Procedure.steps()
+                  .io(done -> node.engine().autoSnapshots().clear(Set.of(one.name()), done))
+              : retention.clear(removal, request.requester(), "an operator has cleared it");
+        };
+    RemovalManifests.list(
+        node,
+        all -> {
+          List<SnapshotManifest> chosen = all.stream().filter(isChosen).toList();
+          Procedure steps =
+              Procedure.steps()
+                  .forEach(chosen, clear)
+                  .run(() -> cleared.accept(chosen))
+                  .ifFailed(why -> reply.accept(Reply.error(500, why)));
+          node.shard().execute(() -> steps.start(node.shard()));
+        });
+  }
+
+  private static List<AutoSnapshot> describeAll(List<SnapshotManifest> all) {
     return all.stream()
         .map(one ->
             new AutoSnapshot(
                 one.name(),
-                one.subject(),
-                one.tables(),
+                one.series(),
+                one.tableNames(),
                 one.createdMillis(),
-                one.createdMillis() + lifetimeMillis,
+                one.expiresMillis(),
                 1,
                 one.bytes()))
         .toList();
@@ -175,10 +212,8 @@ final class SnapshotApi {
   }
 
   private void list(Request request, Consumer<Reply> reply) {
-    node.engine()
-        .autoSnapshots()
-        .listManifests(
-            automatic -> snapshots().list(answering(reply, all -> describe(all, automatic))));
+    RemovalManifests.list(
+        node, automatic -> snapshots().list(answering(reply, all -> describe(all, automatic))));
   }
 
   private static List<ListedSnapshot> describe(
@@ -196,17 +231,17 @@ final class SnapshotApi {
   private void clear(Request request, Consumer<Reply> reply) {
     String name = name(request);
     Callback<String, IOException> answer = answering(reply, Cleared::new);
-    node.engine()
-        .autoSnapshots()
-        .clear(
-            one -> one.name().equals(name),
-            answer.onSuccess(cleared -> {
-              if (cleared.isEmpty()) {
-                snapshots().clear(name, answer);
-              } else {
-                answer.succeeded(name);
-              }
-            }));
+    clearAutoSnapshots(
+        one -> one.name().equals(name),
+        request,
+        reply,
+        cleared -> {
+          if (cleared.isEmpty()) {
+            snapshots().clear(name, answer);
+          } else {
+            answer.succeeded(name);
+          }
+        });
   }
 
   private static ListedSnapshot describe(Snapshots.Listed one) {

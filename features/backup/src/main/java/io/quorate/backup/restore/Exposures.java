@@ -8,6 +8,7 @@ import static io.quorate.metadata.roles.Permission.UNMASK;
 
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.restore.RestoredTable;
+import io.quorate.metadata.retired.LastAccess;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
@@ -21,7 +22,6 @@ import io.quorate.node.core.SavedSchema;
 import io.quorate.protocol.types.Identifiers;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,10 +45,11 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>The rows of a table that still exists may be seen as that table shows them now. A dropped
  *       column counts with its last mask.
- *   <li>The rows of a dropped table may be seen as they were at its drop ({@link LastDrops}), or
- *       else at the saved time. A present permission on its name or on its keyspace proves nothing,
- *       because a role gets it by creating them again. A present permission on all keyspaces
- *       counts.
+ *   <li>The rows of a dropped table may be seen as they were at its drop ({@link LastAccess}), or
+ *       as the table shows them that has got them back. If the cluster has forgotten that, nobody
+ *       counts as a reader. In another cluster, the saved time counts. A present permission on its
+ *       name or on its keyspace proves nothing, because a role gets it by creating them again. A
+ *       present permission on all keyspaces counts.
  *   <li>The rows that the cluster has now must not get further readers by restored roles. But a
  *       table that was created again by an owner of the dropped one may get the old readers back.
  *   <li>A role that exists may log in as it can now.
@@ -75,7 +76,7 @@ final class Exposures {
   private final RestoreSource source;
   private final ClusterMetadata before;
   private final SavedSchema schema;
-  private final IdentityHashMap<SavedSchema, Roles> savedRoles = new IdentityHashMap<>();
+  private final Roles savedRoles;
   private final Set<Finding> found = new LinkedHashSet<>();
   private boolean lacksSavedRoles;
 
@@ -92,17 +93,15 @@ final class Exposures {
       String name, @Nullable ColumnMask before, @Nullable ColumnMask after, boolean mayComeLate) {}
 
   /** The permissions of a role on a resource, with the inherited ones. */
-  private record Rights(Access access, Resource resource) {
+  private interface Rights {
+    boolean has(Permission permission);
+
     /** A role that was created again under the same name is another one, and had no rights. */
     static Rights of(Role role, Roles roles, Resource resource) {
       Role known = roles.named(role.name());
       Access access =
           known != null && known.id().equals(role.id()) ? roles.access(known) : Access.NONE;
-      return new Rights(access, resource);
-    }
-
-    boolean has(Permission permission) {
-      return access.has(permission, resource);
+      return permission -> access.has(permission, resource);
     }
   }
 
@@ -127,6 +126,7 @@ final class Exposures {
     this.source = source;
     this.before = before;
     this.schema = saved;
+    this.savedRoles = rolesOf(saved);
     boolean changesRoles = finalRoles.epoch() != outcome.roles().epoch();
     Map<UUID, TableMetadata> savedByTarget = new HashMap<>();
     for (TableMetadata table : RestoreSource.tablesOf(saved)) {
@@ -170,26 +170,42 @@ final class Exposures {
   }
 
   private Past pastOf(TableMetadata saved) {
-    if (before.table(saved.id()) != null) {
-      return role -> List.of(Rights.of(role, before.roles(), resource(saved)));
+    UUID last = before.retired().lastSuccessor(saved.publicId());
+    TableMetadata present = before.namedTable(last);
+    if (present != null) {
+      return role -> List.of(Rights.of(role, before.roles(), resource(present)));
     }
-    SavedSchema atDrop = source.drops().byTable().get(saved.id());
-    SavedSchema last = atDrop == null || atDrop.readers().isEmpty() ? schema : atDrop;
-    Roles roles = savedRoles.computeIfAbsent(last, Exposures::rolesOf);
-    lacksSavedRoles |= last.whole() == null && last.readers().isEmpty();
+    LastAccess atDrop = before.retired().lastAccess().get(last);
+    long knownSince = before.retired().knownSince();
+    boolean isForgotten =
+        atDrop == null
+            && (knownSince == 0 || knownSince > source.origin().epoch())
+            && !source.isOfOtherCluster(before);
+    lacksSavedRoles |=
+        isForgotten || (atDrop == null && schema.whole() == null && savedRoles.all().isEmpty());
     return role ->
         List.of(
-            Rights.of(role, roles, resource(saved)),
-            Rights.of(role, before.roles(), Resource.ALL_KEYSPACES));
+            atDrop != null
+                ? atDrop.rights().getOrDefault(role.id(), Set.of())::contains
+                : Rights.of(role, isForgotten ? Roles.NONE : savedRoles, resource(saved)),
+            isForgotten
+                ? permission ->
+                    readsAllValues(role)
+                        && Rights.of(role, before.roles(), Resource.ALL_KEYSPACES).has(permission)
+                : Rights.of(role, before.roles(), Resource.ALL_KEYSPACES));
+  }
+
+  private boolean readsAllValues(Role role) {
+    return Rights.of(role, before.roles(), Resource.ALL_KEYSPACES).has(UNMASK);
   }
 
   /** Returns the columns of a table that show restored values. */
   private List<Column> restoredColumns(
       TableMetadata saved, TableMetadata target, boolean mayLeaveOutNodes) {
-    TableMetadata live = before.table(saved.id());
-    TableMetadata original = live == null ? source.drops().table(saved) : live;
-    TableMetadata present = before.table(target.id());
-    boolean isOriginal = saved.id().equals(target.id());
+    TableMetadata original =
+        RestoreSource.lastMasks(before.retired().lastSuccessor(saved.publicId()), before);
+    TableMetadata present = before.namedTable(target.publicId());
+    boolean isOriginal = saved.publicId().equals(target.publicId());
     List<ColumnMetadata> hidden =
         isOriginal ? new RestoredTable(saved, target).dropped() : List.of();
     List<Column> columns = new ArrayList<>();
@@ -211,9 +227,9 @@ final class Exposures {
    */
   private void comparePresentRows(
       TableMetadata table, @Nullable TableMetadata saved, ClusterMetadata outcome, Roles roles) {
-    boolean isNamesake = saved != null && !saved.id().equals(table.id());
+    boolean isNamesake = saved != null && !saved.publicId().equals(table.publicId());
     List<Column> columns = new ArrayList<>();
-    TableMetadata changed = outcome.table(table.id());
+    TableMetadata changed = outcome.namedTable(table.publicId());
     for (ColumnMetadata column : table.columns()) {
       ColumnMetadata after = changed == null ? null : changed.column(column.id());
       columns.add(
@@ -339,7 +355,9 @@ final class Exposures {
     return REFUSAL
         + ": "
         + listed
-        + (lacksSavedRoles ? ". The snapshot does not record who could read its tables" : "")
+        + (lacksSavedRoles
+            ? ". It is not known who could read these tables, and with which masks, when they were dropped"
+            : "")
         + ". First revoke the permissions, set the masks, or drop a table that was created again."
         + " To accept this outcome instead, add --yes";
   }

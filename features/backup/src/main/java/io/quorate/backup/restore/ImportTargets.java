@@ -4,6 +4,7 @@ import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.feed.FeedUpkeep;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.restore.RestoredTable;
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.SavedSchema;
@@ -43,6 +44,7 @@ public final class ImportTargets implements SnapshotImport.Targets {
   private volatile boolean onlyVerifies;
   private volatile boolean isConfirmed;
   private volatile boolean willBeTruncated;
+  private volatile @Nullable Removal removal;
 
   /**
    * @param merges true to accept that deleted rows come back
@@ -82,12 +84,10 @@ public final class ImportTargets implements SnapshotImport.Targets {
     }
   }
 
-  /**
-   * Returns the last version of the table that gets the rows of a saved one; null if it is gone.
-   */
-  @Nullable TableMetadata present(TableMetadata saved) {
-    TableMetadata checked = source.target(saved, metadata);
-    return checked == null ? null : node.metadata().table(checked.id());
+  /** Says which removal the restore undoes; null for none. */
+  ImportTargets undoing(@Nullable Removal undone) {
+    removal = undone;
+    return this;
   }
 
   /** Says whether the restore replaces the present rows. */
@@ -149,10 +149,12 @@ public final class ImportTargets implements SnapshotImport.Targets {
     if (saved.id().equals(table.id()) && metadata.truncatedAt(table) <= origin.epoch()) {
       omissions.add("later updates and deletions stay: to undo them, restore again with --replace");
     }
-    // This node has kept the tombstones of the table since it took the auto snapshot.
-    boolean isHeld = source.removed().tables().contains(saved.id()) && !source.scope().renames();
-    if (isHeld
-        && metadata.truncatedAt(table) > source.removed().epoch()
+    // The table has kept its tombstones since the removal.
+    Removal undone = removal;
+    boolean isHeld = undone != null && !source.scope().renames();
+    if (undone != null
+        && isHeld
+        && wasTruncatedAfter(undone, table)
         && !emptied.contains(table.id())) {
       omissions.add(
           table
@@ -161,12 +163,17 @@ public final class ImportTargets implements SnapshotImport.Targets {
     // A conversion would discard the values of dropped columns, which have an undo of their own.
     return new SnapshotImport.Target(
         table.id(),
-        isHeld && restored.hasSameIds() ? null : restored.mapping(),
+        source.folder().local() != null && restored.hasSameIds() ? null : restored.mapping(),
         omissions,
         ownedByKeyspace.computeIfAbsent(
             table.keyspace(),
             keyspace -> metadata.placement().ownedTokens(node.hostId(), keyspace)),
         merges || isHeld ? PurgedTombstones.IGNORED : purged(table));
+  }
+
+  private boolean wasTruncatedAfter(Removal undone, TableMetadata table) {
+    return metadata.retired().removals().tailMap(undone.epoch() + 1).values().stream()
+        .anyMatch(later -> later.keepsRows() && later.subject().equals(table.toString()));
   }
 
   private void refuseFeed(TableMetadata table) throws IOException {

@@ -8,7 +8,6 @@ import io.quorate.environment.Procedure;
 import io.quorate.feed.FeedFeature;
 import io.quorate.feed.FeedUpkeep;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.backup.Restore;
 import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.backup.RestoreScope;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -16,9 +15,6 @@ import io.quorate.node.NodeParts;
 import io.quorate.node.config.BackupConfig;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.SavedSchema;
-import io.quorate.node.data.DataParts;
-import io.quorate.paxos.SerialService;
-import io.quorate.paxos.feature.PaxosFeature;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.SnapshotImport;
@@ -42,9 +38,7 @@ import java.util.function.Function;
 public final class LocalImports {
   private final NodeCore node;
   private final ObjectStore store;
-  private final DataParts data;
   private final FeedUpkeep feed;
-  private final SerialService serial;
   private final Runnable rowsImported;
 
   /** Reads manifests and logs. A slow store must not hold up the shared pool. */
@@ -57,8 +51,6 @@ public final class LocalImports {
 
   LocalImports(NodeParts core, ObjectStore store, Runnable rowsImported) {
     this.feed = FeedFeature.of(core).upkeep();
-    this.serial = PaxosFeature.of(core).serial();
-    this.data = core.data();
     this.node = core.core();
     this.store = store;
     this.rowsImported = rowsImported;
@@ -164,23 +156,7 @@ public final class LocalImports {
   public ImportTargets targets(
       RestoreSource source, boolean merges, Set<UUID> emptied, String role, boolean isConfirmed)
       throws IOException {
-    RestoreSource withDrops = source.withDropsIn(node.engine().autoSnapshots());
-    return new ImportTargets(node, feed, withDrops, merges, emptied, role, isConfirmed);
-  }
-
-  /**
-   * Sends the rows and writes of an auto snapshot that an import at this node leaves out.
-   *
-   * @param notes receives sentences for the operator
-   */
-  Procedure sendOtherRows(
-      RestoreSource source, ImportTargets targets, Restore restore, List<String> notes) {
-    RestoreRequest request = restore.request();
-    Procedure moved =
-        request.isOfAutoSnapshot() && !request.isLocal()
-            ? new MovedRows(node, data.replicas(), this, request).send(source, targets, notes)
-            : Procedure.NOTHING;
-    return moved.then(new LateWrites(node, data, serial, source, targets, restore)::restore);
+    return new ImportTargets(node, feed, source, merges, emptied, role, isConfirmed);
   }
 
   /** Begins an import, after its {@link ImportAdmission}. */

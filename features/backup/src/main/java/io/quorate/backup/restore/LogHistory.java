@@ -34,6 +34,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
@@ -63,6 +64,9 @@ final class LogHistory {
   private final LogCoverage coverage = new LogCoverage();
   private final NavigableMap<Long, Change> changesByEpoch = new TreeMap<>();
   private final Map<UUID, Long> importsByTable = new TreeMap<>();
+
+  /** The backup lacks their rows, so their undo counts as an import. */
+  private final Set<UUID> retiredAtBackup = new TreeSet<>();
 
   /** The first obstacle of each kind and subject. */
   private final Map<String, Obstacle> obstacles = new LinkedHashMap<>();
@@ -106,6 +110,10 @@ final class LogHistory {
     this.logs = new ArchivedLogs(folder);
     this.scope = scope;
     this.metadata = base;
+    base.retired()
+        .all()
+        .forEach(each -> each.tables().forEach(table -> retiredAtBackup.add(table.id())));
+    retiredAtBackup.removeIf(base::isNamed);
     this.backupFence = base.transactions().fence();
     this.firstMicros = Collections.min(beganMicros.values());
     this.lastMicros = lastMicros;
@@ -314,8 +322,12 @@ final class LogHistory {
                         + " has no durable writes, so its writes are in no log"));
       }
     }
+    retiredAtBackup.stream()
+        .filter(metadata::isNamed)
+        .forEach(id -> importsByTable.merge(id, micros, Math::min));
     importsByTable.forEach((id, importMicros) -> {
-      TableMetadata table = importMicros <= micros ? metadata.table(id) : null;
+      TableMetadata table =
+          importMicros <= micros && metadata.isNamed(id) ? metadata.table(id) : null;
       if (table != null && scope.contains(table)) {
         obstacles.computeIfAbsent(
             "import " + id,

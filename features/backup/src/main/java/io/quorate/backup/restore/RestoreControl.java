@@ -147,7 +147,9 @@ public final class RestoreControl {
     }
     int count = restore.nodes().size();
     String nodes = count + (count == 1 ? " node" : " nodes");
-    if (!restore.plan().tables().isEmpty() && !restore.request().isOfColumns()) {
+    if (!restore.plan().tables().isEmpty()
+        && !restore.request().isOfColumns()
+        && restore.step() != Step.CREATING) {
       lines.add("verifying the files at " + nodes);
       if (restore.step().compareTo(Step.IMPORTING) >= 0) {
         lines.add("importing the rows at " + nodes);

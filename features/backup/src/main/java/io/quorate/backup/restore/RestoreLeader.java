@@ -61,23 +61,23 @@ final class RestoreLeader implements NodeService {
       return new RestoreChange.Cancel(restore.number(), Restore.OWNERS_HAVE_CHANGED);
     }
     if (node.metadata().member(host) == null) {
-      return new RestoreChange.Fail(restore.turn(), host, "node " + host + " was removed");
+      return new RestoreChange.Fail(restore.fencingEpoch(), host, "node " + host + " was removed");
     }
     long millis = downtime.millis(host);
     if (restore.step().isOfCoordinator()) {
       for (UUID successor : restore.possibleCoordinators()) {
         if (millis >= COORDINATOR_MILLIS && node.storesRows(successor)) {
-          return new RestoreChange.HandOver(restore.turn(), host, successor);
+          return new RestoreChange.HandOver(restore.fencingEpoch(), host, successor);
         }
       }
     } else if (restore.request().isPartial()
         && restore.nodes().size() > 1
         && millis >= node.config().ownershipPolicy().leaveOutMillis()) {
-      return new RestoreChange.LeaveOut(restore.turn(), host);
+      return new RestoreChange.LeaveOut(restore.fencingEpoch(), host);
     }
     return millis >= NEEDED_NODE_MILLIS
         ? new RestoreChange.Fail(
-            restore.turn(),
+            restore.fencingEpoch(),
             host,
             node.isAlive(host)
                 ? "the node has been unable to store for ten minutes"

@@ -1,6 +1,7 @@
 package io.quorate.backup.restore;
 
 import io.quorate.backup.LogArchiver;
+import io.quorate.backup.undo.RetiredRows;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.backup.Restore;
 import io.quorate.node.core.NodeCore;
@@ -12,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's part in the running restore. It starts a {@link RestoreTurn} whenever the metadata
+ * This node's part in the running restore. It starts a {@link RestoreTask} whenever the metadata
  * wait for this node, one at a time. It also shows the restore as a task, whose cancellation
  * cancels the restore at all nodes.
  *
@@ -24,10 +25,11 @@ final class RestoreMember implements NodeService {
   private final TableRepairs repairs;
   private final LogArchiver archiver;
   private final FolderLease lease;
-  private final Worker turns;
+  private final RetiredRows retired;
+  private final Worker tasks;
   private final Worker cancellations;
 
-  private volatile @Nullable RestoreTurn turn;
+  private volatile @Nullable RestoreTask running;
 
   /** The task of the restore with the number below; null when it has ended. */
   private @Nullable StorageTask task;
@@ -39,25 +41,27 @@ final class RestoreMember implements NodeService {
       LocalImports imports,
       TableRepairs repairs,
       LogArchiver archiver,
-      FolderLease lease) {
+      FolderLease lease,
+      RetiredRows retired) {
+    this.retired = retired;
     this.lease = lease;
     this.node = node;
     this.imports = imports;
     this.repairs = repairs;
     this.archiver = archiver;
-    this.turns = node.worker();
+    this.tasks = node.worker();
     this.cancellations = node.worker();
   }
 
   @Override
   public void start() {
     node.onMetadata(this::reconcile);
-    turns.every(TimeUnit.SECONDS.toNanos(1), this::reconcile);
+    tasks.every(TimeUnit.SECONDS.toNanos(1), this::reconcile);
   }
 
-  /** Returns the import or verification of the present turn; null if there is none. Any thread. */
+  /** Returns the import or verification of the present task; null if there is none. Any thread. */
   @Nullable StorageTask work() {
-    RestoreTurn present = turn;
+    RestoreTask present = running;
     return present == null ? null : present.work();
   }
 
@@ -68,16 +72,16 @@ final class RestoreMember implements NodeService {
     }
     showAsTask(restore);
     lease.follow(restore);
-    RestoreTurn present = turn;
+    RestoreTask present = running;
     if (present != null) {
       present.cancelIfOver();
     } else if (restore.awaited().contains(node.hostId()) && !node.life().isDraining()) {
-      RestoreTurn next = new RestoreTurn(node, imports, repairs, archiver, lease, restore);
-      turn = next;
-      turns.start(
+      RestoreTask next = new RestoreTask(node, imports, repairs, archiver, lease, retired, restore);
+      running = next;
+      tasks.start(
           next.take()
               .run(() -> {
-                turn = null;
+                running = null;
                 node.shard().execute(this::reconcile);
               }));
     }

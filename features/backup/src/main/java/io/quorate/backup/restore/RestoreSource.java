@@ -17,6 +17,7 @@ import io.quorate.metadata.backup.BackupState;
 import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.backup.RestoreScope;
 import io.quorate.metadata.restore.SchemaRestore;
+import io.quorate.metadata.retired.LastAccess;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Permission;
@@ -25,9 +26,7 @@ import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.SavedSchema;
-import io.quorate.sstable.snapshot.AutoSnapshots;
 import io.quorate.sstable.snapshot.Exports;
-import io.quorate.sstable.snapshot.RemovedWrites;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,9 +39,11 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,8 +77,6 @@ public final class RestoreSource {
   /** The selected keyspaces and tables at the restored time, under their old names. */
   private final SavedSchema restored;
 
-  private final LastDrops drops;
-
   /**
    * Times that can be restored from one backup.
    *
@@ -93,7 +92,6 @@ public final class RestoreSource {
       RestoreScope scope)
       throws IOException {
     this.folder = folder;
-    this.drops = LastDrops.NONE;
     this.scope = scope;
     this.time = time;
     this.firstTime = firstTime(snapshots);
@@ -119,28 +117,6 @@ public final class RestoreSource {
             history.metadata(),
             List.of(),
             List.of());
-  }
-
-  private RestoreSource(RestoreSource other, LastDrops drops) {
-    this.folder = other.folder;
-    this.backup = other.backup;
-    this.scope = other.scope;
-    this.oldest = other.oldest;
-    this.firstTime = other.firstTime;
-    this.saved = other.saved;
-    this.history = other.history;
-    this.time = other.time;
-    this.restored = other.restored;
-    this.drops = drops;
-  }
-
-  /** Returns this state with the last protections of its dropped tables. Blocks. */
-  RestoreSource withDropsIn(AutoSnapshots snapshots) {
-    return new RestoreSource(this, LastDrops.read(snapshots, this));
-  }
-
-  LastDrops drops() {
-    return drops;
   }
 
   /** Returns the time after which no write is in the snapshots. */
@@ -356,22 +332,24 @@ public final class RestoreSource {
 
   private TableMetadata withLaterMasks(
       TableMetadata table, ClusterMetadata cluster, boolean ofNamesakeToo) {
-    TableMetadata dropped = drops.table(table);
-    TableMetadata masked = dropped == null ? table : SchemaRestore.withMasksOf(dropped, table);
+    UUID last = cluster.retired().lastSuccessor(table.publicId());
+    TableMetadata later =
+        cluster.namedTable(table.publicId()) == null ? lastMasks(last, cluster) : null;
+    TableMetadata masked = later == null ? table : SchemaRestore.withMasksOf(later, table);
     TableMetadata namesake = ofNamesakeToo ? cluster.table(table.keyspace(), table.name()) : null;
     return namesake == null ? masked : SchemaRestore.withMasksOf(namesake, masked);
   }
 
-  /** Returns a warning about masks that {@link Exposures} cannot know; null if there is none. */
-  @Nullable String unknownMasks(ClusterMetadata cluster) {
-    List<TableMetadata> gone =
-        tables().stream()
-            .filter(each -> cluster.table(each.id()) == null && drops.table(each) == null)
-            .toList();
-    return gone.isEmpty()
-        ? null
-        : "%s%s may have got masks between the backup and a DROP: set these again"
-            .formatted(gone.getFirst(), gone.size() > 1 ? " and other tables" : "");
+  /** Returns a table as it is, or as it was at its drop; null if it had no masks then. */
+  static @Nullable TableMetadata lastMasks(UUID publicId, ClusterMetadata cluster) {
+    LastAccess last = cluster.retired().lastAccess().get(publicId);
+    return last == null ? cluster.namedTable(publicId) : last.masked();
+  }
+
+  /** Returns whether a cluster has none of the nodes that have made the backup, and never had. */
+  boolean isOfOtherCluster(ClusterMetadata cluster) {
+    return oldest.origin().hosts().stream()
+        .noneMatch(host -> cluster.member(host) != null || cluster.isRemoved(host));
   }
 
   /** Returns the selected tables under their old names. */
@@ -395,9 +373,19 @@ public final class RestoreSource {
     return oldest.tables().stream().filter(table -> usesFilesOf(table.name())).toList();
   }
 
-  /** Returns the permissions that an auto snapshot has of dropped tables. */
-  List<Role> grants() {
-    return saved.grants();
+  /**
+   * Returns the permissions that an auto snapshot has of dropped tables. Each comes back only once,
+   * because it may have been revoked since.
+   */
+  List<Role> grants(ClusterMetadata cluster) {
+    Set<String> given =
+        tables().stream()
+            .filter(it -> !cluster.retired().lastSuccessor(it.publicId()).equals(it.publicId()))
+            .map(TableMetadata::name)
+            .collect(Collectors.toSet());
+    return Role.grants(
+        saved.grants(),
+        it -> it.kind() == Resource.Kind.TABLE ? !given.contains(it.name()) : given.isEmpty());
   }
 
   /** Returns whether a permission is on the selected keyspace, table, or one of its views. */
@@ -423,7 +411,9 @@ public final class RestoreSource {
     ClusterMetadata then = restored.whole();
     return then == null
         ? Stream.empty()
-        : then.transactions().tables().stream().map(id -> Objects.requireNonNull(then.table(id)));
+        : then.transactions().tables().stream()
+            .filter(then::isNamed)
+            .map(id -> Objects.requireNonNull(then.table(id)));
   }
 
   /** Returns the present table that gets the rows of a selected one; null if there is none. */
@@ -450,7 +440,7 @@ public final class RestoreSource {
         notes(),
         // A new cluster has at most its first superuser.
         (isOtherCluster && cluster.roles().all().size() <= 1)
-            || (!grants().isEmpty() && !scope.renames()),
+            || (!grants(cluster).isEmpty() && !scope.renames()),
         isOtherCluster && cluster.settings().configured().isEmpty());
   }
 
@@ -497,7 +487,7 @@ public final class RestoreSource {
   }
 
   public boolean hasCreated(TableMetadata table) {
-    return table.id().getMostSignificantBits() == mark();
+    return table.publicId().getMostSignificantBits() == mark();
   }
 
   private long mark() {
@@ -528,7 +518,7 @@ public final class RestoreSource {
     }
     Access access = cluster.roles().access(known);
     for (TableMetadata table : tablesOf(schema)) {
-      TableMetadata original = cluster.table(table.id());
+      TableMetadata original = cluster.namedTable(table.publicId());
       TableMetadata target = target(table, cluster);
       if (original != null && original.equals(target)) {
         continue;
@@ -570,7 +560,9 @@ public final class RestoreSource {
     }
     TableMetadata before = saved.table(name);
     TableMetadata table = before == null ? null : then.table(before.id());
-    return table != null && then.truncatedAt(table) <= oldest.origin().epoch();
+    return table != null
+        && then.isNamed(table.id())
+        && then.truncatedAt(table) <= oldest.origin().epoch();
   }
 
   /** Returns the schema by which the files of a node's snapshot are read. */
@@ -578,11 +570,6 @@ public final class RestoreSource {
     return history != null || origin.epoch() == oldest.origin().epoch()
         ? restored
         : SavedSchema.read(origin, scope.keyspace(), scope.table());
-  }
-
-  /** Returns the writes that belong to an auto snapshot; none for a backup. */
-  RemovedWrites removed() {
-    return oldest.removed();
   }
 
   SnapshotManifest.Origin origin() {

@@ -7,11 +7,13 @@ import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.MetadataChange.RemovalChange;
 import io.quorate.metadata.backup.BackupSchedule;
 import io.quorate.metadata.backup.RestoreRequest.PresentRows;
 import io.quorate.metadata.restore.RoleRestore;
 import io.quorate.metadata.restore.SchemaRestore;
 import io.quorate.metadata.restore.SchemaRestore.Step;
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
@@ -26,6 +28,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -67,17 +74,19 @@ final class SchemaRestoration {
    * The choices of the operator.
    *
    * @param role empty if the node needs no login
-   * @param beginEpoch a table that was truncated after this epoch is not truncated again
+   * @param emptied the tables that this restore has created or truncated
    * @param isConfirmed true to go on in spite of {@link Exposures}
+   * @param removal the one whose tables get their names back if they are free; null for none
    * @param mayLeaveOutNodes true if rows can arrive before all nodes have the changes of this stage
    */
   record Options(
       String role,
       PresentRows presentRows,
-      long beginEpoch,
+      Set<UUID> emptied,
       boolean restoresRoles,
       boolean restoresSettings,
       boolean isConfirmed,
+      @Nullable Removal removal,
       boolean mayLeaveOutNodes) {}
 
   /**
@@ -92,17 +101,20 @@ final class SchemaRestoration {
     this.options = options;
     this.cluster = node.metadata();
     ClusterMetadata saved = source.metadata();
-    boolean lacksRoles = options.restoresRoles() && source.grants().isEmpty();
+    boolean lacksRoles = options.restoresRoles() && source.schema().grants().isEmpty();
     if (saved == null && (lacksRoles || options.restoresSettings())) {
       throw new IllegalArgumentException(
           "only a backup of all keyspaces has roles and settings: restore such a"
               + " backup, or leave out --roles and --settings");
     }
+    if (planRevival()) {
+      return;
+    }
     ClusterMetadata outcome =
         stage == Stage.FINISH ? cluster : planSchema(stage, node.environment().random());
     RoleRestore roles = rolesFor(outcome);
     if (conflicts.isEmpty()) {
-      checkOutcome(stage, outcome, options.restoresRoles() ? roles.outcome() : outcome.roles());
+      checkOutcome(outcome, roles);
     }
     if (stage == Stage.FINISH) {
       planRoles(roles);
@@ -117,19 +129,49 @@ final class SchemaRestoration {
     }
   }
 
+  /**
+   * Plans the undo of a drop as one change, which also ends the restore. Returns false if it
+   * cannot.
+   */
+  private boolean planRevival() {
+    Removal removal = options.removal();
+    if (removal == null
+        || source.scope().renames()
+        || source.tables().size() < removal.tables().size()
+        || !(MetadataRules.apply(cluster, revival(removal, List.of()))
+            instanceof ChangeOutcome.Applied(ClusterMetadata outcome))) {
+      return false;
+    }
+    RoleRestore roles = rolesFor(outcome);
+    checkOutcome(outcome, roles);
+    List<String> notes = new ArrayList<>(exposures);
+    if (options.restoresRoles()) {
+      roles.steps().forEach(step -> notes.addAll(step.notes()));
+    }
+    left.add(
+        new Step(revival(removal, options.restoresRoles() ? roles.changed() : List.of()), notes));
+    return true;
+  }
+
+  private MetadataChange revival(Removal removal, List<Role> roles) {
+    return new RemovalChange.Revive(
+        removal.epoch(), new MetadataChange.ChangeRoles(cluster.epoch(), roles, new TreeSet<>()));
+  }
+
   private RoleRestore rolesFor(ClusterMetadata outcome) {
     ClusterMetadata saved = source.metadata();
     if (saved != null && source.scope().keyspace() == null) {
       return RoleRestore.ofAll(saved.roles(), outcome, role);
     }
     return RoleRestore.ofPermissions(
-        saved == null ? source.grants() : saved.roles().all(),
+        saved == null ? source.grants(cluster) : saved.roles().all(),
         outcome,
         resource -> !source.scope().renames() && source.selects(resource));
   }
 
   /** Each plan is checked, because clients may change tables and roles during the restore. */
-  private void checkOutcome(Stage stage, ClusterMetadata outcome, Roles finalRoles) {
+  private void checkOutcome(ClusterMetadata outcome, RoleRestore roles) {
+    Roles finalRoles = options.restoresRoles() ? roles.outcome() : outcome.roles();
     Exposures found =
         new Exposures(
             source, source.schema(), cluster, outcome, finalRoles, options.mayLeaveOutNodes());
@@ -138,10 +180,6 @@ final class SchemaRestoration {
       conflicts.add(refusal);
     }
     exposures.addAll(found.notes());
-    String unknown = source.unknownMasks(cluster);
-    if (unknown != null && stage == Stage.CREATE && !role.isEmpty()) {
-      exposures.add(unknown);
-    }
   }
 
   /** Returns the metadata after the changes of the schema in this stage and in the later ones. */
@@ -168,9 +206,9 @@ final class SchemaRestoration {
       refuseToMix(existing);
     } else if (stage == Stage.ALTER) {
       for (TableMetadata table : existing) {
-        if (cluster.truncatedAt(table) <= options.beginEpoch()) {
+        if (!options.emptied().contains(table.id())) {
           IrreversibleStep.RESTORE_WITH_REPLACE.reached();
-          left.add(new Step(new MetadataChange.TruncateTable(table.id()), List.of()));
+          left.add(new Step(new MetadataChange.TruncateTable(table.publicId()), List.of()));
         }
       }
     }
@@ -207,9 +245,26 @@ final class SchemaRestoration {
     if (options.restoresRoles()) {
       left.addAll(plan.steps());
       differences.addAll(plan.differences());
+      planSuccessors();
     } else if (!plan.steps().isEmpty()) {
       differences.add(
           "some roles or permissions are missing or have changed: --roles brings them back");
+    }
+  }
+
+  /** From now on, the restored tables tell who may see the rows of the dropped ones. */
+  private void planSuccessors() {
+    SortedMap<UUID, UUID> successors = new TreeMap<>();
+    for (TableMetadata saved :
+        source.scope().renames() ? List.<TableMetadata>of() : source.tables()) {
+      TableMetadata target = source.target(saved, cluster);
+      UUID last = cluster.retired().lastSuccessor(saved.publicId());
+      if (target != null && cluster.namedTable(last) == null && cluster.retired().isInUse()) {
+        successors.put(last, target.publicId());
+      }
+    }
+    if (!successors.isEmpty()) {
+      left.add(new Step(new RemovalChange.Succeed(successors), List.of()));
     }
   }
 
@@ -322,7 +377,8 @@ final class SchemaRestoration {
     // changed since the plan.
     if (change instanceof MetadataChange.ChangeSetting
         || change instanceof MetadataChange.BackupChange.Schedule
-        || change instanceof MetadataChange.ChangeRoles) {
+        || change instanceof MetadataChange.ChangeRoles
+        || change instanceof RemovalChange.Succeed) {
       return null;
     }
     Permission permission =
@@ -335,10 +391,16 @@ final class SchemaRestoration {
     Resource resource =
         switch (change) {
           case MetadataChange.CreateKeyspace _ -> Resource.ALL_KEYSPACES;
+          case RemovalChange.Revive _ -> {
+            Removal removal = Objects.requireNonNull(options.removal());
+            yield removal.isOfKeyspace()
+                ? Resource.ALL_KEYSPACES
+                : Resource.allTables(removal.schema().name());
+          }
           case MetadataChange.AlterTable alter ->
               Resource.table(change.keyspaceName(), alter.after().name());
           case MetadataChange.TruncateTable truncate -> {
-            TableMetadata table = Objects.requireNonNull(cluster.table(truncate.table()));
+            TableMetadata table = Objects.requireNonNull(cluster.namedTable(truncate.table()));
             yield Resource.table(table.keyspace(), table.name());
           }
           default -> Resource.allTables(change.keyspaceName());

@@ -4,23 +4,21 @@
  *
  * <p>A restore is a fixed series of steps. Either all nodes take a step, or only one, the
  * <i>coordinator</i>. Each reports to the metadata, and the last report begins the next step. A
- * <i>turn</i> is one step with one coordinator. An <i>export</i> is the part of a backup from one
+ * <i>task</i> is the work of a node in one step. An <i>export</i> is the part of a backup from one
  * node.
  *
  * <ul>
  *   <li>{@code RestoreParts}: builds the parts of this package.
  *   <li>{@code RestoreControl}: the commands of an operator.
- *   <li>{@code RestoreMember}: this node's part in the running restore. {@code RestoreTurn} has the
+ *   <li>{@code RestoreMember}: this node's part in the running restore. {@code RestoreTask} has the
  *       steps; begin to read there. {@code RestoreLeader}: ends the wait for nodes that are down.
  *   <li>{@code FolderLease}: keeps another cluster from deleting the backup meanwhile.
  *   <li>{@code RestoreSource}: the state that a restore brings back. {@code LogHistory}: the
  *       metadata at a time after a backup, and the reasons why its rows would be incomplete. {@code
  *       LogCoverage}: the times that the logs cover.
  *   <li>{@code SchemaRestoration}: the changes of the schema, the roles and the settings.
- *   <li>{@code Exposures}: the data that roles would see, and could not see before. {@code
- *       LastDrops}: the last masks and readers of dropped tables.
- *   <li>{@code ImportAdmission}: holds the purge before an import, and while an undo is possible.
- *   <li>{@code LateWrites}: sends the writes that came too late for an auto snapshot.
+ *   <li>{@code Exposures}: the data that roles would see, and could not see before.
+ *   <li>{@code ImportAdmission}: holds the purge before an import.
  *   <li>{@code LocalImports}: reads backups, and imports their rows. {@code ImportTargets}: the
  *       tables that get the rows. {@code ArchivedWrites}: the rows from the logs. {@code
  *       ArchivedBatches} and {@code ArchivedTransactions}: the logged batches and the transactions
@@ -34,7 +32,7 @@
  *       import.
  *   <li>Without a confirmation, no row arrives and no role is restored while there are exposures.
  *   <li>Each node that takes part has the restored masks before any node imports a row.
- *   <li>A node changes the metadata for a restore only in its turn.
+ *   <li>A node changes the metadata for a restore only in its present task.
  * </ul>
  *
  * <p>Threads: decisions are made on the first shard. Manifests and logs are read on a thread of

@@ -182,7 +182,7 @@ public final class DamagedRegisters implements NodeService {
           TokenRange.anyContains(damaged, store.floorToken()) ? List.of(TokenRange.ALL) : damaged;
       List<Procedure> fetchesOfPieces = new ArrayList<>();
       doubtful.clear();
-      for (KeyspaceMetadata keyspace : metadata.keyspaces()) {
+      for (KeyspaceMetadata keyspace : metadata.storedKeyspaces()) {
         // The tables of a keyspace have the same sources, and their registers are stored together.
         List<TableMetadata> tables = List.copyOf(keyspace.tables().values());
         if (tables.isEmpty()) {
@@ -214,7 +214,7 @@ public final class DamagedRegisters implements NodeService {
     }
 
     private Procedure requireConsent() {
-      for (KeyspaceMetadata keyspace : node.metadata().keyspaces()) {
+      for (KeyspaceMetadata keyspace : node.metadata().storedKeyspaces()) {
         if (doubtful.contains(keyspace.name())
             && !keyspace.tables().values().stream()
                 .allMatch(table -> rows.isAccepted(table.id(), files))) {

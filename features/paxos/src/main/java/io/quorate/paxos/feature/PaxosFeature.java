@@ -46,8 +46,7 @@ public final class PaxosFeature implements FeatureWithRoutes, MonitoredFeature {
     Replicas replicas = data.replicas();
     PaxosBarrier barrier = new PaxosBarrier(node.clock(), environment.shards(), node.engine());
     SerialService serial =
-        new SerialService(
-            environment, data.clock(), replicas, data.batches(), barrier, data.requests());
+        new SerialService(environment, data.clock(), replicas, barrier, data.requests());
     replicas.local().hooks().use(barrier);
     replicas.local().hooks().use(serial.acceptor());
     data.coordinator().use(new TransactionService(environment, data.clock(), replicas, serial));

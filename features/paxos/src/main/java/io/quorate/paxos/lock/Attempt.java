@@ -15,10 +15,11 @@ public record Attempt(UUID id, long epoch, List<Participant> participants) {
 
   /** Returns whether one of its tables was truncated or dropped since it has begun. */
   public boolean isOutdated(ClusterMetadata metadata) {
-    return participants.stream().anyMatch(each -> hasLostRows(metadata, each.table()));
+    return participants.stream()
+        .anyMatch(each -> !metadata.isNamed(each.table()) || hasLostRows(metadata, each.table()));
   }
 
-  /** Returns whether a table was truncated or dropped since this attempt has begun. */
+  /** Returns whether the rows that a table had at the beginning of this attempt are deleted. */
   boolean hasLostRows(ClusterMetadata metadata, UUID tableId) {
     TableMetadata table = metadata.table(tableId);
     return table == null || epoch < metadata.truncatedAt(table);

@@ -212,9 +212,8 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
   }
 
   private Optional<RequestFailure> obstacle(ClusterMetadata metadata, Attempt attempt, Member of) {
-    if (metadata.table(of.participant().table()) == null) {
-      return Optional.of(
-          RequestFailure.invalid("Table " + of.part().table() + " does not exist any more"));
+    if (metadata.hasLost(of.part().table())) {
+      return Optional.of(RequestFailure.RETIRED);
     }
     if (of.claim().rows().size() > SerialRows.MAX_SLICES_OF_MESSAGE
         || attempt.sizeBytes() + of.claim().sizeBytes() > maxListBytes() / 4) {
@@ -274,7 +273,7 @@ final class TransactionCoordination extends TimeoutWheel.Entry {
 
   private RequestFailure timeout() {
     ClusterMetadata metadata = replicas.ring().metadata();
-    boolean isKnown = metadata.table(members.getFirst().participant().table()) != null;
+    boolean isKnown = !metadata.hasLost(members.getFirst().part().table());
     int required = isKnown ? quorum(metadata, members.getFirst(), serial).required() : 1;
     RequestFailure failure =
         !mayWrite()

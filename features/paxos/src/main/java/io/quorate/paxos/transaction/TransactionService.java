@@ -16,15 +16,20 @@ import io.quorate.environment.Shards;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.paxos.ForwardedSteps;
 import io.quorate.paxos.PaxosRequest.Partition;
+import io.quorate.paxos.RetiredOutcomes;
 import io.quorate.paxos.SerialService;
 import io.quorate.paxos.lock.Attempt;
 import io.quorate.paxos.lock.HeldIntent;
 import io.quorate.paxos.lock.Step;
 import io.quorate.paxos.lock.TransactionMetrics;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.protocol.Murmur3;
+import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -61,6 +66,7 @@ public final class TransactionService implements SerialCoordinator {
 
   private final Services node;
   private final SerialService statements;
+  private final RetiredOutcomes retired;
   private final Set<UUID> recovering = ConcurrentHashMap.newKeySet();
 
   public TransactionService(
@@ -74,6 +80,7 @@ public final class TransactionService implements SerialCoordinator {
             serial.steps(),
             serial.transactionMetrics());
     this.statements = serial;
+    this.retired = new RetiredOutcomes(replicas, serial);
     serial.recoverWith(this::recover);
   }
 
@@ -85,7 +92,15 @@ public final class TransactionService implements SerialCoordinator {
       ConsistencyLevel serialLevel,
       RequestContext context,
       Callback<SerialStatement.Outcome, RequestFailure> answer) {
-    statements.decide(id, isRepeatable, statement, serialLevel, context, answer);
+    Runnable decide =
+        () -> statements.decide(id, isRepeatable, statement, serialLevel, context, answer);
+    if (isRepeatable) {
+      List<PartitionRead> rows =
+          List.of(read(statement.table(), statement.key(), statement.rows(0)));
+      retired.find(id, rows, serialLevel, context, answer, decide);
+    } else {
+      decide.run();
+    }
   }
 
   @Override
@@ -106,13 +121,30 @@ public final class TransactionService implements SerialCoordinator {
     for (Transaction.Part part : transaction.parts()) {
       UUID table = part.table().id();
       ClusterMetadata metadata = node.replicas().ring().metadata();
-      if (!metadata.transactions().tables().contains(table) && metadata.table(table) != null) {
+      if (!metadata.transactions().tables().contains(table) && metadata.isNamed(table)) {
         admit(transaction, context, answer, again);
         return;
       }
     }
-    new TransactionCoordination(node, id, isRepeatable, transaction, serialLevel, context, answer)
-        .start();
+    List<PartitionRead> written =
+        transaction.parts().stream()
+            .filter(part -> isRepeatable && (part.writesStatic() || !part.written().isEmpty()))
+            .map(part -> read(part.table(), part.key(), RowsToLock.widest(part).rows()))
+            .toList();
+    retired.find(
+        id,
+        written,
+        serialLevel,
+        context,
+        answer.from(first -> new Transaction.Outcome(true, first.rows().fragment())),
+        () ->
+            new TransactionCoordination(
+                    node, id, isRepeatable, transaction, serialLevel, context, answer)
+                .start());
+  }
+
+  private static PartitionRead read(TableMetadata table, byte[] key, ReadLimits rows) {
+    return new PartitionRead(table, Murmur3.token(key), key, rows);
   }
 
   /** Records that tables may have intents from now on, so that backups and DROP wait for them. */

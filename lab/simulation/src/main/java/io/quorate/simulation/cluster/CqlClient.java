@@ -1,5 +1,6 @@
 package io.quorate.simulation.cluster;
 
+import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.cql.QueryProcessor;
 import io.quorate.cql.request.ClientState;
 import io.quorate.cql.request.ResponseReceiver;
@@ -83,8 +84,17 @@ public final class CqlClient {
     ClientState client =
         new ClientState(
             new MemoryBudget(MEMORY_BYTES).open(), role == null ? null : login(host, role));
+    // The port for clients plans a statement again if its table was truncated meanwhile.
+    Consumer<Response> answer =
+        response -> {
+          if (RequestFailure.isRetired(response) && cluster.serves(host)) {
+            send(host, role, cql, parameters, once::accept);
+          } else {
+            once.accept(response);
+          }
+        };
     ResponseReceiver receiver =
-        cluster.watch().receiver(host, response -> world.after(0, () -> once.accept(response)));
+        cluster.watch().receiver(host, response -> world.after(0, () -> answer.accept(response)));
     cluster
         .shard(host, world.random().nextInt(host.shardCount()))
         .execute(() -> processor.process(new Request.Query(cql, parameters), client, receiver));

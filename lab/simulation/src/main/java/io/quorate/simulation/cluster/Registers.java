@@ -60,7 +60,7 @@ public final class Registers {
   }
 
   public TableMetadata table() {
-    return table;
+    return cluster.current(table);
   }
 
   /** Lets the coordinators assign the timestamps of writes from now on. */
@@ -121,7 +121,10 @@ public final class Registers {
         .shard(host, 0)
         .execute(() ->
             coordinator.truncate(
-                table, Requester.NODE, cluster.deadline(CLIENT_TIMEOUT_NANOS), answer(once)));
+                SimulatedCluster.current(table, coordinator.metadata()),
+                Requester.NODE,
+                cluster.deadline(CLIENT_TIMEOUT_NANOS),
+                answer(once)));
     once.timeOut(cluster, CLIENT_TIMEOUT_NANOS, Outcome.UNKNOWN);
   }
 
@@ -170,7 +173,7 @@ public final class Registers {
         host,
         coordinator ->
             coordinator.write(
-                table,
+                SimulatedCluster.current(table, coordinator.metadata()),
                 mutation,
                 new RequestContext(level, cluster.deadline(WRITE_NANOS), null, session, false),
                 answer(once)));
@@ -209,7 +212,7 @@ public final class Registers {
         host,
         coordinator ->
             coordinator.read(
-                KeyedTables.read(table, register),
+                KeyedTables.read(SimulatedCluster.current(table, coordinator.metadata()), register),
                 new RequestContext(level, cluster.deadline(READ_NANOS), null, session, false),
                 Callback.of(
                     result -> {

@@ -162,7 +162,7 @@ public class SimulatedBackups {
 
   /** Empties the table, restores a backup at all nodes, and returns the keys that no node has. */
   public List<Integer> missingAfterRestore(String name, Collection<Integer> keys) {
-    change(new MetadataChange.TruncateTable(table.table().id()));
+    change(new MetadataChange.TruncateTable(table.table().publicId()));
     world.runFor(TimeUnit.SECONDS.toNanos(1));
     for (SimulatedHost host : serving()) {
       RunningNode node = cluster.node(host);

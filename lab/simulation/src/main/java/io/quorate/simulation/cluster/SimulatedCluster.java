@@ -19,6 +19,7 @@ import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.Node;
 import io.quorate.node.RunningNode;
@@ -518,6 +519,17 @@ public final class SimulatedCluster {
   /** Returns the metadata of a node that serves. */
   public ClusterMetadata metadata(SimulatedHost host) {
     return node(host).coordinator().metadata();
+  }
+
+  /** Returns a table with the storage that the newest metadata give it. */
+  TableMetadata current(TableMetadata table) {
+    return current(table, metadata());
+  }
+
+  /** A truncation gives a table another storage. */
+  static TableMetadata current(TableMetadata table, ClusterMetadata metadata) {
+    TableMetadata named = metadata.namedTable(table.publicId());
+    return named == null || named.id().equals(table.id()) ? table : named;
   }
 
   /** Returns whether a node that serves has hints for current or former members of the cluster. */

@@ -3,20 +3,28 @@ package io.quorate.simulation.cluster;
 import io.quorate.backup.feature.BackupFeature;
 import io.quorate.backup.restore.RestoreControl;
 import io.quorate.backup.restore.RestoreSource;
+import io.quorate.backup.undo.Retention;
 import io.quorate.environment.Callback;
+import io.quorate.environment.Procedure;
+import io.quorate.environment.Shard;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.backup.Restore;
 import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.backup.RestoreScope;
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.roles.Requester;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Orders a restore in a simulated cluster, as {@code nodetool restore} does. */
 public final class SimulatedRestore {
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(300);
+
+  /** An operator repeats the command, for example after an election. */
+  private static final int MAX_CLEARINGS = 5;
 
   private SimulatedRestore() {}
 
@@ -105,6 +113,36 @@ public final class SimulatedRestore {
     cluster.world().runUntil(() -> !answers.isEmpty(), cluster.limit(LIMIT_NANOS));
     if (!answers.equals(List.of(""))) {
       throw new IllegalStateException("the restore does not begin: " + answers);
+    }
+  }
+
+  /** Returns the names of the auto snapshots, oldest first. */
+  public static List<String> autoSnapshots(SimulatedCluster cluster) {
+    return cluster.metadata().retired().all().stream().map(Removal::name).toList();
+  }
+
+  /**
+   * Runs the simulation until some auto snapshots are cleared.
+   *
+   * @throws IllegalStateException if one stays
+   */
+  public static void clear(SimulatedCluster cluster, Predicate<Removal> isChosen) {
+    SimulatedHost via = cluster.serving().getFirst();
+    Retention retention = BackupFeature.of(cluster.node(via).parts()).restore().retention();
+    List<String> answers = new ArrayList<>();
+    Shard shard = cluster.shard(via, 0);
+    Procedure clearing =
+        Procedure.steps()
+            .forEach(
+                cluster.metadata().retired().all().stream().filter(isChosen).toList(),
+                each -> retention.clear(each, Requester.NODE, "an operator has cleared it"))
+            .attempt(MAX_CLEARINGS, () -> TimeUnit.SECONDS.toNanos(1))
+            .run(() -> answers.add(""))
+            .ifFailed(answers::add);
+    shard.execute(() -> clearing.start(shard));
+    cluster.world().runUntil(() -> !answers.isEmpty(), cluster.limit(LIMIT_NANOS));
+    if (!answers.equals(List.of(""))) {
+      throw new IllegalStateException("an auto snapshot is not cleared: " + answers);
     }
   }
 

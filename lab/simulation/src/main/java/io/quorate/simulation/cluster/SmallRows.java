@@ -44,7 +44,7 @@ public final class SmallRows {
   }
 
   public TableMetadata table() {
-    return table;
+    return cluster.current(table);
   }
 
   /** Returns the default options, except that tombstones are purged after this time. */
@@ -110,7 +110,7 @@ public final class SmallRows {
         host,
         coordinator ->
             coordinator.write(
-                table,
+                SimulatedCluster.current(table, coordinator.metadata()),
                 mutation,
                 new RequestContext(level, cluster.deadline(TIMEOUT_NANOS)),
                 Callback.of(done -> once.accept(0L), failure -> once.accept(-1L))));
@@ -143,7 +143,10 @@ public final class SmallRows {
         host,
         coordinator ->
             coordinator.read(
-                KeyedTables.read(table, key, cluster.wallSeconds(host)),
+                KeyedTables.read(
+                    SimulatedCluster.current(table, coordinator.metadata()),
+                    key,
+                    cluster.wallSeconds(host)),
                 new RequestContext(level, cluster.deadline(TIMEOUT_NANOS)),
                 Callback.of(
                     result -> once.accept(Registers.value(result.fragment())),
@@ -189,7 +192,7 @@ public final class SmallRows {
           .ownsAll(coordinator.localHostId(), table.keyspace(), token, token)) {
         ReadCommand read =
             new ReadCommand(
-                table.id(), token, partition, ReadLimits.all(cluster.wallSeconds(host)));
+                table().id(), token, partition, ReadLimits.all(cluster.wallSeconds(host)));
         Callback<ReadResult, ReadFailure> answer =
             Callback.of(
                 result -> values.put(host.name(), value.applyAsLong(result.fragment())),

@@ -16,7 +16,6 @@
  *   <li>{@link MessageTap}: sees and loses single messages. {@link StalledFetches} uses it.
  *   <li>{@link MetadataChecker}: checks each epoch of each node. {@link Convergence} checks that
  *       the replicas become equal.
- *   <li>{@code SnapshotGaps}: the copies of an auto snapshot that are lost.
  * </ul>
  *
  * <p>Everything is single-threaded.

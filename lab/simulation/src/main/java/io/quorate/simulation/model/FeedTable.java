@@ -1,6 +1,7 @@
 package io.quorate.simulation.model;
 
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.schema.TableMetadata;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -104,7 +105,12 @@ public final class FeedTable {
     TableMetadata table = metadata.table(KEYSPACE, name);
     if (table != null) {
       isOn = table.options().cdc();
-      emptiedAt = metadata.truncatedAt(table);
+      emptiedAt = Math.max(emptiedAt, metadata.truncatedAt(table));
+      for (Removal removal : metadata.retired().all()) {
+        if (removal.kind() == Removal.Kind.TRUNCATION && removal.subject().equals(toString())) {
+          emptiedAt = Math.max(emptiedAt, removal.epoch());
+        }
+      }
       List<Object> now =
           List.of(
               isOn,

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 
 /**
  * The writes to a table that a mistaken statement empties. Each write has keys of its own, or
@@ -15,8 +14,6 @@ public final class UndoHistory {
   private final List<Write> writes = new ArrayList<>();
   private final Map<Integer, Outcome> deletions = new TreeMap<>();
   private Phase phase = Phase.BEFORE;
-  private IntPredicate isExcused = _ -> false;
-  private boolean areLateWritesExcused;
 
   /** The knowledge of a client about its write. */
   public enum Outcome {
@@ -68,22 +65,6 @@ public final class UndoHistory {
     deletions.put(key, outcome);
   }
 
-  /** Names keys of which an undo may lack writes and deletions, because their copies are lost. */
-  public void excuse(IntPredicate keys) {
-    isExcused = isExcused.or(keys);
-  }
-
-  /** Accepts that an undo lacks writes that have met the mistake, because their node has left. */
-  public void excuseLateWrites() {
-    areLateWritesExcused = true;
-  }
-
-  private boolean isOwed(Write write) {
-    boolean mayBeLate = areLateWritesExcused && write.ended != Phase.BEFORE;
-    return write.began == Phase.AFTER
-        || (!mayBeLate && write.keys.stream().noneMatch(isExcused::test));
-  }
-
   public Phase phase() {
     return phase;
   }
@@ -116,10 +97,9 @@ public final class UndoHistory {
     Map<Integer, Integer> unexplained = new TreeMap<>(rows);
     Map<Integer, Integer> winners = new TreeMap<>();
     for (Write write : writes) {
-      boolean isOwed = isOwed(write);
-      if (isOwed && isMissing(write, rows)) {
+      if (isMissing(write, rows)) {
         violations.add("the undo lacks a write: " + write);
-      } else if (isOwed && write.keys.stream().map(rows::containsKey).distinct().count() > 1) {
+      } else if (write.keys.stream().map(rows::containsKey).distinct().count() > 1) {
         violations.add("the undo has half of a write: " + write);
       }
       if (write.outcome != Outcome.NOT_APPLIED) {
@@ -133,7 +113,7 @@ public final class UndoHistory {
     unexplained.forEach(
         (key, value) -> violations.add("the undo invents a value: " + key + " = " + value));
     deletions.forEach((key, outcome) -> {
-      if (outcome == Outcome.APPLIED && rows.containsKey(key) && !isExcused.test(key)) {
+      if (outcome == Outcome.APPLIED && rows.containsKey(key)) {
         violations.add("a deleted row is back: " + key);
       }
     });

@@ -57,14 +57,17 @@ class AutoSnapshotCommandsTest {
       assertRestored(cluster);
 
       admin.execute("TRUNCATE shop.orders");
+      tool(cluster, 0, "restore", "shop.orders");
+      assertRestored(cluster);
+
+      admin.execute("DROP KEYSPACE shop");
       assertThat(tool(cluster, 1, "restore", "shop.orders"))
           .contains("name one", "truncated-", "3 of 3");
       tool(cluster, 0, "restore", "shop", "orders", "--as", "copy");
       assertThat(admin.execute("SELECT * FROM shop.copy").rows()).hasSize(60);
       assertThat(tool(cluster, 1, "clear", "shop.orders")).contains("nothing was cleared");
-      assertThat(tool(cluster, 0, "clear", "shop")).isEqualTo("cleared 3 auto snapshots\n");
+      assertThat(tool(cluster, 0, "clear", "shop")).isEqualTo("cleared 2 auto snapshots\n");
       assertThat(tool(cluster, 0, "list")).isEqualTo("no auto snapshots\n");
-      assertThat(cluster.directory(3).resolve("data/storage/auto-snapshots")).isEmptyDirectory();
     }
   }
 
@@ -91,7 +94,7 @@ class AutoSnapshotCommandsTest {
       assertThat(cluster.tool(0, "clearsnapshot", "--all", "bank"))
           .matches("cleared snapshot truncated-\\d+-bank.t\n");
       assertThat(cluster.tool(0, "clearsnapshot", "--all")).contains("truncated-", "dropped-");
-      assertThat(cluster.directory(1).resolve("data/storage/auto-snapshots")).isEmptyDirectory();
+      assertThat(cluster.tool(0, "listsnapshots")).isEqualTo("no snapshots\n");
     }
   }
 

@@ -10,34 +10,34 @@ import io.quorate.admin.api.SnapshotAnswers.BackupNode;
 import io.quorate.backup.BackupFolder;
 import io.quorate.backup.LogArchiver;
 import io.quorate.backup.restore.SchemaRestoration.Stage;
+import io.quorate.backup.undo.RetiredRows;
 import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.Procedure;
-import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
-import io.quorate.metadata.MetadataChange.CreateKeyspace;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.backup.Restore;
 import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.backup.RestoreRequest.PresentRows;
 import io.quorate.metadata.backup.RestoreScope;
 import io.quorate.metadata.restore.RestoredTable;
+import io.quorate.metadata.retired.Removal;
+import io.quorate.metadata.retired.RetiredTables;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.roles.Resource;
-import io.quorate.metadata.rules.MetadataRules;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.repair.TableRepairs;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.Exports;
+import io.quorate.sstable.snapshot.RetainedFiles;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
-import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -45,6 +45,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -66,22 +68,32 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the first shard.
  */
-final class RestoreTurn {
-  private static final Logger LOG = LoggerFactory.getLogger(RestoreTurn.class);
+final class RestoreTask {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreTask.class);
 
   /** The number of plans without progress after which the coordinator gives up. */
   private static final int MAX_STALLS = 10;
 
   private static final int MAX_REPAIRS = 3;
+  private static final int MAX_IMPORTS = 3;
+
+  /** A full disk gives up an auto snapshot within this time. */
+  private static final long ROOM_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final NodeCore node;
   private final LocalImports imports;
   private final TableRepairs repairs;
   private final LogArchiver archiver;
   private final FolderLease lease;
+  private final RetiredRows retired;
   private final Restore restore;
   private final RestoreRequest request;
   private final Backoff backoff;
+
+  /** Null unless this is the undo of a removal. */
+  private final @Nullable Removal removal;
+
+  private volatile @Nullable RetainedFiles retained;
 
   // The contents of the report. The background work of the step adds to them too.
   private Restore.@Nullable Finding finding;
@@ -89,43 +101,63 @@ final class RestoreTurn {
 
   private volatile @Nullable StorageTask work;
 
-  RestoreTurn(
+  RestoreTask(
       NodeCore node,
       LocalImports imports,
       TableRepairs repairs,
       LogArchiver archiver,
       FolderLease lease,
+      RetiredRows retired,
       Restore restore) {
     this.node = node;
     this.imports = imports;
     this.repairs = repairs;
     this.archiver = archiver;
     this.lease = lease;
+    this.retired = retired;
     this.restore = restore;
     this.request = restore.request();
+    this.removal =
+        node.metadata().retired().all().stream().filter(restore::needs).findAny().orElse(null);
     this.backoff = Backoff.afterRefusal(node.environment().random());
   }
 
-  /** Returns the step and its report. They are given up when the turn is over. */
+  /**
+   * Returns the step and its report. They are given up when the restore no longer waits for them.
+   */
   Procedure take() {
-    long turn = restore.turn();
+    long fencingEpoch = restore.fencingEpoch();
     return catchUp()
         .await(node.ring()::whenDurable)
         .then(this::checkRole)
+        .then(this::prepareUndo)
         .then(this::step)
-        .then(() -> report(new RestoreChange.Report(turn, node.hostId(), finding, notes)))
+        .then(() -> report(new RestoreChange.Report(fencingEpoch, node.hostId(), finding, notes)))
         .orElse(why -> {
           LOG.warn("the restore of {} fails while {}: {}", request.name(), restore.step(), why);
-          return report(new RestoreChange.Fail(turn, node.hostId(), why));
+          return report(new RestoreChange.Fail(fencingEpoch, node.hostId(), why));
         })
-        .onlyWhile(this::isWanted);
+        .onlyWhile(this::isWanted)
+        .run(() -> Optional.ofNullable(retained).ifPresent(RetainedFiles::release));
+  }
+
+  private Procedure prepareUndo() {
+    if (removal == null) {
+      return NOTHING;
+    }
+    Procedure arrival =
+        restore.step() == Restore.Step.VERIFYING && removal.keepsRows() && !request.isPartial()
+            ? retired.arrival().await(removal).orElse(why -> fail(why + ", or add --partial"))
+            : NOTHING;
+    boolean withRows = restore.step() == Restore.Step.IMPORTING;
+    return arrival.then(retired.retain(removal, withRows, files -> retained = files));
   }
 
   private Procedure step() {
     boolean importsRows =
         restore.step() == Restore.Step.VERIFYING || restore.step() == Restore.Step.IMPORTING;
     if (importsRows && request.isOfColumns()) {
-      return NOTHING;
+      return NOTHING; // only the rules of 0.5.0 have these steps for columns
     }
     if (importsRows
         && request.isOfAutoSnapshot()
@@ -153,7 +185,9 @@ final class RestoreTurn {
 
   private boolean isWanted() {
     Restore now = node.metadata().restore();
-    return now != null && now.awaits(node.hostId(), restore.turn()) && !node.life().isDraining();
+    return now != null
+        && now.awaits(node.hostId(), restore.fencingEpoch())
+        && !node.life().isDraining();
   }
 
   /** Ends an import that the restore no longer waits for. */
@@ -184,7 +218,13 @@ final class RestoreTurn {
    * on the contents of a backup belongs there: it may be long, and it may refuse them.
    */
   private <T> Procedure read(LocalImports.Reading<T> reading, Function<T, Procedure> next) {
-    return imports.read(request, reading, next);
+    RetainedFiles files = retained;
+    return imports.read(
+        request,
+        place ->
+            reading.from(
+                removal == null || files == null ? place : retired.asExports(removal, files)),
+        next);
   }
 
   private Procedure found(Restore.Finding result) {
@@ -259,34 +299,23 @@ final class RestoreTurn {
     return new Restore.Found(readers, exports, manifest.created(), expected, manifest.partial());
   }
 
-  /** Also verifies the files, so that a refusal comes before the tables are created. Blocks. */
+  /** Looks for an auto snapshot from before the cluster began to retire tables. Blocks. */
   private Restore.Found searchAutoSnapshot(Exports place) throws IOException {
     List<SnapshotManifest> own = place.named(request.backup());
-    if (own.isEmpty()) {
-      if (!request.isOfColumns() && request.isLocal()) {
-        acceptGap(node.self().internode() + " has no auto snapshot " + request.backup());
-      }
-      return new Restore.Found(hostsOf(own), hostsOf(own), "", new TreeMap<>(), false);
+    RetiredTables all = node.metadata().retired();
+    if (request.isOfColumns()
+        && all.isInUse()
+        && all.all().stream().noneMatch(it -> it.kind() == Removal.Kind.UPGRADE)) {
+      own = List.of(); // the values may be erased
     }
-    RestoreSource source = RestoreSource.of(place, request.backup(), null, request.scope());
-    if (!request.isOfColumns() && request.isLocal()) {
-      checkRanges(source);
+    if (own.stream()
+        .flatMap(it -> it.tables().stream())
+        .flatMap(it -> it.files().stream())
+        .anyMatch(DataFile::missing)) {
+      acceptGap("the auto snapshot at " + node.self().internode() + " lacks a damaged file");
     }
-    for (SavedTable table : source.savedTables()) {
-      for (DataFile file : table.files()) {
-        boolean isChecked =
-            isWanted()
-                && (file.missing() || !request.isPartial())
-                && TokenRange.anyMeets(table.owned(), file.minToken(), file.maxToken());
-        String damage = isChecked ? node.engine().autoSnapshots().damageOf(file) : null;
-        if (damage != null) {
-          acceptGap(
-              "the auto snapshot of %s at %s has a damaged file: %s"
-                  .formatted(table.name(), node.self().internode(), damage));
-        }
-      }
-    }
-    String created = Instant.ofEpochMilli(own.getFirst().createdMillis()).toString();
+    String created =
+        own.isEmpty() ? "" : Instant.ofEpochMilli(own.getFirst().createdMillis()).toString();
     return new Restore.Found(hostsOf(own), hostsOf(own), created, new TreeMap<>(), false);
   }
 
@@ -299,41 +328,22 @@ final class RestoreTurn {
   }
 
   /**
-   * Checks that each node that stored rows at the statement takes part with its auto snapshot. A
-   * node that has joined since needs none. Blocks.
+   * Checks that each node that stored rows at the statement takes part with its auto snapshot, and
+   * that this node will own exactly the rows of its own one. Blocks.
    */
   private void checkAutoSnapshots(RestoreSource source) throws IOException {
     ClusterMetadata metadata = node.metadata();
-    for (UUID host : request.isLocal() ? List.<UUID>of() : source.origin().hosts()) {
+    for (UUID host : source.origin().hosts()) {
       if (metadata.member(host) == null) {
         acceptGap("node " + host + " has left the cluster with its auto snapshot");
       } else if (!restore.found().readers().contains(host) && !restore.leftOut().contains(host)) {
         acceptGap(metadata.addressOf(host) + " has no auto snapshot " + request.backup());
       }
     }
-    if (request.isLocal() && restore.step() == Restore.Step.VERIFYING) {
-      checkRanges(source); // a client may have created the keyspace since the search
-    }
-  }
-
-  /** Checks that this node will own exactly the rows of its auto snapshot. Blocks. */
-  private void checkRanges(RestoreSource source) throws IOException {
     for (KeyspaceMetadata target : source.keyspaces()) {
-      ClusterMetadata metadata = node.metadata();
-      KeyspaceMetadata empty =
-          new KeyspaceMetadata(
-              target.name(), target.replication(), target.durableWrites(), target.commitLogSync());
-      if (MetadataRules.apply(metadata, new CreateKeyspace(empty, true))
-          instanceof ChangeOutcome.Applied made) {
-        metadata = made.metadata();
-      }
       List<TokenRange> owned = metadata.placement().ownedTokens(node.hostId(), target.name());
       if (source.savedTables().stream().anyMatch(table -> !table.owned().equals(owned))) {
-        acceptGap(
-            "%s has other token ranges than in its auto snapshot%s"
-                .formatted(
-                    node.self().internode(),
-                    request.isLocal() ? "" : ", which needs 'nodetool upgrade finalize'"));
+        acceptGap(node.self().internode() + " has other token ranges than in its auto snapshot");
       }
     }
   }
@@ -348,12 +358,11 @@ final class RestoreTurn {
     return read(
         folder -> {
           RestoreSource source =
-              RestoreSource.named(folder, named.backup(), named.time(), request.scope())
-                  .withDropsIn(node.engine().autoSnapshots());
+              RestoreSource.named(folder, named.backup(), named.time(), request.scope());
           refuseGaps(source);
           if (request.isOfAutoSnapshot()
-              && !request.isOfColumns()
-              && restore.step().compareTo(Restore.Step.VERIFYING) <= 0) {
+              && removal == null
+              && restore.step() == Restore.Step.VERIFYING) {
             checkAutoSnapshots(source);
           }
           String lack = source.lackingPermission(request.role(), node.metadata());
@@ -416,16 +425,18 @@ final class RestoreTurn {
   private Procedure changeSchema(RestoreSource source, Stage stage) {
     Restore.Plan plan = finding instanceof Restore.Plan made ? made : restore.plan();
     boolean awaitsAllNodes = stage == Stage.CREATE && !request.isPartial() && !request.isLocal();
-    SchemaRestoration.Options options =
-        new SchemaRestoration.Options(
-            request.role(),
-            request.presentRows(),
-            restore.number(),
-            plan.restoresRoles(),
-            plan.restoresSettings(),
-            request.isConfirmed(),
-            !awaitsAllNodes && node.metadata().placement().readingNodes().size() > 1);
-    return changeSchema(() -> new SchemaRestoration(node, source, stage, options), 0);
+    Supplier<SchemaRestoration.Options> options =
+        () ->
+            new SchemaRestoration.Options(
+                request.role(),
+                request.presentRows(),
+                Objects.requireNonNull(node.metadata().restore()).emptied(),
+                plan.restoresRoles(),
+                plan.restoresSettings(),
+                request.isConfirmed(),
+                stage == Stage.CREATE ? removal : null,
+                !awaitsAllNodes && node.metadata().placement().readingNodes().size() > 1);
+    return changeSchema(() -> new SchemaRestoration(node, source, stage, options.get()), 0);
   }
 
   /**
@@ -441,7 +452,7 @@ final class RestoreTurn {
         changes ->
             changes
                 .make((change, said) ->
-                    new RestoreChange.Apply(restore.turn(), node.hostId(), change, said))
+                    new RestoreChange.Apply(restore.fencingEpoch(), node.hostId(), change, said))
                 .orElse(
                     why -> changes.isUnanswered() && stalls + 1 < MAX_STALLS ? NOTHING : fail(why))
                 .then(() -> {
@@ -498,16 +509,30 @@ final class RestoreTurn {
             : "");
   }
 
+  /** After {@code --replace}, the disk may first have to give up the rows that were replaced. */
   private Procedure importRows(RestoreSource source) {
-    return runImport(
-        source,
-        request.presentRows() == PresentRows.MERGE,
-        false,
-        (targets, imported) -> {
-          notes.addAll(imported.omissions());
-          return found(new Restore.Losses(imported.damagedFiles(), imported.missingFiles()))
-              .then(imports.sendOtherRows(source, targets, restore, notes));
-        });
+    return steps()
+        .then(() ->
+            runImport(
+                source,
+                request.presentRows() == PresentRows.MERGE,
+                false,
+                (targets, imported) -> {
+                  notes.addAll(imported.omissions());
+                  return found(new Restore.Losses(imported.damagedFiles(), imported.missingFiles()))
+                      .forEach(source.tables(), table -> fetch(source, table, targets));
+                }))
+        .attempt(request.presentRows() == PresentRows.REPLACE ? MAX_IMPORTS : 1, () -> ROOM_NANOS);
+  }
+
+  private Procedure fetch(RestoreSource source, TableMetadata table, ImportTargets targets) {
+    return removal == null
+        ? NOTHING
+        : read(
+            _ -> targets.of(source.origin(), table.toString()),
+            target ->
+                ImportAdmission.holdPurge(node, new TreeSet<>(Set.of(target.id())), Requester.NODE)
+                    .then(() -> retired.fetch(removal, table.id(), target, restore.leftOut())));
   }
 
   private Procedure runImport(
@@ -521,6 +546,7 @@ final class RestoreTurn {
           ImportTargets targets =
               imports
                   .targets(source, merges, restore.emptied(), request.role(), request.isConfirmed())
+                  .undoing(removal)
                   .replacing(request.presentRows() == PresentRows.REPLACE);
           return new Prepared(targets, targets.request(onlyVerify, request.isPartial()));
         },
@@ -539,10 +565,7 @@ final class RestoreTurn {
         .toList();
   }
 
-  /**
-   * The statement has discarded the hints, and has cut writes off from some of their replicas. A
-   * node that has gained a range gets its rows only here.
-   */
+  /** Each replica has imported its own files, which may lack writes. */
   private Procedure repair(TableMetadata table) {
     TableRepair.Scope own =
         new TableRepair.Scope(
