@@ -92,10 +92,14 @@ class MarkedTablesTest extends OnlyCopiesFixture {
     begin(7, "", _ -> {});
     SimulatedHost partner = story.cluster.hosts().get(5);
     cutOff(holder, partner);
-    story.ask(holder, QueryParameters.of(ALL), batchOf(keysOf(holder), keys, ""));
+    story.runFor(10); // until the partner is the only candidate for the second log
+    messages.lose((_, _, message) -> LostMessages.asks(message, Verb.MUTATION));
+    String batch = batchOf(keysOf(holder), keysOf(partner), "USING TIMESTAMP 1 ");
+    story.ask(holder, QueryParameters.of(ALL), batch);
     assertThat(rowsAt(holder)).isOne();
     holder.kill();
     partner.kill();
+    messages.heal();
     story.world.links().heal();
     runRounds(6);
     assertThat(isMarkedAt(story.first)).isFalse();
