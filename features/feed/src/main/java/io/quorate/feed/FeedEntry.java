@@ -16,18 +16,35 @@ import java.util.List;
  * value := micros i64 | key length u16 | partition key | name*
  * name  := 1 u8 | length uvarint | row key
  *        | 2 u8 | length uvarint | start | length uvarint | end      a deleted slice
+ *        | 3 u8 | seconds u32 | name                                 since the upgrade from 0.5.0
  * </pre>
  *
- * @param micros the cluster clock at the write, or the time of a deletion in it that has come late
- *     (F12). It sorts the entries of different nodes, so that those of one write mostly share a
- *     page
+ * @param micros the cluster clock at the write. It sorts the entries of different nodes, so that
+ *     those of one write mostly share a page
  */
 record FeedEntry(long stamp, long micros, long token, byte[] key, List<Name> names) {
   private static final int ROW = 1;
   private static final int SLICE = 2;
+  private static final int DATED = 3;
 
-  /** One row, or a deleted slice. That of a deleted partition contains the static row. */
-  record Name(Slice rows, boolean clears) {}
+  /** The time of a name that has none. It is before each grant. */
+  static final long UNDATED = 1;
+
+  /**
+   * One row, or a deleted slice. That of a deleted partition contains the static row.
+   *
+   * @param seconds the time at which the newest tombstone or TTL of this change was made, however
+   *     late it has come (F12); 0 if it has none, and so cannot remove a row
+   */
+  record Name(Slice rows, boolean clears, long seconds) {}
+
+  /** Dates the next name. */
+  static void writeSeconds(ByteWriter out, long seconds) {
+    if (seconds != UNDATED) {
+      out.putByte(DATED);
+      out.putInt((int) seconds);
+    }
+  }
 
   static void writeHead(ByteWriter out, long micros, byte[] key, int offset, int length) {
     out.putLong(micros);
@@ -52,6 +69,7 @@ record FeedEntry(long stamp, long micros, long token, byte[] key, List<Name> nam
     writeHead(out, micros, key, 0, key.length);
     for (Name name : names) {
       byte[] start = name.rows.start();
+      writeSeconds(out, name.seconds);
       if (name.clears) {
         writeSlice(out, start, name.rows.end());
       } else {
@@ -78,10 +96,12 @@ record FeedEntry(long stamp, long micros, long token, byte[] key, List<Name> nam
     byte[] key = in.readBytes(in.readUnsignedShort());
     List<Name> names = new ArrayList<>(1);
     while (in.hasRemaining()) {
-      boolean clears = in.readByte() == SLICE;
+      int kind = in.readByte();
+      long seconds = kind == DATED ? Integer.toUnsignedLong(in.readInt()) : UNDATED;
+      boolean clears = (kind == DATED ? in.readByte() : kind) == SLICE;
       byte[] start = in.readBytes(in.readLength());
       Slice rows = clears ? new Slice(start, in.readBytes(in.readLength())) : Slice.ofRow(start);
-      names.add(new Name(rows, clears));
+      names.add(new Name(rows, clears, seconds));
     }
     if (key.length == 0 || names.isEmpty()) {
       throw new MalformedException("an entry of the change feed names no row");
@@ -96,7 +116,7 @@ record FeedEntry(long stamp, long micros, long token, byte[] key, List<Name> nam
       if (Arrays.compareUnsigned(name.rows.start(), bound) >= 0) {
         rest.add(name);
       } else if (Arrays.compareUnsigned(name.rows.end(), bound) > 0) {
-        rest.add(new Name(new Slice(bound, name.rows.end()), name.clears));
+        rest.add(new Name(new Slice(bound, name.rows.end()), name.clears, name.seconds));
       }
     }
     return new FeedEntry(stamp, micros, token, key, rest);

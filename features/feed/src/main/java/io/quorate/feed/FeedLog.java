@@ -144,7 +144,7 @@ public final class FeedLog implements ChangeRecorder {
       return null;
     }
     Lane lane = lanes.get(shards.owner(mutation.token()).index());
-    return lane.entriesOf(mutation, metadata.epoch(), Math.min(roomBytes, MAX_BYTES));
+    return lane.entriesOf(mutation, metadata, Math.min(roomBytes, MAX_BYTES));
   }
 
   /** Writes the entries of one shard, and is owned by it. */
@@ -162,19 +162,27 @@ public final class FeedLog implements ChangeRecorder {
       this.token = Murmur3.token(key);
     }
 
-    @Nullable Mutation entriesOf(Mutation mutation, long epoch, int maxBytes) {
-      ByteWriter.setLong(epochCell, 0, epoch);
+    @Nullable Mutation entriesOf(Mutation mutation, ClusterMetadata metadata, int maxBytes) {
+      ByteWriter.setLong(epochCell, 0, metadata.epoch());
+      boolean isDated = metadata.seal() != null; // older nodes cannot read the times
       byte[] bytes = mutation.bytes();
       value.clear();
       FeedEntry.writeHead(
-          value, micros(mutation), bytes, mutation.keyOffset(), mutation.keyLength());
+          value, clusterMicros.getAsLong(), bytes, mutation.keyOffset(), mutation.keyLength());
       int headBytes = value.length();
-      FragmentReader changes = changesOf(mutation);
+      FragmentReader changes =
+          reader.reset(bytes, mutation.fragmentOffset(), mutation.fragmentLength());
       entries.begin(InternalTable.FEED.id(), token, key);
       boolean isWhole = !changes.partitionDeletion().isNone();
+      long newest = Math.max(FeedEntry.UNDATED, changes.partitionDeletion().localSeconds());
       FragmentReader.Entry change = changes.next();
       while (!isWhole && change != FragmentReader.Entry.END) {
-        addName(change, changes);
+        long seconds =
+            change == FragmentReader.Entry.ROW
+                ? OldDeletions.writtenSeconds(changes.row(row))
+                : Math.max(FeedEntry.UNDATED, changes.localSeconds());
+        newest = Math.max(newest, seconds);
+        addName(change, changes, isDated ? seconds : FeedEntry.UNDATED);
         change = changes.next();
         if (change == FragmentReader.Entry.END || value.length() > ENTRY_BYTES + 8 * headBytes) {
           endEntry(mutation, headBytes);
@@ -183,34 +191,22 @@ public final class FeedLog implements ChangeRecorder {
       }
       if (isWhole) {
         entries.begin(InternalTable.FEED.id(), token, key);
+        FeedEntry.writeSeconds(value, isDated ? newest : FeedEntry.UNDATED);
         FeedEntry.writeSlice(value, Slice.ALL.start(), Slice.ALL.end());
         endEntry(mutation, headBytes);
       }
       return entries.isEmpty() ? null : Mutation.of(entries.finish());
     }
 
-    private FragmentReader changesOf(Mutation mutation) {
-      return reader.reset(mutation.bytes(), mutation.fragmentOffset(), mutation.fragmentLength());
-    }
-
-    /** Returns the present time, or that of the oldest deletion if it has come late (F12). */
-    private long micros(Mutation mutation) {
-      long nowMicros = clusterMicros.getAsLong();
-      long nowSeconds = nowMicros / 1_000_000;
-      long seconds = OldDeletions.oldestSeconds(changesOf(mutation), row, nowSeconds);
-      return seconds < nowSeconds ? seconds * 1_000_000 : nowMicros;
-    }
-
-    private void addName(FragmentReader.Entry change, FragmentReader at) {
+    private void addName(FragmentReader.Entry change, FragmentReader at, long seconds) {
       if (change == FragmentReader.Entry.ROW) {
+        FeedEntry.writeSeconds(value, seconds);
         FeedEntry.writeRow(value, at.bytes(), at.keyOffset(), at.keyLength());
         return;
       }
       RangeTombstone deleted = at.rangeTombstone();
-      if (Arrays.equals(deleted.end(), RowKeys.after(deleted.start()))) {
-        // A read repair has cut the range down to one row, whose key may be hidden (F13).
-        FeedEntry.writeSlice(value, FIRST_REGULAR, Slice.ALL.end());
-      } else if (Arrays.compareUnsigned(deleted.end(), FIRST_REGULAR) > 0) {
+      if (Arrays.compareUnsigned(deleted.end(), FIRST_REGULAR) > 0) {
+        FeedEntry.writeSeconds(value, seconds);
         FeedEntry.writeSlice(value, RowKeys.greater(deleted.start(), FIRST_REGULAR), deleted.end());
       }
     }

@@ -12,7 +12,6 @@ import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
-import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
@@ -245,9 +244,6 @@ final class NamedRows {
 
     private boolean withStatic;
 
-    /** The deleted row at which the last attempt has ended. */
-    private byte[] deletedEnd = RowKeys.LOWEST;
-
     Read(PageEntries.Named partition) {
       this.partition = partition;
     }
@@ -307,8 +303,6 @@ final class NamedRows {
       if (!found.silent.isEmpty()) {
         isDone = true;
         listener.foundSilent(found.silent);
-      } else if (endsAtNewDeletedRow(found.rows)) {
-        start();
       } else if (sizeBytes >= LocalReplica.LARGE_BYTES && !held.take(sizeBytes)) {
         failed(RequestFailure.noMemory(sizeBytes, replicas.memory()));
       } else {
@@ -319,25 +313,6 @@ final class NamedRows {
         open--;
         advance();
       }
-    }
-
-    /**
-     * A replica that lacks a wider deletion can end the read at a deleted row, which a clear would
-     * show as its bound (F13). The read has repaired that replica, so the next one gets further.
-     */
-    private boolean endsAtNewDeletedRow(ReadResult found) {
-      byte[] reached = found.reached();
-      if (reached == null || Arrays.compareUnsigned(reached, deletedEnd) <= 0) {
-        return false;
-      }
-      FragmentReader stored = new FragmentReader().reset(found.fragment());
-      for (var entry = stored.next(); entry != FragmentReader.Entry.END; entry = stored.next()) {
-        if (entry == FragmentReader.Entry.ROW && Arrays.equals(stored.rowKey(), reached)) {
-          return false;
-        }
-      }
-      deletedEnd = reached;
-      return true;
     }
 
     private void failed(RequestFailure why) {

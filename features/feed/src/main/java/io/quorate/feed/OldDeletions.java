@@ -1,107 +1,115 @@
 package io.quorate.feed;
 
 import io.quorate.coordinator.request.ChangePage;
-import io.quorate.sstable.row.Deletion;
+import io.quorate.coordinator.request.ChangeRead;
+import io.quorate.coordinator.request.RowCompletion;
 import io.quorate.sstable.row.FragmentReader;
-import io.quorate.sstable.row.RangeTombstone;
 import io.quorate.sstable.row.RowReader;
+import io.quorate.sstable.row.Slice;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the deletions that are older than the permission of a consumer (F12). They reach a feed
- * late: by a hint or a repair, or from a node that was down. Stateless.
- *
- * <p>Such a deletion cannot be left out. If no quorum had it, the consumer may have got its row.
- *
- * <p>The deletion of a range or a partition replaces the tombstones of its rows, so nothing tells
- * since when such a row is gone. A page does not name the row, and leaves it to the entry of that
- * deletion (F13). Otherwise a late insert would show the key.
+ * Hides the keys that may have been deleted before the permission of a consumer. Writes and
+ * deletions can reach a feed late, so the time of their arrival proves nothing. A page shows a key
+ * only if its row exists, or has got a tombstone or a TTL since the grant (F12, F13). Stateless.
  */
 final class OldDeletions {
-  private static final long NEVER = Long.MAX_VALUE;
+  private static final long EXISTS = Long.MAX_VALUE;
 
   private OldDeletions() {}
 
-  /** Returns the second of the oldest deletion in a mutation; a future one if it has none. */
-  static long oldestSeconds(FragmentReader changes, RowReader row, long nowSeconds) {
-    Deletion whole = changes.partitionDeletion();
-    long oldest = whole.isNone() ? NEVER : whole.localSeconds();
-    for (var entry = changes.next(); entry != FragmentReader.Entry.END; entry = changes.next()) {
-      boolean isRow = entry == FragmentReader.Entry.ROW;
-      long seconds = isRow ? goneSeconds(changes.row(row), nowSeconds) : changes.localSeconds();
-      oldest = seconds == 0 ? oldest : Math.min(oldest, seconds);
-    }
-    return oldest;
-  }
-
   /**
-   * Returns the second since which a row is gone; {@link #NEVER} if it exists, and 0 if it is
-   * empty.
+   * Returns the second in which a row has got its newest tombstone or TTL; 0 if it has none.
    *
    * @param row before its first cell
    */
-  private static long goneSeconds(RowReader row, long nowSeconds) {
-    if (row.hasLiveness() && !row.livenessExpired(nowSeconds)) {
-      return NEVER;
+  static long writtenSeconds(RowReader row) {
+    long last = row.hasDeletion() ? Math.max(FeedEntry.UNDATED, row.deletionLocalSeconds()) : 0;
+    if (row.livenessExpires()) {
+      last = Math.max(last, row.livenessExpiresAtSeconds() - row.livenessTtlSeconds());
     }
+    while (row.nextCell()) {
+      if (!row.isLiveCell(Long.MAX_VALUE)) {
+        long seconds =
+            row.isExpiring() ? row.expiresAtSeconds() - row.ttlSeconds() : row.localSeconds();
+        last = Math.max(last, Math.max(FeedEntry.UNDATED, seconds));
+      }
+    }
+    return last;
+  }
+
+  /** Returns whether the current row of a fragment exists, or is too large to tell. */
+  static boolean exists(FragmentReader stored, ChangeRead page) {
+    return stored.knownBelow() != null
+        || RowCompletion.isVisible(
+            page.table(), stored.row(new RowReader()), page.limits().nowSeconds());
+  }
+
+  /** Returns the second since which a deleted or expired row is gone. */
+  private static long goneSeconds(RowReader row) {
     long last = row.hasDeletion() ? row.deletionLocalSeconds() : 0;
     last = Math.max(last, row.livenessExpiresAtSeconds());
     while (row.nextCell()) {
-      if (row.isLiveCell(nowSeconds)) {
-        return NEVER;
-      }
       last = Math.max(last, row.isExpiring() ? row.expiresAtSeconds() : row.localSeconds());
     }
     return last;
   }
 
   /**
-   * Returns a part of a page without the names that F13 leaves out; null if it would name a row or
-   * a slice that was gone before some second.
+   * Returns a part in which a slice replaces each row whose key may be hidden. {@link WideClears}
+   * then hides the bounds of the slices.
    *
-   * @param oldestMicros the least time of the entries that have named the part
-   * @param purgedSeconds the tombstones from before this time may have been purged
+   * @param names the names that the part has answered
+   * @param seconds the first second after the grant
+   * @return a part without changes if neither the names nor the replicas have any deletion; null if
+   *     all their deletions are older than the grant
    */
   static ChangePage.@Nullable Part permitted(
-      ChangePage.Part part, long oldestMicros, long seconds, long purgedSeconds, long nowSeconds) {
+      ChangePage.Part part, Collection<FeedEntry.Name> names, long seconds, ChangeRead page) {
+    if (part.named().isEmpty() && part.cleared().isEmpty()) {
+      return part;
+    }
     FragmentReader stored = new FragmentReader().reset(part.rows().fragment());
-    // The rows that are gone, with the time of their deletion; 0 if none is stored.
-    NavigableMap<byte[], Long> gone = new TreeMap<>(Arrays::compareUnsigned);
-    Deletion whole = stored.partitionDeletion();
-    part.named().forEach(key -> gone.put(key, whole.localSeconds()));
-    NavigableMap<byte[], Long> own = new TreeMap<>(Arrays::compareUnsigned);
+    // The last times at which the partition and each row are known to have been in use.
+    long newest = stored.partitionDeletion().localSeconds();
+    NavigableMap<byte[], Long> rows = new TreeMap<>(Arrays::compareUnsigned);
+    for (FeedEntry.Name name : names) {
+      rows.merge(name.rows().start(), name.clears() ? 0 : name.seconds(), Math::max);
+      newest = Math.max(newest, name.seconds());
+    }
     RowReader row = new RowReader();
     for (var entry = stored.next(); entry != FragmentReader.Entry.END; entry = stored.next()) {
       if (entry == FragmentReader.Entry.ROW) {
-        long since = stored.knownBelow() == null ? goneSeconds(stored.row(row), nowSeconds) : NEVER;
-        if (since != 0) {
-          own.put(stored.rowKey(), since);
-        }
+        long last = exists(stored, page) ? EXISTS : goneSeconds(stored.row(row));
+        rows.merge(stored.rowKey(), last, Math::max);
       } else {
-        RangeTombstone range = stored.rangeTombstone();
-        gone.subMap(range.start(), range.end())
-            .replaceAll((_, _) -> range.deletion().localSeconds());
+        newest = Math.max(newest, stored.localSeconds());
       }
     }
-    own.forEach(
-        (key, since) -> gone.computeIfPresent(key, (_, _) -> since == NEVER ? null : since));
-    if (oldestMicros < seconds * 1_000_000
-        ? !gone.isEmpty() || !part.cleared().isEmpty()
-        : gone.values().stream().anyMatch(last -> last != 0 && last < seconds)) {
-      return null;
+    newest = Math.max(newest, Collections.max(rows.values()));
+    if (newest < seconds) {
+      return newest == 0
+          ? new ChangePage.Part(part.rows(), part.below(), List.of(), List.of())
+          : null;
     }
-    // A clear hides its rows already. Any change shows the key of a static or an only row.
-    part.cleared().forEach(slice -> gone.subMap(slice.start(), slice.end()).clear());
-    gone.headMap(FeedLog.FIRST_REGULAR, true).clear();
-    // If a tombstone of the row was purged, it may have been newer than the wider deletion.
-    gone.values().removeIf(last -> Math.min(last, oldestMicros / 1_000_000) <= purgedSeconds);
-    List<byte[]> named = new ArrayList<>(part.named());
-    named.removeIf(key -> gone.containsKey(key) && !own.containsKey(key));
-    return new ChangePage.Part(part.rows(), part.below(), part.cleared(), named);
+    List<Slice> cleared = new ArrayList<>(part.cleared());
+    List<byte[]> named = new ArrayList<>(part.named().size());
+    for (byte[] key : part.named()) {
+      // A static row, or the only row, shows no more than the partition key.
+      if (Arrays.compareUnsigned(key, FeedLog.FIRST_REGULAR) <= 0
+          || rows.getOrDefault(key, 0L) >= seconds) {
+        named.add(key);
+      } else {
+        cleared.add(Slice.ofRow(key));
+      }
+    }
+    return new ChangePage.Part(part.rows(), part.below(), Slice.union(cleared), named);
   }
 }

@@ -5,7 +5,6 @@ import io.quorate.coordinator.quorum.Replicas;
 import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.coordinator.read.RangeCoordination;
 import io.quorate.coordinator.replica.MemoryHold;
-import io.quorate.coordinator.replica.PurgeHorizon;
 import io.quorate.coordinator.request.ChangePage;
 import io.quorate.coordinator.request.ChangeRead;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
@@ -79,10 +78,8 @@ final class PageCoordination implements NamedRows.Listener {
   private @Nullable ReplicaRefusal refusal;
   private PageEntries entries = new PageEntries(tails, 1);
 
-  /**
-   * True if a row was left to the entry of a wider deletion, which may be after the heads (F13).
-   */
-  private boolean awaitsClear;
+  /** True if a name was left to the entry of a purged deletion, which may be after the heads. */
+  private boolean awaitsDeletion;
 
   /**
    * @param cursor for a first page, one without positions
@@ -346,16 +343,37 @@ final class PageCoordination implements NamedRows.Listener {
   }
 
   @Override
-  public void delivered(List<ChangePage.Part> named, int rows, OptionalInt fittingNames) {
-    List<ChangePage.Part> parts = cursor.permittedSeconds() == 0 ? named : permitted(named);
-    if (parts == null) {
-      failed(
-          FeedService.invalidCursor(
-              "it would name a row that was deleted before the GRANT to this consumer. A replica"
-                  + " has reported the deletion late, or a client has written the row with an older"
-                  + " timestamp. A new cursor is safe from this two minutes later"));
+  public void delivered(List<ChangePage.Part> parts, int rows, OptionalInt fittingNames) {
+    if (cursor.permittedSeconds() == 0) {
+      continueScan(parts, rows, fittingNames);
       return;
     }
+    List<ChangePage.Part> permitted = new ArrayList<>(parts.size());
+    for (ChangePage.Part part : parts) {
+      var names = entries.partition(part.rows().key()).names;
+      var shown = OldDeletions.permitted(part, names, cursor.permittedSeconds(), read);
+      if (shown == null) {
+        failed(
+            FeedService.invalidCursor(
+                "it would name a row that was deleted before the GRANT to this consumer. A replica"
+                    + " has reported the deletion late, or a client has written the row with an"
+                    + " older timestamp. A new cursor is safe from this two minutes later"));
+        return;
+      }
+      awaitsDeletion |= shown.cleared().isEmpty() && shown.named().size() < part.named().size();
+      permitted.add(shown);
+    }
+    Consumer<WideClears.Result> then =
+        wide ->
+            continueScan(
+                wide.parts(),
+                rows,
+                wide.fittingNames().isPresent() ? wide.fittingNames() : fittingNames);
+    new WideClears(feed, read, context, held, entries, permitted, Callback.of(then, this::failed))
+        .start();
+  }
+
+  private void continueScan(List<ChangePage.Part> parts, int rows, OptionalInt fittingNames) {
     int pace = Math.clamp(fittingNames.orElse(2 * cursor.pace()), 1, ChangeRead.MAX_ROWS);
     RangePosition from = cursor.scan();
     if (from == null) {
@@ -363,24 +381,6 @@ final class PageCoordination implements NamedRows.Listener {
       return;
     }
     scan(from, Math.max(1, read.limits().liveRows() - rows), parts, pace);
-  }
-
-  /** Returns the parts as the consumer may see them (F13); null if its cursor ends (F12). */
-  private @Nullable List<ChangePage.Part> permitted(List<ChangePage.Part> parts) {
-    long now = read.limits().nowSeconds();
-    long horizon = PurgeHorizon.purgedBeforeSeconds(replicas.ring().metadata(), read.table(), now);
-    long purged = Math.clamp(now - read.table().options().gcGraceSeconds(), 0, horizon);
-    List<ChangePage.Part> all = new ArrayList<>(parts.size());
-    for (ChangePage.Part part : parts) {
-      long micros = entries.oldestMicros(part.rows().key());
-      var shown = OldDeletions.permitted(part, micros, cursor.permittedSeconds(), purged, now);
-      if (shown == null) {
-        return null;
-      }
-      awaitsClear |= shown.named().size() < part.named().size();
-      all.add(shown);
-    }
-    return all;
   }
 
   private void scan(RangePosition from, int wanted, List<ChangePage.Part> parts, int pace) {
@@ -450,7 +450,7 @@ final class PageCoordination implements NamedRows.Listener {
             covers ? new TreeSet<>() : lost,
             scan,
             cursor.permittedSeconds());
-    succeed(parts, next, covers && scan == null && !awaitsClear);
+    succeed(parts, next, covers && scan == null && !awaitsDeletion);
   }
 
   private void succeed(List<ChangePage.Part> parts, FeedCursor next, boolean isComplete) {

@@ -38,8 +38,6 @@ final class PageEntries {
     /** The nodes whose entries have these names. */
     final List<UUID> namers = new ArrayList<>(3);
 
-    private long oldestMicros = Long.MAX_VALUE;
-
     /** The page has the rows below this bound. */
     byte[] deliveredBelow = RowKeys.LOWEST;
 
@@ -113,7 +111,6 @@ final class PageEntries {
     if (!partition.namers.contains(source.node)) {
       partition.namers.add(source.node);
     }
-    partition.oldestMicros = Math.min(partition.oldestMicros, entry.micros());
     source.taken.add(partition);
   }
 
@@ -122,9 +119,8 @@ final class PageEntries {
     return List.copyOf(partitions.values());
   }
 
-  /** Returns the least {@link FeedEntry#micros} of the entries that name a partition. */
-  long oldestMicros(byte[] key) {
-    return Objects.requireNonNull(partitions.get(ByteBuffer.wrap(key))).oldestMicros;
+  Named partition(byte[] key) {
+    return Objects.requireNonNull(partitions.get(ByteBuffer.wrap(key)));
   }
 
   /** Returns the position of a node after the rows that were delivered. */

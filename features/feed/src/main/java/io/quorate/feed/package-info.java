@@ -21,7 +21,8 @@
  *
  * <ul>
  *   <li>{@link io.quorate.feed.FeedService}: checks the {@code FeedCursor}, and starts the page.
- *   <li>{@code FirstPage}, {@code OldDeletions}: hide the rows that were deleted before a grant.
+ *   <li>{@code FirstPage}, {@code OldDeletions}, {@code WideClears}: hide the keys that were
+ *       deleted before a grant.
  *   <li>{@code PageCoordination}: collects the tails, and computes the next cursor.
  *   <li>{@code PageEntries}: chooses the entries that fit into the page.
  *   <li>{@code NamedRows}: reads the rows that they name.

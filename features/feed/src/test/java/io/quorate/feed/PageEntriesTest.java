@@ -28,7 +28,7 @@ class PageEntriesTest {
   private static FeedEntry entry(long stamp, int key, int... rows) {
     List<FeedEntry.Name> names =
         Arrays.stream(rows)
-            .mapToObj(row -> new FeedEntry.Name(Slice.ofRow(row(row)), false))
+            .mapToObj(row -> new FeedEntry.Name(Slice.ofRow(row(row)), false, 0))
             .toList();
     return new FeedEntry(stamp, stamp, key, new byte[] {(byte) key}, names);
   }

@@ -70,7 +70,7 @@ class FeedCopiesTest {
   }
 
   /** Returns a cluster whose last nodes are in a second data centre, and miss all writes of A. */
-  private static FeedCluster twoDatacenters(int remoteNodes, boolean hasFeed) {
+  static FeedCluster twoDatacenters(int remoteNodes, boolean hasFeed) {
     FeedCluster nodes =
         new FeedCluster(
             false,
@@ -87,7 +87,7 @@ class FeedCopiesTest {
     return nodes;
   }
 
-  private static void rebuild(FeedCluster nodes, SimulatedHost host, Runnable meanwhile) {
+  static void rebuild(FeedCluster nodes, SimulatedHost host, Runnable meanwhile) {
     List<String> ended = new ArrayList<>();
     Rebuild rebuild = nodes.cluster.node(host).parts().ownership().rebuild();
     Runnable done = () -> ended.add("done");

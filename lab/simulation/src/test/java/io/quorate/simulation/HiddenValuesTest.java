@@ -11,6 +11,7 @@ import io.quorate.cql.read.PagingState;
 import io.quorate.cql.system.OutlierText;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.roles.Roles;
@@ -27,25 +28,34 @@ import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.model.History;
 import java.lang.reflect.RecordComponent;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If this breaks, a role learns a masked, expired, deleted or forbidden value. */
 class HiddenValuesTest {
   private static final String HIDDEN = "hidden";
+  private static final String CLEAR = "[clear, 2, null, null]";
+  private static final String PURGED_SOON =
+      " AND gc_grace_seconds = 20 AND compaction = {'class': 'UnifiedCompactionStrategy',"
+          + " 'only_purge_repaired_tombstones': false}";
   private static final QueryParameters PLAIN = QueryParameters.of(ConsistencyLevel.QUORUM);
 
   private FeedCluster nodes = new FeedCluster();
@@ -75,33 +85,34 @@ class HiddenValuesTest {
             HiddenValuesTest::aFeedNamesNoRowThatWasDeletedBeforeTheGrant,
             new Edit("feed.FirstPage", "youngNanos <= 0", "true")),
         mistake(
-            "A_LATE_DELETION_IS_DATED_BY_ITS_ARRIVAL",
-            test -> test.aFeedNamesNoRowWhoseDeletionComesLate(Late.UNDER_A_NEW_DELETION),
-            new Edit("feed.FeedLog", "seconds < nowSeconds", "false")),
+            "A_LATE_DELETION_IS_SHOWN",
+            test -> test.aFeedNamesNoRowWhoseDeletionComesLate(Late.ROW),
+            new Edit("feed.OldDeletions", "newest < seconds", "false")),
         mistake(
             "A_LATE_INSERT_NAMES_A_DELETED_ROW",
-            test -> test.aFeedNamesNoRowWhoseDeletionComesLate(Late.INSERT),
-            new Edit("feed.OldDeletions", "last != 0", "false")),
+            HiddenValuesTest::aFeedNamesNoRowWhoseInsertIsRepaired,
+            new Edit("feed.OldDeletions", "rows.getOrDefault(key, 0L) >= seconds", "true")),
         mistake(
-            "A_LATE_INSERT_NAMES_A_ROW_UNDER_A_NEW_DELETION",
-            test -> test.aFeedNamesNoRowWhoseInsertComesLate(Way.HINT, null),
-            new Edit("feed.OldDeletions", "gone.containsKey(key)", "false")),
+            "A_CLEAR_KEEPS_ITS_BOUNDS",
+            test -> test.aRepairedSliceShowsNoBounds("c = 7"),
+            new Edit("feed.WideClears", "cleared.stream().allMatch(REGULAR::equals)", "true")),
         mistake(
-            "A_REPAIRED_RANGE_NAMES_A_ROW",
-            HiddenValuesTest::aRepairedRangeNamesNoRow,
-            new Edit("feed.FeedLog", "RowKeys.after(deleted.start())", "RowKeys.LOWEST")),
+            "A_CLEAR_ENDS_AT_A_DELETED_ROW",
+            HiddenValuesTest::aClearDoesNotEndAtTheLimitOfEffort,
+            new Edit("feed.WideClears", "OldDeletions.exists(stored, page)", "true")),
         mistake(
-            "A_PAGE_ENDS_AT_A_DELETED_ROW",
-            HiddenValuesTest::aPageDoesNotEndAtADeletedRow,
-            new Edit("feed.NamedRows", "endsAtNewDeletedRow(found.rows)", "false")),
+            "A_CLEAR_SKIPS_UNREAD_ROWS",
+            HiddenValuesTest::aClearDoesNotEndAtTheLimitOfEffort,
+            new Edit("feed.WideClears", "reached == null", "true")),
         mistake(
-            "A_PAGE_IS_COMPLETE_BEFORE_THE_CLEAR",
-            HiddenValuesTest::aPageThatLeavesANameOutIsNotComplete,
-            new Edit("feed.PageCoordination", "!awaitsClear", "true")),
+            "A_LATE_CLEAR_IS_SKIPPED",
+            HiddenValuesTest::aPageLeavesSomeClearsToTheNextOne,
+            new Edit("feed.WideClears", "slice != null", "false")),
         mistake(
             "A_PURGED_DELETION_IS_LEFT_OUT",
-            HiddenValuesTest::aRowWhoseTombstoneIsPurgedIsNamed,
-            new Edit("feed.OldDeletions", "Math.min(last, oldestMicros / 1_000_000)", "last")),
+            test ->
+                test.aRowWhoseTombstoneIsPurgedIsNamed("DELETE FROM ks.w WHERE k = 2 AND c = 1"),
+            new Edit("feed.FeedLog", "OldDeletions.writtenSeconds(changes.row(row))", "0")),
         mistake(
             "A_REPORT_SHOWS_ANY_KEY",
             HiddenValuesTest::aReportShowsAKeyOnlyToAReaderOfItsTable,
@@ -340,7 +351,6 @@ class HiddenValuesTest {
     RANGE("DELETE FROM ks.w WHERE k = 2 AND c >= 7"),
     PARTITION("DELETE FROM ks.w WHERE k = 2"),
     INSERT("UPDATE ks.w USING TIMESTAMP 1 SET v = 1 WHERE k = 2 AND c = 7"),
-    UNDER_A_NEW_DELETION("DELETE FROM ks.w WHERE k = 2 AND c = 7"),
     /** C has the deletion, and its last entries name it. */
     NOTHING("SELECT * FROM ks.w");
 
@@ -356,9 +366,6 @@ class HiddenValuesTest {
   void aFeedNamesNoRowWhoseDeletionComesLate(Late late) {
     missAndGrant(late, false);
     nodes.catchUp(nodes.a);
-    if (late == Late.UNDER_A_NEW_DELETION) {
-      execute("DELETE FROM ks.w WHERE k = 2 AND c > 3");
-    }
     nodes.start(nodes.c);
     nodes.run(30_000);
     assertThat(nodes.pages(nodes.a)).contains("deleted before the GRANT", "Begin again");
@@ -368,6 +375,31 @@ class HiddenValuesTest {
     nodes.cursor = null;
     nodes.catchUp(nodes.c);
     assertThat(nodes.changes).containsExactly("[row, 1, 1, 1]", "[row, 1, 1, 1]");
+  }
+
+  /** A new deletion has shown the partition key, so the cursor can go on. */
+  @Test
+  void aLateDeletionUnderANewOneIsHidden() {
+    missAndGrant(Late.ROW, false);
+    nodes.catchUp(nodes.a);
+    execute("DELETE FROM ks.w WHERE k = 2 AND c > 3");
+    nodes.start(nodes.c);
+    nodes.run(30_000);
+    nodes.catchUp(nodes.a);
+    assertThat(nodes.changes).containsOnly("[row, 1, 1, 1]", CLEAR);
+    assertThat(nodes.bounds).containsOnly("[]");
+  }
+
+  /** C notes the deletion before it has noticed that its clock is wrong. */
+  @Test
+  void aSlowClockOfAReplicaEndsNoCursor() {
+    execute("INSERT INTO ks.t (k, v) VALUES (1, 1)");
+    grant("anna");
+    nodes.catchUp(nodes.a);
+    nodes.c.jumpClock(-9_000_000);
+    execute("DELETE FROM ks.t WHERE k = 1");
+    nodes.catchUp(nodes.a);
+    assertThat(nodes.changes).containsExactly("[row, 1, 1]", "[delete, 1, null]");
   }
 
   @Test
@@ -421,7 +453,8 @@ class HiddenValuesTest {
   @ParameterizedTest
   @CsvSource({"HINT,", "HINT, AND c > 3", "MESSAGE, AND c > 3", "PAXOS,", "BATCH, AND c > 3"})
   void aFeedNamesNoRowWhoseInsertComesLate(Way way, @Nullable String range) {
-    FeedCluster.Gate insert = holdInsertAndGrant(way);
+    createWideTable("");
+    FeedCluster.Gate insert = holdInsertAndGrant(way, 2, "");
     execute("DELETE FROM ks.w WHERE k = 2 " + Objects.toString(range, ""));
     nodes.catchUp(nodes.a);
     if (way == Way.HINT || way == Way.BATCH) {
@@ -430,31 +463,172 @@ class HiddenValuesTest {
       insert.open();
     }
     nodes.run(60_000);
-    String outcome = nodes.page(nodes.a);
-    assertThat(nodes.changes).noneMatch(change -> change.contains("7"));
-    assertThat(outcome).as("the insert has an entry").isEqualTo(FeedCluster.INCOMPLETE);
-    assertThat(nodes.page(nodes.a)).isEqualTo(FeedCluster.COMPLETE);
+    assertThatAClearHidesTheRow(nodes.a);
   }
 
-  /** The page reads only the late row, so its repair gives C only this part of the range. */
+  /** The late insert has an entry, whose clear has no other bound than the row 1. */
+  private void assertThatAClearHidesTheRow(SimulatedHost via) {
+    nodes.changes.clear();
+    nodes.catchUp(via);
+    assertThat(nodes.changes).contains(CLEAR).noneMatch(change -> change.contains("7"));
+    assertThat(nodes.bounds).isSubsetOf(List.of(1), "(]", "[]");
+  }
+
+  /** Only A has the deletion, so a read of B and C copies the insert to C. */
   @Test
-  void aRepairedRangeNamesNoRow() {
-    FeedCluster.Gate insert = holdInsertAndGrant(Way.MESSAGE);
-    FeedCluster.Gate silence = nodes.silence(nodes.c);
-    FeedCluster.Gate range = nodes.hold(nodes.c, Verb.MUTATION, Verb.READ, Verb.READ_DIGEST);
-    execute("DELETE FROM ks.w USING TIMEOUT 30s WHERE k = 2 AND c > 3");
+  void aFeedNamesNoRowWhoseInsertIsRepaired() {
+    createWideTable("");
+    holdWrites(nodes.a, nodes.c);
+    execute("INSERT INTO ks.w (k, c, v) VALUES (2, 7, 1)");
+    holdWrites(nodes.a, nodes.b);
+    execute(nodes.a, ConsistencyLevel.ONE, "DELETE FROM ks.w WHERE k = 2 AND c = 7");
+    nodes.run(130_000);
+    grantWideTable();
+    assertThat(nodes.page(nodes.b)).isEqualTo(FeedCluster.INCOMPLETE);
+    FeedCluster.Gate reads = nodes.holdReads(nodes.a);
+    assertThat(nodes.execute(nodes.b, "SELECT c FROM ks.w WHERE k = 2 AND c = 7")).hasSize(1);
+    reads.lose();
+    holdWrites(nodes.b, nodes.c);
+    nodes.execute(nodes.b, "DELETE FROM ks.w WHERE k = 2 AND c > 3");
+    FeedCluster.Gate away =
+        nodes.hold(nodes.c, Verb.READ_FEED, Verb.READ, Verb.READ_DIGEST, Verb.READ_RANGE);
+    nodes.catchUp(nodes.b);
+    away.lose();
+    assertThatAClearHidesTheRow(nodes.c);
+  }
+
+  /** The first data centre has only the insert. A node without the deletions fetches it. */
+  @Test
+  void aFeedNamesNoRowWhoseInsertIsStreamed() {
+    nodes = FeedCopiesTest.twoDatacenters(3, false);
+    SimulatedHost writer = nodes.cluster.hosts().get(3);
+    SimulatedHost reader = nodes.cluster.hosts().get(4);
+    SimulatedHost rebuilt = nodes.cluster.hosts().get(5);
+    execute("CREATE TABLE ks.w (k int, c int, v int, PRIMARY KEY (k, c)) WITH cdc = true");
+    execute("CREATE ROLE anna WITH LOGIN = true");
+    holdWrites(writer, nodes.a, nodes.b, nodes.c, rebuilt);
+    ConsistencyLevel level = ConsistencyLevel.LOCAL_QUORUM;
+    execute(nodes.a, level, "INSERT INTO ks.w (k, c, v) VALUES (2, 7, 1)");
+    execute(writer, level, "DELETE FROM ks.w WHERE k = 2 AND c = 7");
+    nodes.run(130_000);
+    grantWideTable();
+    FeedCluster.Gate reads = nodes.holdReads(rebuilt);
+    nodes.catchUp(reader);
+    execute(writer, level, "DELETE FROM ks.w WHERE k = 2");
+    nodes.catchUp(reader);
+    reads.lose();
+    FeedCopiesTest.rebuild(nodes, rebuilt, () -> {});
+    nodes.run(10_000);
+    assertThatAClearHidesTheRow(reader);
+  }
+
+  private void holdWrites(SimulatedHost sender, SimulatedHost... receivers) {
+    nodes.hold((from, to, message) ->
+        from.equals(sender.name())
+            && Stream.of(receivers).anyMatch(receiver -> to.equals(receiver.name()))
+            && LostMessages.asks(message, Verb.MUTATION));
+  }
+
+  /**
+   * With the default options, the entry of the insert outlives the tombstone. An insert with a TTL
+   * may have removed a row of the copy, so the page cannot leave it out.
+   */
+  @ParameterizedTest
+  @CsvSource({"2, '', complete", "7, '', complete", "7, AND TTL 9000, deleted before the GRANT"})
+  void aFeedNamesNoRowWhoseDeletionIsPurged(int k, String ttl, String outcome) {
+    nodes =
+        new FeedCluster(
+            true,
+            cluster -> {
+              cluster.keepDefaultGrace();
+              cluster.setRepairInterval(15_000);
+            });
+    createWideTable("");
+    holdInsertAndGrant(Way.MESSAGE, k, ttl).open();
+    // The entries do not age, as during a downtime.
+    nodes.cluster.hosts().forEach(host -> host.jumpClock(TimeUnit.DAYS.toMicros(11)));
+    purge();
+    String last = nodes.pages(nodes.a);
+    assertThat(nodes.changes + " " + nodes.bounds).doesNotContain("7");
+    assertThat(last).contains(outcome).isNotEqualTo(FeedCluster.INCOMPLETE);
+  }
+
+  /** The read of another client gives C only a part of the deleted range. */
+  @ParameterizedTest
+  @ValueSource(strings = {"c = 7", "c >= 7 AND c <= 8"})
+  void aRepairedSliceShowsNoBounds(String slice) {
+    createWideTable("");
+    execute("DELETE FROM ks.w WHERE k = 2 AND c = 7");
+    grantWideTable();
     nodes.catchUp(nodes.a);
-    range.lose();
-    silence.lose();
-    insert.open();
-    nodes.run(100);
-    nodes.catchUp(nodes.c);
-    assertThat(nodes.changes).noneMatch(change -> change.contains("7"));
-    assertThat(nodes.bounds.toString()).contains("3").doesNotContain("7");
-    assertThat(nodes.changes)
-        .as("the repair names the whole partition")
-        .filteredOn("[row, 2, 1, 1]"::equals)
-        .hasSize(2);
+    holdWrites(nodes.a, nodes.c);
+    execute("DELETE FROM ks.w WHERE k = 2 AND c > 3");
+    FeedCluster.Gate reads = nodes.holdReads(nodes.c);
+    nodes.catchUp(nodes.a);
+    reads.lose();
+    execute(nodes.b, ConsistencyLevel.ALL, "SELECT * FROM ks.w WHERE k = 2 AND " + slice);
+    assertThatAClearHidesTheRow(nodes.b);
+  }
+
+  /** The reads are too slow to find the bounds of all four ranges for one page. */
+  @Test
+  void aPageLeavesSomeClearsToTheNextOne() {
+    createWideTable("");
+    execute("UPDATE ks.w SET v = 1 WHERE k = 2 AND c IN (11, 21, 31)");
+    nodes.run(130_000);
+    grantWideTable();
+    nodes.catchUp(nodes.a);
+    for (int c = 5; c < 40; c += 10) {
+      execute("DELETE FROM ks.w WHERE k = 2 AND c > %d AND c < %d".formatted(c, c + 2));
+    }
+    delayReads(12);
+    assertThat(nodes.page(nodes.a)).isEqualTo(FeedCluster.INCOMPLETE);
+    assertThat(nodes.changes).contains(CLEAR);
+    nodes.catchUp(nodes.a);
+    assertThat(nodes.changes).filteredOn(CLEAR::equals).hasSize(4);
+    assertThat(nodes.bounds)
+        .containsOnly(List.of(1), List.of(11), List.of(21), List.of(31), "()", "(]");
+  }
+
+  private void delayReads(int times) {
+    if (times > 0) {
+      FeedCluster.Gate reads =
+          nodes.hold((_, _, message) -> LostMessages.asks(message, Verb.READ, Verb.READ_DIGEST));
+      nodes.world.after(
+          200_000_000,
+          () -> {
+            reads.open();
+            delayReads(times - 1);
+          });
+    }
+  }
+
+  /** Each read ends after 100,000 deleted rows. */
+  @Test
+  void aClearDoesNotEndAtTheLimitOfEffort() {
+    createWideTable("");
+    for (int first = 10; first < 210_000; first += 1_000) {
+      String keys =
+          IntStream.range(first, first + 1_000)
+              .mapToObj(String::valueOf)
+              .collect(Collectors.joining(", ", "(", ")"));
+      execute("UPDATE ks.w SET v = 1 WHERE k = 2 AND c IN " + keys);
+      // A read would skip an SSTable that has nothing newer than the deletion.
+      execute(
+          "INSERT INTO ks.w (k, c, v) VALUES (2, 300000, 1) USING TIMESTAMP "
+              + (SimulatedWorld.EPOCH_MICROS + TimeUnit.HOURS.toMicros(1)));
+    }
+    nodes.cluster.hosts().forEach(nodes::flush);
+    nodes.run(30_000); // the compactions end before they can remove the rows
+    execute("DELETE FROM ks.w WHERE k = 2 AND c >= 10 AND c < 240000");
+    execute("DELETE FROM ks.w WHERE k = 2 AND c = 260000");
+    grantWideTable();
+    String now = "SELECT k, c FROM ks.w CHANGES AFTER NOW";
+    var first = (Response.Rows) nodes.send(nodes.a, now, PLAIN).get();
+    nodes.cursor = ((ByteBuffer) CqlClient.values(first).getFirst().get(3)).array();
+    execute("DELETE FROM ks.w WHERE k = 2 AND c > 3 AND c < 250000");
+    nodes.catchUp(nodes.a);
+    assertThat(nodes.bounds).containsOnly(List.of(1), List.of(300_000), "()");
   }
 
   /** C has no deletion of the rows 7 and 8. Its answer reaches the limit at the first of them. */
@@ -474,33 +648,41 @@ class HiddenValuesTest {
     execute("INSERT INTO ks.w (k, c, v) VALUES (2, 2, 1)");
     nodes.limit = " LIMIT 2";
     nodes.catchUp(nodes.c);
-    assertThat(nodes.bounds.toString()).contains("3").doesNotContain("7", "8");
+    assertThat(nodes.bounds.toString()).contains("2").doesNotContain("7", "8");
   }
 
-  /** The entry of the wider deletion is after the heads, so only the next page has its clear. */
+  /** The page has no entry of the wider deletion, as if the replicas had got it in files. */
   @Test
-  void aPageThatLeavesANameOutIsNotComplete() {
+  void aHiddenRowIsClearedByItsOwnPage() {
     createWideTable("");
     grantWideTable();
     nodes.catchUp(nodes.a);
-    execute("DELETE FROM ks.w WHERE k = 2 AND c = 1");
+    execute("UPDATE ks.w SET v = 2 WHERE k = 2 AND c = 1");
     deleteDuringThePage("DELETE FROM ks.w WHERE k = 2");
-    assertThat(nodes.page(nodes.a)).isEqualTo(FeedCluster.INCOMPLETE);
     assertThat(nodes.page(nodes.a)).isEqualTo(FeedCluster.COMPLETE);
-    assertThat(nodes.changes).containsExactly("[row, 2, 1, 1]", "[clear, 2, null, null]");
+    assertThat(nodes.changes).containsExactly("[row, 2, 1, 1]", CLEAR);
   }
 
-  /**
-   * The deletion of the partition is older than the row, so it has not removed it from the copy.
-   */
-  @Test
-  void aRowWhoseTombstoneIsPurgedIsNamed() {
-    createWideTable(
-        " AND gc_grace_seconds = 20 AND compaction = {'class': 'UnifiedCompactionStrategy',"
-            + " 'only_purge_repaired_tombstones': false}");
+  /** The options of the table no longer tell that a tombstone may have been purged. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DELETE FROM ks.w WHERE k = 2 AND c = 1",
+        "INSERT INTO ks.w (k, c, v) VALUES (2, 1, 2) USING TTL 1"
+      })
+  void aRowWhoseTombstoneIsPurgedIsNamed(String removal) {
+    createWideTable(PURGED_SOON);
     grantWideTable();
     nodes.catchUp(nodes.a);
-    execute("DELETE FROM ks.w WHERE k = 2 AND c = 1");
+    execute(removal);
+    purge();
+    execute("ALTER TABLE ks.w WITH gc_grace_seconds = 864000");
+    assertThat(nodes.page(nodes.a)).isEqualTo(FeedCluster.COMPLETE);
+    assertThat(nodes.changes).containsExactly("[row, 2, 1, 1]", "[delete, 2, 1, null]");
+  }
+
+  private void purge() {
+    nodes.run(100);
     nodes.cluster.hosts().forEach(nodes::flush);
     nodes.run(130_000);
     UUID table = Objects.requireNonNull(nodes.cluster.metadata().table("ks", "w")).id();
@@ -508,9 +690,6 @@ class HiddenValuesTest {
       nodes.cluster.node(host).engine().maintenance().compact(table, Callback.ended(() -> {}));
     }
     nodes.run(1_000);
-    deleteDuringThePage("DELETE FROM ks.w USING TIMESTAMP 1 WHERE k = 2");
-    assertThat(nodes.page(nodes.a)).isEqualTo(FeedCluster.COMPLETE);
-    assertThat(nodes.changes).containsExactly("[row, 2, 1, 1]", "[delete, 2, 1, null]");
   }
 
   /** Lets a statement come between the tails and the rows of the next page. */
@@ -534,20 +713,22 @@ class HiddenValuesTest {
     nodes.source = "k, c, v FROM ks.w";
   }
 
-  /** C gets the deletion of the row (2, 7) before the grant. The gate holds its insert. */
-  private FeedCluster.Gate holdInsertAndGrant(Way way) {
-    createWideTable("");
+  /** C gets the deletion of the row (k, 7) before the grant. The gate holds its insert. */
+  private FeedCluster.Gate holdInsertAndGrant(Way way, int k, String options) {
     int marker = 0x7a7b7c7d;
     FeedCluster.Gate gate =
-        nodes.hold((_, to, message) ->
-            (to.equals(nodes.c.name()) || (way == Way.BATCH && to.equals(nodes.b.name())))
+        nodes.hold((from, to, message) ->
+            // If C is the proposer of a conditional insert, B is the late replica.
+            (to.equals(nodes.c.name())
+                    || (to.equals(nodes.b.name())
+                        && (way == Way.BATCH || (way == Way.PAXOS && from.equals(nodes.c.name())))))
                 && LostMessages.asks(message, Verb.MUTATION, Verb.PAXOS)
                 && ByteBufUtil.hexDump(message).contains(Integer.toHexString(marker)));
     String insert =
-        way.statement.formatted("INSERT INTO ks.w (k, c, v) VALUES (2, 7, " + marker + ")");
-    RaceCluster.lines(nodes.send(nodes.a, insert, QueryParameters.of(ConsistencyLevel.ONE)).get());
-    nodes.run(100);
-    execute("DELETE FROM ks.w WHERE k = 2 AND c = 7");
+        way.statement.formatted(
+            "INSERT INTO ks.w (k, c, v) VALUES (%d, 7, %d)".formatted(k, marker));
+    execute(nodes.a, ConsistencyLevel.ONE, insert + " " + options);
+    execute("DELETE FROM ks.w WHERE k = " + k + " AND c = 7");
     grantWideTable();
     nodes.catchUp(nodes.a);
     return gate;
@@ -637,7 +818,11 @@ class HiddenValuesTest {
   }
 
   private void execute(String statement) {
-    nodes.execute(nodes.a, statement);
+    execute(nodes.a, ConsistencyLevel.QUORUM, statement);
+  }
+
+  private void execute(SimulatedHost via, ConsistencyLevel level, String statement) {
+    RaceCluster.lines(nodes.send(via, statement, QueryParameters.of(level)).get());
     nodes.run(100);
   }
 
