@@ -24,8 +24,8 @@ final class ClockWatch {
   /** The correction of a greater lead leaves a gap in the archive, so it needs no doubt. */
   private static final long MAX_MARGIN_MICROS = TimeUnit.MINUTES.toMicros(1);
 
-  /** The pieces of a doubt get longer if a clock was wrong for more than a month. */
-  private static final int MAX_PIECES = 5_000;
+  /** The intervals of a doubt get longer if a clock was wrong for more than a month. */
+  private static final int MAX_INTERVALS = 5_000;
 
   private final Clock clock;
   private final LongSupplier offsetMicros;
@@ -85,7 +85,7 @@ final class ClockWatch {
     // A jump that undoes the last one shows that the clock was wrong all the time between them.
     if (Math.abs(micros + lastJumpMicros) < Math.abs(micros) / 2) {
       long from = beforeJumpMicros - Math.clamp(micros, 0, MAX_MARGIN_MICROS);
-      doubtInPieces(from, wall + Math.clamp(-micros, 0, MAX_MARGIN_MICROS));
+      doubtInIntervals(from, wall + Math.clamp(-micros, 0, MAX_MARGIN_MICROS));
       lastJumpMicros = 0;
       correctedMicros = -micros;
       correctedAtNanos = clock.nanos();
@@ -96,9 +96,9 @@ final class ClockWatch {
     }
   }
 
-  /** A restore ignores a doubt that begins long before its backup, so each piece is short. */
-  private void doubtInPieces(long fromMicros, long untilMicros) {
-    long length = Math.max(ArchivedLogs.MARGIN_MICROS, (untilMicros - fromMicros) / MAX_PIECES);
+  /** A restore ignores a doubt that begins long before its backup, so each interval is short. */
+  private void doubtInIntervals(long fromMicros, long untilMicros) {
+    long length = Math.max(ArchivedLogs.MARGIN_MICROS, (untilMicros - fromMicros) / MAX_INTERVALS);
     for (long from = fromMicros; from <= untilMicros; from += length) {
       doubts.accept(new Doubt(from, Math.min(from + length - 1, untilMicros)));
     }

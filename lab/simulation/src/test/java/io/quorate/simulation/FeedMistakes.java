@@ -248,7 +248,7 @@ final class FeedMistakes {
           byFollowers(
               "DISTANT_FILES_UNNOTED",
               "G1: the copy in remote",
-              new Edit(STREAMS, "node.metadata().feeds().has(piece.table())", "false"),
+              new Edit(STREAMS, "node.metadata().feeds().has(subrange.table())", "false"),
               Fault.LOST_DISTANT_WRITES),
           byStory(
               "FILES_AFTER_THE_FEED_BEGAN",
@@ -257,7 +257,7 @@ final class FeedMistakes {
           byStory(
               "INSTALLED_FILES_FORGOTTEN",
               COPIES::filesThatWereInstalledBeforeACrashReachANewFeed,
-              new Edit(STREAMS, "!mayHaveFiles.test(piece)", "true")),
+              new Edit(STREAMS, "!mayHaveFiles.test(subrange)", "true")),
           byStory(
               "PAUSE_COUNTS_AS_WORK",
               COPIES::aPauseMakesNoRowTooLarge,

@@ -352,7 +352,7 @@ class GainedRangesTest {
     assertEachReplicaHasItsRows(3);
   }
 
-  /** The report from before the crash commits after the restart, and the log names no piece. */
+  /** The report from before the crash commits after the restart, and the log names no subrange. */
   @Test
   void aLateReportOfTheFetchFindsAllRows() throws IOException {
     writeOldRows();

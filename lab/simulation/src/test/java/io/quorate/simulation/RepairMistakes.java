@@ -51,7 +51,8 @@ final class RepairMistakes {
               "REFILL_KEEPS_OLD_ROWS",
               4,
               List.of(Fault.DAMAGED_ROWS, Setting.LAZY_NODE),
-              new Edit("node.repair.DamagedRows", "piece.beforeMicros != Long.MIN_VALUE", "false")),
+              new Edit(
+                  "node.repair.DamagedRows", "subrange.beforeMicros != Long.MIN_VALUE", "false")),
           mistake(
               "IMPORTS_OLD_SNAPSHOTS",
               1,
@@ -95,7 +96,7 @@ final class RepairMistakes {
               List.of(Fault.MOVES),
               new Edit(
                   "node.ownership.OutdatedRows",
-                  "!now.placement().hasRows(hostId, table.keyspace(), piece.firstToken())",
+                  "!now.placement().hasRows(hostId, table.keyspace(), subrange.firstToken())",
                   "false"),
               new Edit("node.ownership.Cleanup", "hasChanged && ", "!ON && $")),
           mistake(

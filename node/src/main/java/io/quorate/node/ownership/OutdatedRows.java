@@ -209,7 +209,7 @@ public final class OutdatedRows implements GainGuard {
    */
   Procedure remove(
       Transition transition,
-      List<Streaming.Piece> pieces,
+      List<Streaming.Subrange> subranges,
       StreamingLog fetchLog,
       @Nullable RegisterStore store) {
     ClusterMetadata now = node.metadata();
@@ -217,10 +217,11 @@ public final class OutdatedRows implements GainGuard {
     registersRemovedFor.removeIf(number -> now.transition(number) == null);
     NavigableMap<UUID, List<TokenRange>> tokens = new TreeMap<>();
     boolean removesNothing = fetchLog.exists() || isFirstJoin(transition);
-    for (Streaming.Piece piece : removesNothing ? List.<Streaming.Piece>of() : pieces) {
-      TableMetadata table = piece.ofRegisters() ? null : now.table(piece.table());
-      if (table != null && !now.placement().hasRows(hostId, table.keyspace(), piece.firstToken())) {
-        tokens.computeIfAbsent(piece.table(), id -> new ArrayList<>()).add(piece.tokens());
+    for (Streaming.Subrange subrange : removesNothing ? List.<Streaming.Subrange>of() : subranges) {
+      TableMetadata table = subrange.ofRegisters() ? null : now.table(subrange.table());
+      if (table != null
+          && !now.placement().hasRows(hostId, table.keyspace(), subrange.firstToken())) {
+        tokens.computeIfAbsent(subrange.table(), id -> new ArrayList<>()).add(subrange.tokens());
       }
     }
     tokens.replaceAll((table, ranges) -> TokenRange.union(ranges));

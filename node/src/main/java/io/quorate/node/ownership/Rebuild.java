@@ -66,14 +66,14 @@ public final class Rebuild {
     }
     suspend();
     if (!metadata.isChanging()) {
-      List<Streaming.Piece> pieces;
+      List<Streaming.Subrange> subranges;
       try {
-        pieces = pieces(metadata, now.datacenter(), now.keyspace());
+        subranges = subranges(metadata, now.datacenter(), now.keyspace());
       } catch (IllegalArgumentException e) {
         end(now, StorageTask.State.FAILED, "after a change of ownership, " + e.getMessage());
         return;
       }
-      fetch(now, pieces);
+      fetch(now, subranges);
     }
   }
 
@@ -151,26 +151,27 @@ public final class Rebuild {
       throw new IllegalArgumentException(
           "a rebuild of this node is already in progress: see 'nodetool netstats'");
     }
-    List<Streaming.Piece> pieces = pieces(metadata.settled(), datacenter, keyspace);
+    List<Streaming.Subrange> subranges = subranges(metadata.settled(), datacenter, keyspace);
     StorageTask task = streamingFactory.newTask("rebuild from " + datacenter);
     Job begun = new Job(datacenter, keyspace, task, finished);
     job = begun;
     if (metadata.isChanging()) {
       runningFor = metadata.ownershipEpoch();
     } else {
-      fetch(begun, pieces);
+      fetch(begun, subranges);
     }
     return task;
   }
 
-  private void fetch(Job of, List<Streaming.Piece> pieces) {
+  private void fetch(Job of, List<Streaming.Subrange> subranges) {
     runningFor = node.metadata().ownershipEpoch();
-    List<String> keyspaces = pieces.stream().map(Streaming.Piece::keyspace).distinct().toList();
+    List<String> keyspaces =
+        subranges.stream().map(Streaming.Subrange::keyspace).distinct().toList();
     List<String> interrupted = keyspaces.stream().filter(name -> marker(name).exists()).toList();
     Streaming begun =
         streamingFactory.of(
-            pieces,
-            piece -> interrupted.contains(piece.keyspace()),
+            subranges,
+            subrange -> interrupted.contains(subrange.keyspace()),
             streamingFactory.openLog(FILE, runningFor),
             () -> finish(keyspaces, of.finished()),
             of.task());
@@ -226,7 +227,7 @@ public final class Rebuild {
   }
 
   /** Returns the ranges that this node has to fetch from another data centre. */
-  private List<Streaming.Piece> pieces(
+  private List<Streaming.Subrange> subranges(
       ClusterMetadata metadata, String datacenter, @Nullable String only) {
     if (metadata.nodes().stream().noneMatch(each -> each.datacenter().equals(datacenter))) {
       throw new IllegalArgumentException(
@@ -240,24 +241,24 @@ public final class Rebuild {
     if (only != null && metadata.keyspace(only) == null) {
       throw new IllegalArgumentException("keyspace '" + only + "' does not exist");
     }
-    List<Streaming.Piece> pieces = new ArrayList<>();
+    List<Streaming.Subrange> subranges = new ArrayList<>();
     for (KeyspaceMetadata keyspace : metadata.storedKeyspaces()) {
       boolean isWanted = only == null || keyspace.name().equals(only);
       if (isWanted && keyspace.replication() instanceof Replication.NetworkTopology) {
-        addPieces(pieces, metadata, keyspace, datacenter);
+        addSubranges(subranges, metadata, keyspace, datacenter);
       }
     }
-    if (pieces.isEmpty()) {
+    if (subranges.isEmpty()) {
       throw new IllegalArgumentException(
           "no keyspace has replicas both here and in "
               + datacenter
               + ": add this data centre to its replication first (ALTER KEYSPACE)");
     }
-    return pieces;
+    return subranges;
   }
 
-  private void addPieces(
-      List<Streaming.Piece> pieces,
+  private void addSubranges(
+      List<Streaming.Subrange> subranges,
       ClusterMetadata metadata,
       KeyspaceMetadata keyspace,
       String datacenter) {
@@ -271,7 +272,8 @@ public final class Rebuild {
                 replicas,
                 datacenter,
                 host -> node.storesMetadata(host) && !lacking.contains(host))) {
-          pieces.addAll(Streaming.pieces(metadata, source, keyspace, first, range.last(), false));
+          subranges.addAll(
+              Streaming.subranges(metadata, source, keyspace, first, range.last(), false));
         }
       }
     }

@@ -13,7 +13,7 @@ import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.rules.Receivers.Fetch;
 import io.quorate.metadata.rules.TransitionAdvice;
 import io.quorate.node.core.NodeCore;
-import io.quorate.node.ownership.Streaming.Piece;
+import io.quorate.node.ownership.Streaming.Subrange;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,7 +69,7 @@ final class SharedFetch {
   private final Internode internode;
   private final long number;
   private final ClusterMetadata metadata;
-  private final BiFunction<List<Piece>, Runnable, Streaming> streamings;
+  private final BiFunction<List<Subrange>, Runnable, Streaming> streamings;
   private final Runnable finished;
 
   /** The share of this node. */
@@ -102,7 +102,7 @@ final class SharedFetch {
 
   /**
    * @param isResumed whether this node may have fetched for the transition before a restart
-   * @param streamings creates the streaming of some pieces, which runs an action at its end
+   * @param streamings creates the streaming of some subranges, which runs an action at its end
    * @param finished called once, when this node has all its ranges
    */
   SharedFetch(
@@ -111,7 +111,7 @@ final class SharedFetch {
       Transition transition,
       UUID hostId,
       boolean isResumed,
-      BiFunction<List<Piece>, Runnable, Streaming> streamings,
+      BiFunction<List<Subrange>, Runnable, Streaming> streamings,
       Runnable finished) {
     this.clock = node.clock();
     this.shard = node.shard();
@@ -121,9 +121,9 @@ final class SharedFetch {
     this.finished = finished;
     this.metadata = metadata;
     divide(transition, hostId, !isResumed && isPossible(transition));
-    List<Piece> first = Streaming.pieces(metadata, own);
-    Streaming.pieces(metadata, List.copyOf(offered.keySet())).stream()
-        .filter(Piece::ofRegisters)
+    List<Subrange> first = Streaming.subranges(metadata, own);
+    Streaming.subranges(metadata, List.copyOf(offered.keySet())).stream()
+        .filter(Subrange::ofRegisters)
         .forEach(first::add);
     this.current = streamings.apply(first, this::fetchedOwn);
   }
@@ -285,9 +285,9 @@ final class SharedFetch {
   }
 
   private void fetchRows(List<Fetch> fetches, Runnable then) {
-    List<Piece> pieces = Streaming.pieces(metadata, fetches);
-    pieces.removeIf(Piece::ofRegisters);
-    current = streamings.apply(pieces, then);
+    List<Subrange> subranges = Streaming.subranges(metadata, fetches);
+    subranges.removeIf(Subrange::ofRegisters);
+    current = streamings.apply(subranges, then);
     current.start();
   }
 

@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fetches the rows that this node will own from their current owners. The work is split into
- * <em>pieces</em>: one range of one table from one source. The pieces of the same table and source
- * are fetched together, as files, part by part ({@link FileFetch}). A few such fetches run
+ * <em>subranges</em>: one range of one table from one source. The subranges of the same table and
+ * source are fetched together, as files, part by part ({@link FileFetch}). A few such fetches run
  * concurrently, and one that fails continues after a pause. The fetched tokens are recorded in a
  * {@link StreamingLog}, so a restart repeats only the parts that were on their way.
  *
@@ -53,13 +53,14 @@ import org.slf4j.LoggerFactory;
  * <p>A fetch from a distant source mostly waits for the link. So more of these run concurrently, by
  * a {@link CongestionWindow}. All fetches from one source have about 8 MiB in flight at most.
  *
- * <p>Some pieces are fetched as rows instead ({@link RangeFetch}), and recorded when their rows are
- * durable. Some tables do not use the commit log, or sync it only periodically. Such a table is
- * flushed once a minute, and its pieces are recorded after the flush. At the end all tables are
+ * <p>Some subranges are fetched as rows instead ({@link RangeFetch}), and recorded when their rows
+ * are durable. Some tables do not use the commit log, or sync it only periodically. Such a table is
+ * flushed once a minute, and its subranges are recorded after the flush. At the end all tables are
  * flushed.
  *
- * <p>A small table has only a few rows in each of its pieces. Each piece waits for a sync of the
- * commit log, and then pauses for the clients. So many of them run concurrently, and share both.
+ * <p>A small table has only a few rows in each of its subranges. Each subrange waits for a sync of
+ * the commit log, and then pauses for the clients. So many of them run concurrently, and share
+ * both.
  *
  * <p>The registers of conditional updates are fetched before the rows. A register tells which
  * updates its node has applied; so the rows that are fetched later have these updates. In the other
@@ -85,7 +86,7 @@ public final class Streaming {
   /** The most pages and chunks in flight from one source. */
   private static final int MAX_PER_SOURCE = FileTransfers.MAX_WINDOW;
 
-  /** Time between two flushes of a table. A restart repeats at most the pieces of this time. */
+  /** Time between two flushes of a table. A restart repeats at most the subranges of this time. */
   static final long FLUSH_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /**
@@ -98,21 +99,21 @@ public final class Streaming {
 
   /**
    * The registers come first. The missing rows come last, because the files make them few. The
-   * pieces of a fetch are in the order of their tokens.
+   * subranges of a fetch are in the order of their tokens.
    */
-  private static final Comparator<Piece> ORDER =
-      Comparator.comparing((Piece piece) -> !piece.ofRegisters())
-          .thenComparing(Piece::onlyMissing)
-          .thenComparingLong(Piece::firstToken);
+  private static final Comparator<Subrange> ORDER =
+      Comparator.comparing((Subrange subrange) -> !subrange.ofRegisters())
+          .thenComparing(Subrange::onlyMissing)
+          .thenComparingLong(Subrange::firstToken);
 
   /**
    * One range from one source: the rows of one table, or the registers of conditional updates. The
-   * registers of all tables are stored together, so one piece has those of a whole keyspace.
+   * registers of all tables are stored together, so one subrange has those of a whole keyspace.
    *
-   * @param tables one table, unless the piece is of registers
+   * @param tables one table, unless the subrange is of registers
    * @param onlyMissing whether only those rows are written that this node lacks
    */
-  record Piece(
+  record Subrange(
       NodeInfo source,
       String keyspace,
       List<UUID> tables,
@@ -124,23 +125,24 @@ public final class Streaming {
       return tables.getFirst();
     }
 
-    Piece with(List<UUID> others) {
-      return new Piece(source, keyspace, others, ofRegisters, firstToken, lastToken, onlyMissing);
+    Subrange with(List<UUID> others) {
+      return new Subrange(
+          source, keyspace, others, ofRegisters, firstToken, lastToken, onlyMissing);
     }
 
-    Piece withOnlyMissing(boolean only) {
-      return new Piece(source, keyspace, tables, ofRegisters, firstToken, lastToken, only);
+    Subrange withOnlyMissing(boolean only) {
+      return new Subrange(source, keyspace, tables, ofRegisters, firstToken, lastToken, only);
     }
 
     TokenRange tokens() {
       return new TokenRange(firstToken, lastToken);
     }
 
-    Piece within(long first, long last) {
-      return new Piece(source, keyspace, tables, ofRegisters, first, last, onlyMissing);
+    Subrange within(long first, long last) {
+      return new Subrange(source, keyspace, tables, ofRegisters, first, last, onlyMissing);
     }
 
-    /** Returns a name for the data of the piece, whatever its source and its tokens. */
+    /** Returns a name for the data of the subrange, whatever its source and its tokens. */
     String content() {
       return ofRegisters ? "registers of " + keyspace : table().toString();
     }
@@ -150,7 +152,9 @@ public final class Streaming {
     }
   }
 
-  /** The progress of fetching. */
+  /**
+   * The progress of fetching. It counts subranges, which the JSON of the admin port calls pieces.
+   */
   public record Progress(int donePieces, int pieces, long bytes, @Nullable String trouble) {
     /** Returns the sum of two fetches. */
     public Progress and(Progress other) {
@@ -164,13 +168,13 @@ public final class Streaming {
 
   /** Starts fetches. Each method returns the action that stops its fetch. */
   interface Fetches {
-    Runnable rows(Piece piece, RangePosition from, RangeFetch.Listener listener);
+    Runnable rows(Subrange subrange, RangePosition from, RangeFetch.Listener listener);
 
     /**
-     * @param pieces of one table and one source, in the order of their tokens
+     * @param subranges of one table and one source, in the order of their tokens
      * @param failures see {@link FileFetch#start}
      */
-    Runnable files(List<Piece> pieces, int failures, FileFetch.Listener listener);
+    Runnable files(List<Subrange> subranges, int failures, FileFetch.Listener listener);
 
     /** Returns the number of threads for the files of near sources. */
     default int threads() {
@@ -219,21 +223,21 @@ public final class Streaming {
   private final CongestionWindow window = new CongestionWindow(CONCURRENCY);
   private final Backoff backoff;
 
-  /** The completed pieces whose rows may not be durable yet, by table. */
+  /** The completed subranges whose rows may not be durable yet, by table. */
   private final Map<UUID, List<StreamingLog.Entry>> unflushed = new HashMap<>();
 
-  /** The pieces that have brought at least one register. */
-  private final Set<Piece> withRegisters = new HashSet<>();
+  /** The subranges that have brought at least one register. */
+  private final Set<Subrange> withRegisters = new HashSet<>();
 
-  /** Tells for each {@link Piece#content} that has sent pages whether all of them were small. */
+  /** Tells for each {@link Subrange#content} that has sent pages whether all of them were small. */
   private final Map<String, Boolean> hasSmallPages = new HashMap<>();
 
-  private final int pieces;
+  private final int subranges;
 
-  /** The pieces with registers that are not complete. */
+  /** The subranges with registers that are not complete. */
   private int openRegisters;
 
-  /** The number of cuts through pieces. So many completions do not count as progress. */
+  /** The number of cuts through subranges. So many completions do not count as progress. */
   private int cuts;
 
   private int donePieces;
@@ -248,7 +252,7 @@ public final class Streaming {
       Clock clock,
       Shard shard,
       Randomness random,
-      List<Piece> all,
+      List<Subrange> all,
       Tables tables,
       Fetches fetches,
       StreamingLog doneLog,
@@ -262,33 +266,34 @@ public final class Streaming {
     this.finished = finished;
     this.task = task;
     this.backoff = Backoff.afterFailure(random);
-    List<Piece> left = all.stream().flatMap(this::remainder).toList();
+    List<Subrange> left = all.stream().flatMap(this::remainder).toList();
     Map<List<UUID>, Fetching> byTableAndSource = new HashMap<>();
-    for (Piece piece : left.stream().sorted(ORDER).toList()) {
-      if (piece.ofRegisters() || piece.onlyMissing()) {
-        newFetching(piece.source(), false).left.add(piece);
+    for (Subrange subrange : left.stream().sorted(ORDER).toList()) {
+      if (subrange.ofRegisters() || subrange.onlyMissing()) {
+        newFetching(subrange.source(), false).left.add(subrange);
       } else {
         byTableAndSource
             .computeIfAbsent(
-                List.of(piece.table(), piece.source().hostId()),
-                key -> newFetching(piece.source(), true))
+                List.of(subrange.table(), subrange.source().hostId()),
+                key -> newFetching(subrange.source(), true))
             .left
-            .add(piece);
+            .add(subrange);
       }
     }
-    this.openRegisters = (int) left.stream().filter(Piece::ofRegisters).count();
-    this.pieces = all.size();
+    this.openRegisters = (int) left.stream().filter(Subrange::ofRegisters).count();
+    this.subranges = all.size();
     this.donePieces =
-        (int) all.stream().filter(piece -> remainder(piece).findAny().isEmpty()).count();
-    this.cuts = donePieces + left.size() - pieces;
-    this.progress = new Progress(donePieces, pieces, 0, null);
+        (int) all.stream().filter(subrange -> remainder(subrange).findAny().isEmpty()).count();
+    this.cuts = donePieces + left.size() - subranges;
+    this.progress = new Progress(donePieces, subranges, 0, null);
   }
 
-  /** Returns the ranges of a piece that were not fetched before. */
-  private Stream<Piece> remainder(Piece piece) {
-    List<TokenRange> fetched = doneLog.tokens(piece.content(), piece.source().hostId());
-    return TokenRange.intersection(List.of(piece.tokens()), TokenRange.complement(fetched)).stream()
-        .map(gap -> piece.within(gap.first(), gap.last()));
+  /** Returns the ranges of a subrange that were not fetched before. */
+  private Stream<Subrange> remainder(Subrange subrange) {
+    List<TokenRange> fetched = doneLog.tokens(subrange.content(), subrange.source().hostId());
+    return TokenRange.intersection(List.of(subrange.tokens()), TokenRange.complement(fetched))
+        .stream()
+        .map(gap -> subrange.within(gap.first(), gap.last()));
   }
 
   private Fetching newFetching(NodeInfo source, boolean takesFiles) {
@@ -297,25 +302,25 @@ public final class Streaming {
     return added;
   }
 
-  /** Returns the pieces that a node has to fetch for a transition. */
-  static List<Piece> pieces(ClusterMetadata metadata, Transition transition, UUID receiver) {
-    return pieces(
+  /** Returns the subranges that a node has to fetch for a transition. */
+  static List<Subrange> subranges(ClusterMetadata metadata, Transition transition, UUID receiver) {
+    return subranges(
         metadata,
         TransitionAdvice.fetches(metadata, transition).stream()
             .filter(fetch -> fetch.receiver().equals(receiver))
             .toList());
   }
 
-  static List<Piece> pieces(ClusterMetadata metadata, List<Fetch> fetches) {
-    List<Piece> pieces = new ArrayList<>();
+  static List<Subrange> subranges(ClusterMetadata metadata, List<Fetch> fetches) {
+    List<Subrange> subranges = new ArrayList<>();
     for (Fetch fetch : fetches) {
       KeyspaceMetadata keyspace = metadata.storedKeyspace(fetch.keyspace());
       if (keyspace == null) {
         continue;
       }
       for (NodeInfo source : fetch.sources()) {
-        pieces.addAll(
-            pieces(
+        subranges.addAll(
+            subranges(
                 metadata,
                 source,
                 keyspace,
@@ -324,11 +329,11 @@ public final class Streaming {
                 fetch.onlyMissing()));
       }
     }
-    return pieces;
+    return subranges;
   }
 
-  /** Returns the pieces of one range of a keyspace: its conditional updates, and its rows. */
-  static List<Piece> pieces(
+  /** Returns the subranges of one range of a keyspace: its conditional updates, and its rows. */
+  static List<Subrange> subranges(
       ClusterMetadata metadata,
       NodeInfo source,
       KeyspaceMetadata keyspace,
@@ -336,16 +341,16 @@ public final class Streaming {
       long lastToken,
       boolean onlyMissing) {
     List<UUID> tables = keyspace.tables().values().stream().map(TableMetadata::id).toList();
-    List<Piece> pieces = new ArrayList<>();
+    List<Subrange> subranges = new ArrayList<>();
     String name = keyspace.name();
     if (!tables.isEmpty()) {
-      pieces.add(new Piece(source, name, tables, true, firstToken, lastToken, false));
+      subranges.add(new Subrange(source, name, tables, true, firstToken, lastToken, false));
     }
     for (UUID table : tables) {
-      pieces.add(
-          new Piece(source, name, List.of(table), false, firstToken, lastToken, onlyMissing));
+      subranges.add(
+          new Subrange(source, name, List.of(table), false, firstToken, lastToken, onlyMissing));
     }
-    return pieces;
+    return subranges;
   }
 
   void start() {
@@ -361,14 +366,14 @@ public final class Streaming {
   /** Returns whether this object has received registers in the range of a fetch. */
   boolean hasReceivedRegisters(Fetch fetch) {
     return withRegisters.stream()
-        .anyMatch(piece ->
-            piece.keyspace().equals(fetch.keyspace())
-                && piece.firstToken() <= fetch.lastToken()
-                && piece.lastToken() >= fetch.firstToken());
+        .anyMatch(subrange ->
+            subrange.keyspace().equals(fetch.keyspace())
+                && subrange.firstToken() <= fetch.lastToken()
+                && subrange.lastToken() >= fetch.firstToken());
   }
 
   /**
-   * Stops fetching. Completed pieces stay recorded.
+   * Stops fetching. Completed subranges stay recorded.
    *
    * @param why one line
    */
@@ -395,18 +400,18 @@ public final class Streaming {
       running.add(next);
       next.proceed();
     }
-    if (!stopped && donePieces == pieces) {
+    if (!stopped && donePieces == subranges) {
       end();
     }
   }
 
   private boolean hasRoomFor(Fetching next) {
-    Piece piece = next.left.getFirst();
+    Subrange subrange = next.left.getFirst();
     Predicate<Fetching> bringsItsFiles =
         other ->
             other.takesFiles()
-                && other.left.stream().anyMatch(its -> its.table().equals(piece.table()));
-    if (piece.onlyMissing() && countRunning(bringsItsFiles) > 0) {
+                && other.left.stream().anyMatch(its -> its.table().equals(subrange.table()));
+    if (subrange.onlyMissing() && countRunning(bringsItsFiles) > 0) {
       return false;
     } else if (next.isSmall()) {
       return running.size() < MAX_CONCURRENCY;
@@ -423,17 +428,17 @@ public final class Streaming {
     return (int) running.stream().filter(condition).count();
   }
 
-  /** The fetch of a piece as rows, or that of the pieces of one table from one source. */
+  /** The fetch of a subrange as rows, or that of the subranges of one table from one source. */
   private final class Fetching implements RangeFetch.Listener, FileFetch.Listener {
     private final NodeInfo source;
 
-    /** The pieces that are not complete. The first one has lost the tokens that were fetched. */
-    private final ArrayDeque<Piece> left = new ArrayDeque<>();
+    /** The subranges that are not complete. The first one has lost the tokens that were fetched. */
+    private final ArrayDeque<Subrange> left = new ArrayDeque<>();
 
     /** The tokens up to this one are fetched as rows; null if none are. */
     private @Nullable Long lastRowToken;
 
-    /** The position of a fetch of rows within the first piece; null at its start. */
+    /** The position of a fetch of rows within the first subrange; null at its start. */
     private @Nullable RangePosition reached;
 
     private int failures;
@@ -488,17 +493,17 @@ public final class Streaming {
       } else if (lastRowToken == null || lastRowToken < left.getFirst().firstToken()) {
         stop = fetches.files(List.copyOf(left), failures, this);
       } else {
-        Piece piece = rowPiece();
+        Subrange subrange = rowSubrange();
         stop =
             fetches.rows(
-                piece.with(piece.tables().stream().filter(tables::exists).toList()),
-                reached == null ? RangePosition.startOf(piece.firstToken()) : reached,
+                subrange.with(subrange.tables().stream().filter(tables::exists).toList()),
+                reached == null ? RangePosition.startOf(subrange.firstToken()) : reached,
                 this);
       }
     }
 
-    private Piece rowPiece() {
-      Piece first = left.getFirst();
+    private Subrange rowSubrange() {
+      Subrange first = left.getFirst();
       long last = Math.min(first.lastToken(), Objects.requireNonNull(lastRowToken));
       return first.within(first.firstToken(), last);
     }
@@ -510,15 +515,16 @@ public final class Streaming {
       }
     }
 
-    /** Takes the tokens up to a certain one from the pieces, and continues with the others. */
-    private void fetched(long lastToken, Consumer<Piece> record) {
+    /** Takes the tokens up to a certain one from the subranges, and continues with the others. */
+    private void fetched(long lastToken, Consumer<Subrange> record) {
       while (!left.isEmpty() && left.getFirst().firstToken() <= lastToken) {
-        Piece piece = left.removeFirst();
-        record.accept(piece.within(piece.firstToken(), Math.min(piece.lastToken(), lastToken)));
-        if (piece.lastToken() <= lastToken) {
-          countDone(piece);
+        Subrange subrange = left.removeFirst();
+        record.accept(
+            subrange.within(subrange.firstToken(), Math.min(subrange.lastToken(), lastToken)));
+        if (subrange.lastToken() <= lastToken) {
+          countDone(subrange);
         } else {
-          left.addFirst(piece.within(lastToken + 1, piece.lastToken()));
+          left.addFirst(subrange.within(lastToken + 1, subrange.lastToken()));
         }
       }
       reached = null;
@@ -538,7 +544,7 @@ public final class Streaming {
         rest.left.addFirst(left.removeLast());
       }
       if (left.getLast().lastToken() > lastToken) {
-        Piece cut = left.removeLast();
+        Subrange cut = left.removeLast();
         left.add(cut.within(cut.firstToken(), lastToken));
         rest.left.addFirst(cut.within(lastToken + 1, cut.lastToken()));
         cuts++;
@@ -566,13 +572,13 @@ public final class Streaming {
 
     @Override
     public void installed(long lastToken) {
-      fetched(lastToken, piece -> doneLog.add(List.of(piece.entry())));
+      fetched(lastToken, subrange -> doneLog.add(List.of(subrange.entry())));
     }
 
     @Override
     public void needsRows(long lastToken) {
       lastRowToken = lastToken;
-      // One after the other, small pieces would each wait for a round trip and a sync.
+      // One after the other, small subranges would each wait for a round trip and a sync.
       ArrayDeque<Fetching> ofRows = new ArrayDeque<>();
       while (!left.isEmpty() && left.getFirst().lastToken() <= lastToken) {
         ofRows.add(new Fetching(source, false));
@@ -602,7 +608,7 @@ public final class Streaming {
 
     @Override
     public void done() {
-      fetched(rowPiece().lastToken(), Streaming.this::recordRows);
+      fetched(rowSubrange().lastToken(), Streaming.this::recordRows);
     }
 
     @Override
@@ -632,8 +638,8 @@ public final class Streaming {
     }
   }
 
-  private void countDone(Piece piece) {
-    if (piece.ofRegisters() && --openRegisters == 0) {
+  private void countDone(Subrange subrange) {
+    if (subrange.ofRegisters() && --openRegisters == 0) {
       window.restart(); // registers are few, so they have not tested the link
     }
     if (cuts > 0) {
@@ -651,14 +657,14 @@ public final class Streaming {
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);
-    progress = new Progress(donePieces, pieces, progress.bytes() + moreBytes, trouble);
+    progress = new Progress(donePieces, subranges, progress.bytes() + moreBytes, trouble);
   }
 
-  /** Records a piece that was fetched as rows, when they are durable. Registers always are. */
-  private void recordRows(Piece piece) {
-    UUID table = piece.table();
-    if (piece.ofRegisters() || tables.isDurable(table)) {
-      doneLog.add(List.of(piece.entry()));
+  /** Records a subrange that was fetched as rows, when they are durable. Registers always are. */
+  private void recordRows(Subrange subrange) {
+    UUID table = subrange.table();
+    if (subrange.ofRegisters() || tables.isDurable(table)) {
+      doneLog.add(List.of(subrange.entry()));
       return;
     }
     unflushed
@@ -668,7 +674,7 @@ public final class Streaming {
               shard.schedule(FLUSH_EVERY_NANOS, () -> flush(table));
               return new ArrayList<>();
             })
-        .add(piece.entry());
+        .add(subrange.entry());
   }
 
   private void flush(UUID table) {
@@ -685,7 +691,7 @@ public final class Streaming {
   }
 
   private void end() {
-    log.info("fetched all {} pieces, {} bytes", pieces, progress.bytes());
+    log.info("fetched all {} subranges, {} bytes", subranges, progress.bytes());
     finish();
   }
 
@@ -698,7 +704,7 @@ public final class Streaming {
   private void finishLater(IOException failure) {
     String why = "cannot flush the fetched rows: " + failure.getMessage();
     log.warn("{}; retrying", why);
-    progress = new Progress(donePieces, pieces, progress.bytes(), why);
+    progress = new Progress(donePieces, subranges, progress.bytes(), why);
     shard.schedule(backoff.nextNanos(), this::finish);
   }
 
@@ -706,7 +712,7 @@ public final class Streaming {
     if (!stopped) {
       stopped = true;
       publish(0);
-      task.end(StorageTask.State.DONE, pieces + " pieces");
+      task.end(StorageTask.State.DONE, subranges + " subranges");
       finished.run();
     }
   }

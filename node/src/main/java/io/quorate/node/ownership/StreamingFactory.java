@@ -65,16 +65,16 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
   }
 
   /**
-   * Returns whether a piece may have changes that the change feed of this data centre has never
+   * Returns whether a subrange may have changes that the change feed of this data centre has never
    * seen. Only rows that are applied as writes get entries; files do not.
    */
-  private boolean needsEntries(Streaming.Piece piece) {
-    KeyspaceMetadata keyspace = node.metadata().keyspace(piece.keyspace());
-    return !piece.ofRegisters()
-        && node.metadata().feeds().has(piece.table())
+  private boolean needsEntries(Streaming.Subrange subrange) {
+    KeyspaceMetadata keyspace = node.metadata().keyspace(subrange.keyspace());
+    return !subrange.ofRegisters()
+        && node.metadata().feeds().has(subrange.table())
         && keyspace != null
         && keyspace.replication() instanceof Replication.NetworkTopology
-        && !piece.source().datacenter().equals(node.self().datacenter());
+        && !subrange.source().datacenter().equals(node.self().datacenter());
   }
 
   private final class FromNodes implements Streaming.Fetches {
@@ -90,25 +90,27 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
     }
 
     @Override
-    public Runnable rows(Streaming.Piece piece, RangePosition from, RangeFetch.Listener listener) {
+    public Runnable rows(
+        Streaming.Subrange subrange, RangePosition from, RangeFetch.Listener listener) {
       RangeFetch fetch =
           new RangeFetch(
                   fetches,
-                  piece.source(),
-                  piece.table(),
-                  piece.ofRegisters(),
-                  piece.onlyMissing(),
-                  piece.lastToken(),
+                  subrange.source(),
+                  subrange.table(),
+                  subrange.ofRegisters(),
+                  subrange.onlyMissing(),
+                  subrange.lastToken(),
                   listener)
-              .withRegistersOf(piece.tables());
+              .withRegistersOf(subrange.tables());
       fetch.start(from);
       return fetch::stop;
     }
 
     @Override
-    public Runnable files(List<Streaming.Piece> pieces, int failures, FileFetch.Listener listener) {
-      Streaming.Piece first = pieces.getFirst();
-      List<TokenRange> ranges = pieces.stream().map(Streaming.Piece::tokens).toList();
+    public Runnable files(
+        List<Streaming.Subrange> subranges, int failures, FileFetch.Listener listener) {
+      Streaming.Subrange first = subranges.getFirst();
+      List<TokenRange> ranges = subranges.stream().map(Streaming.Subrange::tokens).toList();
       // The table may get its feed during the fetch.
       BooleanSupplier refuses = () -> needsEntries(first);
       if (parallelism.threads() > 1 && !fetches.isDistant(first.source())) {
@@ -179,14 +181,14 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
   }
 
   /**
-   * @param mayHaveFiles true for a piece of which an earlier attempt may have installed files just
-   *     when its table got a feed. Their rows have no entries, although they are not missing
+   * @param mayHaveFiles true for a subrange of which an earlier attempt may have installed files
+   *     just when its table got a feed. Their rows have no entries, although they are not missing
    * @param finished called once, on the shard
    * @param task see {@link #newTask}
    */
   Streaming of(
-      List<Streaming.Piece> pieces,
-      Predicate<Streaming.Piece> mayHaveFiles,
+      List<Streaming.Subrange> subranges,
+      Predicate<Streaming.Subrange> mayHaveFiles,
       StreamingLog doneLog,
       Runnable finished,
       StorageTask task) {
@@ -194,9 +196,11 @@ record StreamingFactory(NodeCore node, RangeFetch.Services fetches, Executor not
         node.clock(),
         node.shard(),
         node.environment().random(),
-        pieces.stream()
-            .map(piece ->
-                needsEntries(piece) ? piece.withOnlyMissing(!mayHaveFiles.test(piece)) : piece)
+        subranges.stream()
+            .map(subrange ->
+                needsEntries(subrange)
+                    ? subrange.withOnlyMissing(!mayHaveFiles.test(subrange))
+                    : subrange)
             .toList(),
         new NodeTables(),
         new FromNodes(),

@@ -24,20 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pieces that have been fetched for a transition, in {@code data/streaming-NUMBER}. Pieces are
- * appended. A line that is damaged, or belongs to another transition, is ignored, since fetching a
- * piece twice has no effect. So are all later lines, because rows must be fetched after registers.
+ * The subranges that have been fetched for a transition, in {@code data/streaming-NUMBER}.
+ * Subranges are appended. A line that is damaged, or belongs to another transition, is ignored,
+ * since fetching a subrange twice has no effect. So are all later lines, because rows must be
+ * fetched after registers.
  *
  * <p>The file is created before the first fetch. So a node without the file has fetched nothing,
  * while a node with the file may have more than the lines say.
  *
  * <pre>
  * File := Line*
- * Line := crc32c of the rest of the line, hex | ' ' | number of the transition | ' ' | Piece | '\n'
- * Piece := host id of the source | ' ' | first token | ' ' | last token | ' ' | content
+ * Line := crc32c of the rest of the line, hex | ' ' | number of transition | ' ' | Subrange | '\n'
+ * Subrange := host id of the source | ' ' | first token | ' ' | last token | ' ' | content
  * </pre>
  *
- * <p>Safe for concurrent use. At most one write waits for a slow disk. It stores all pieces that
+ * <p>Safe for concurrent use. At most one write waits for a slow disk. It stores all subranges that
  * were added until it begins.
  */
 final class StreamingLog {
@@ -53,10 +54,12 @@ final class StreamingLog {
   /** The entries that the file had when it was opened, by their content. */
   private final Map<String, List<Entry>> done = new LinkedHashMap<>();
 
-  /** The pieces that the next write stores. Guarded by this object. */
+  /** The subranges that the next write stores. Guarded by this object. */
   private List<Entry> unwritten = new ArrayList<>();
 
-  /** True after a failed write. Later pieces would follow a gap. Owned by the background thread. */
+  /**
+   * True after a failed write. Later subranges would follow a gap. Owned by the background thread.
+   */
   private boolean hasFailed;
 
   /** The size of the file; -1 until this object has written it. Owned by the background thread. */
@@ -129,7 +132,7 @@ final class StreamingLog {
       try {
         if (files.exists(file)) {
           files.delete(file);
-          // If a power loss brought the file back, the next fetch would skip all its pieces.
+          // If a power loss brought the file back, the next fetch would skip all its subranges.
           files.syncDirectory(Objects.requireNonNull(file.getParent()));
         }
       } catch (IOException e) {
@@ -149,7 +152,7 @@ final class StreamingLog {
     }
   }
 
-  /** Reads the pieces that were fetched for a transition before a restart. */
+  /** Reads the subranges that were fetched for a transition before a restart. */
   static StreamingLog open(FileSystem files, Executor background, Path file, long transition) {
     StreamingLog opened = new StreamingLog(files, background, file, transition);
     try {
@@ -173,8 +176,8 @@ final class StreamingLog {
     }
   }
 
-  private String line(String piece) {
-    String body = transition + " " + piece;
+  private String line(String subrange) {
+    String body = transition + " " + subrange;
     return Integer.toHexString(Crc32c.of(body.getBytes(StandardCharsets.UTF_8))) + " " + body;
   }
 
@@ -212,10 +215,10 @@ final class StreamingLog {
         .toList();
   }
 
-  /** Records pieces. If that fails, they are merely fetched again after a restart. */
-  synchronized void add(Collection<Entry> pieces) {
+  /** Records subranges. If that fails, they are merely fetched again after a restart. */
+  synchronized void add(Collection<Entry> subranges) {
     boolean isWritePlanned = !unwritten.isEmpty();
-    if (unwritten.addAll(pieces) && !isWritePlanned) {
+    if (unwritten.addAll(subranges) && !isWritePlanned) {
       background.execute(this::write);
     }
   }
@@ -250,9 +253,9 @@ final class StreamingLog {
     }
   }
 
-  private byte[] lines(List<Entry> pieces) {
+  private byte[] lines(List<Entry> subranges) {
     StringBuilder text = new StringBuilder();
-    pieces.forEach(piece -> text.append(line(piece.text())).append('\n'));
+    subranges.forEach(subrange -> text.append(line(subrange.text())).append('\n'));
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 }

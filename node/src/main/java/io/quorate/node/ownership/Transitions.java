@@ -161,10 +161,11 @@ public final class Transitions implements NodeService {
       if (doneLog.exists()) {
         resumed.add(number);
       }
-      List<Streaming.Piece> pieces = Streaming.pieces(metadata, transition, hostId);
+      List<Streaming.Subrange> subranges = Streaming.subranges(metadata, transition, hostId);
       removals.start(
           outdatedRows
-              .remove(transition, pieces, doneLog, streamings.fetches().local().hooks().registers())
+              .remove(
+                  transition, subranges, doneLog, streamings.fetches().local().hooks().registers())
               .run(() -> node.shard().execute(this::reconcile)));
     }
   }
@@ -227,7 +228,7 @@ public final class Transitions implements NodeService {
               transition,
               hostId,
               resumed.contains(number),
-              (pieces, then) -> streamingOf(transition, pieces, doneLog, then),
+              (subranges, then) -> streamingOf(transition, subranges, doneLog, then),
               () -> proposeFetched(number, absentCount));
       streaming.put(number, begun);
       begun.start();
@@ -236,20 +237,21 @@ public final class Transitions implements NodeService {
 
   private Streaming streamingOf(
       Transition transition,
-      List<Streaming.Piece> pieces,
+      List<Streaming.Subrange> subranges,
       StreamingLog doneLog,
       Runnable finished) {
     if (transition.kind() == Transition.Kind.CATCH_UP) {
       // A node that was left out has decided no conditional update since.
-      pieces.removeIf(piece -> piece.ofRegisters() && transition.isOf(piece.source().hostId()));
+      subranges.removeIf(
+          subrange -> subrange.ofRegisters() && transition.isOf(subrange.source().hostId()));
     }
-    Predicate<Streaming.Piece> hasNewerFeed =
-        piece -> {
-          ChangeFeeds.Feed feed = node.metadata().feeds().byTable().get(piece.table());
+    Predicate<Streaming.Subrange> hasNewerFeed =
+        subrange -> {
+          ChangeFeeds.Feed feed = node.metadata().feeds().byTable().get(subrange.table());
           return feed != null && feed.since() > transition.number();
         };
     return streamings.of(
-        pieces, hasNewerFeed, doneLog, finished, streamings.newTask(transition.describe()));
+        subranges, hasNewerFeed, doneLog, finished, streamings.newTask(transition.describe()));
   }
 
   private void proposeFetched(long number, int absentCount) {

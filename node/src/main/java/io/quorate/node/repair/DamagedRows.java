@@ -220,7 +220,7 @@ public final class DamagedRows implements NodeService {
    * @param beforeMicros the replicas may have purged tombstones with lower timestamps; {@link
    *     Long#MIN_VALUE} if no old data is to be removed
    */
-  public record Piece(
+  public record Subrange(
       TokenRange tokens,
       List<NodeInfo> replicas,
       int factor,
@@ -247,7 +247,7 @@ public final class DamagedRows implements NodeService {
       return some > 1 && some > all / 2;
     }
 
-    boolean continues(Piece earlier) {
+    boolean continues(Subrange earlier) {
       return tokens.equals(earlier.tokens)
           && sources.equals(earlier.sources)
           && beforeMicros >= earlier.beforeMicros;
@@ -258,11 +258,11 @@ public final class DamagedRows implements NodeService {
    * Returns the damaged tokens that this node holds. They include those that it is gaining or
    * losing: it has fetched their rows, or others still read or fetch them.
    */
-  public static List<Piece> pieces(
+  public static List<Subrange> subranges(
       ClusterMetadata metadata, UUID hostId, TableMetadata table, List<TokenRange> damaged) {
     boolean purgesByAge = CompactionSettings.purgesByAge(table.options().compaction());
     RepairRounds rounds = metadata.repairRounds();
-    List<Piece> pieces = new ArrayList<>();
+    List<Subrange> subranges = new ArrayList<>();
     for (TokenRange range : damaged) {
       for (TokenRange tokens : metadata.rangesOfOneHorizon(table.keyspace(), range)) {
         long first = tokens.first();
@@ -280,11 +280,11 @@ public final class DamagedRows implements NodeService {
           long before =
               purgesByAge || seconds == 0 ? Long.MIN_VALUE : TimeUnit.SECONDS.toMicros(seconds);
           int factor = factor(metadata, table, replicas.size());
-          pieces.add(new Piece(tokens, replicas, factor, sources, before));
+          subranges.add(new Subrange(tokens, replicas, factor, sources, before));
         }
       }
     }
-    return pieces;
+    return subranges;
   }
 
   /** A removed node that has no successor may have had the only other copy of a write. */
@@ -315,8 +315,8 @@ public final class DamagedRows implements NodeService {
         .anyMatch(each -> {
           TableMetadata table = metadata.table(each.getKey());
           return table != null
-              && pieces(metadata, hostId, table, each.getValue()).stream()
-                  .noneMatch(piece -> piece.sources.isEmpty());
+              && subranges(metadata, hostId, table, each.getValue()).stream()
+                  .noneMatch(subrange -> subrange.sources.isEmpty());
         });
   }
 
@@ -325,7 +325,7 @@ public final class DamagedRows implements NodeService {
     private final TableMetadata table;
     private final StorageTask task;
     private Set<Long> files = Set.of();
-    private List<Piece> pieces = List.of();
+    private List<Subrange> subranges = List.of();
 
     /** The tokens that may have lost rows, and wait for the operator. */
     private List<TokenRange> refused = List.of();
@@ -345,7 +345,7 @@ public final class DamagedRows implements NodeService {
           .io(answer -> engine.maintenance().salvage(table.id(), answer))
           .then(this::awaitEarlierWrites)
           .then(this::plan)
-          .then(() -> fetch(pieces, this::fetchReadable))
+          .then(() -> fetch(subranges, this::fetchReadable))
           .io(answer -> engine.flush(table.id(), answer))
           // The fetch has brought each tombstone that was not purged by now. Other nodes may know a
           // later horizon.
@@ -376,15 +376,15 @@ public final class DamagedRows implements NodeService {
       return steps().sleep(Math.max(0, writesEndNanos - node.clock().nanos()));
     }
 
-    private List<Piece> damagedPieces() {
+    private List<Subrange> damagedSubranges() {
       List<TokenRange> damaged = state.damagedTokens().getOrDefault(table.id(), List.of());
-      return pieces(node.metadata(), node.hostId(), table, damaged);
+      return subranges(node.metadata(), node.hostId(), table, damaged);
     }
 
     private Procedure plan() {
-      pieces = damagedPieces();
-      for (Piece piece : pieces) {
-        for (NodeInfo source : piece.sources) {
+      subranges = damagedSubranges();
+      for (Subrange subrange : subranges) {
+        for (NodeInfo source : subrange.sources) {
           if (!node.isAlive(source.hostId())) {
             return fail(waitsFor(source));
           }
@@ -393,31 +393,31 @@ public final class DamagedRows implements NodeService {
       return NOTHING;
     }
 
-    /** Returns the fetches of a piece from the sources that are not known to be damaged. */
-    private List<RefillFetch> completeParts(Piece piece) {
-      return piece.sources.stream()
-          .map(source -> new RefillFetch(source, List.of(table.id()), piece.tokens, false))
+    /** Returns the fetches of a subrange from the sources that are not known to be damaged. */
+    private List<RefillFetch> completeParts(Subrange subrange) {
+      return subrange.sources.stream()
+          .map(source -> new RefillFetch(source, List.of(table.id()), subrange.tokens, false))
           .filter(part -> !incomplete.contains(part))
           .toList();
     }
 
-    private boolean mayBeLost(Piece piece) {
-      return piece.mayBeLost(completeParts(piece).stream().map(RefillFetch::source).toList());
+    private boolean mayBeLost(Subrange subrange) {
+      return subrange.mayBeLost(completeParts(subrange).stream().map(RefillFetch::source).toList());
     }
 
-    private boolean staysRefused(Piece piece) {
-      return mayBeLost(piece) && !isAccepted(table.id(), files);
+    private boolean staysRefused(Subrange subrange) {
+      return mayBeLost(subrange) && !isAccepted(table.id(), files);
     }
 
-    private List<TokenRange> tokensOf(Predicate<Piece> some) {
-      return TokenRange.union(pieces.stream().filter(some).map(Piece::tokens).toList());
+    private List<TokenRange> tokensOf(Predicate<Subrange> some) {
+      return TokenRange.union(subranges.stream().filter(some).map(Subrange::tokens).toList());
     }
 
     private Procedure fetch(
-        List<Piece> wanted, BiFunction<RefillFetch, String, Procedure> ifRefused) {
+        List<Subrange> wanted, BiFunction<RefillFetch, String, Procedure> ifRefused) {
       return steps()
           .forEach(
-              wanted.stream().flatMap(piece -> completeParts(piece).stream()).toList(),
+              wanted.stream().flatMap(subrange -> completeParts(subrange).stream()).toList(),
               part -> part.all(fetches, this, why -> ifRefused.apply(part, why)));
     }
 
@@ -433,17 +433,18 @@ public final class DamagedRows implements NodeService {
 
     /** A commit log has no tombstone that others have purged: a node flushes before each purge. */
     private Procedure replaceOldRows() {
-      // A consent that comes during the refill must not let a piece end without this step.
+      // A consent that comes during the refill must not let a subrange end without this step.
       refused = tokensOf(this::staysRefused);
-      List<Piece> outdated =
-          pieces.stream()
-              .filter(
-                  piece -> piece.beforeMicros != Long.MIN_VALUE && !completeParts(piece).isEmpty())
-              .filter(piece -> !staysRefused(piece) && state.hasDamagedSSTable(table.id()))
+      List<Subrange> outdated =
+          subranges.stream()
+              .filter(subrange ->
+                  subrange.beforeMicros != Long.MIN_VALUE && !completeParts(subrange).isEmpty())
+              .filter(subrange -> !staysRefused(subrange) && state.hasDamagedSSTable(table.id()))
               .toList();
       Map<Long, List<TokenRange>> old = new TreeMap<>();
-      for (Piece piece : outdated) {
-        old.computeIfAbsent(piece.beforeMicros, before -> new ArrayList<>()).add(piece.tokens);
+      for (Subrange subrange : outdated) {
+        old.computeIfAbsent(subrange.beforeMicros, before -> new ArrayList<>())
+            .add(subrange.tokens);
       }
       return steps()
           .forEach(old.entrySet(), each -> removeOld(each.getValue(), each.getKey()))
@@ -459,13 +460,13 @@ public final class DamagedRows implements NodeService {
 
     /** The horizon may rise, or a refill that takes longer than a round would never end. */
     private Procedure updatePlan() {
-      List<Piece> planned = pieces;
-      pieces =
-          damagedPieces().stream()
+      List<Subrange> planned = subranges;
+      subranges =
+          damagedSubranges().stream()
               .filter(now -> planned.stream().anyMatch(now::continues))
               .toList();
       return planned.stream()
-              .allMatch(earlier -> pieces.stream().anyMatch(now -> now.continues(earlier)))
+              .allMatch(earlier -> subranges.stream().anyMatch(now -> now.continues(earlier)))
           ? NOTHING
           : fail("the replicas of the rows have changed, or their purge horizon has fallen");
     }
@@ -515,7 +516,7 @@ public final class DamagedRows implements NodeService {
       }
       pauses.remove(table.id());
       List<TokenRange> lost = tokensOf(this::mayBeLost);
-      int ranges = pieces.size();
+      int ranges = subranges.size();
       String restored =
           ranges == 1 ? "1 token range was restored" : ranges + " token ranges were restored";
       String caveat =

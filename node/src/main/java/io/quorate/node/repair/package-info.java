@@ -22,7 +22,7 @@
  *   <li>{@link io.quorate.node.repair.TableRepairs}: runs the comparisons of tables, one after the
  *       other. {@link io.quorate.coordinator.repair.TableRepair} is such a comparison.
  *   <li>{@link io.quorate.node.repair.DamagedRows}: fetches the rows of damaged SSTables, each
- *       piece with a {@code RefillFetch}.
+ *       subrange with a {@code RefillFetch}.
  *   <li>{@link io.quorate.node.repair.RepairCounters}: statistics of the comparisons.
  * </ul>
  *

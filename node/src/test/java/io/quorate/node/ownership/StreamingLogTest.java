@@ -24,7 +24,7 @@ class StreamingLogTest {
   private static final Path FILE = DATA.resolve("rebuild");
 
   /** Returns entries for single tokens. */
-  private static List<StreamingLog.Entry> pieces(long... tokens) {
+  private static List<StreamingLog.Entry> subranges(long... tokens) {
     return LongStream.of(tokens)
         .mapToObj(token ->
             new StreamingLog.Entry(new UUID(0, 9), new TokenRange(token, token), "a table"))
@@ -58,8 +58,8 @@ class StreamingLogTest {
     files.createDirectories(DATA);
     List<Runnable> waiting = new ArrayList<>();
     StreamingLog log = StreamingLog.open(files, waiting::add, FILE, 5);
-    for (int piece = 0; piece < 1_000; piece++) {
-      log.add(pieces(piece));
+    for (int subrange = 0; subrange < 1_000; subrange++) {
+      log.add(subranges(subrange));
     }
     assertThat(waiting.size()).isOne();
     waiting.getFirst().run();
@@ -70,17 +70,17 @@ class StreamingLogTest {
   void onlyTheLinesBeforeDamageOrAFailedWriteCount() throws IOException {
     SimulatedFileSystem files = new SimulatedWorld(1).addHost("10.0.0.1", 1).disk();
     files.createDirectories(DATA);
-    open(files, 5).add(pieces(1, 2, 3));
+    open(files, 5).add(subranges(1, 2, 3));
     files.flipBit(FILE, 8 * (files.size(FILE) / 2));
     assertThat(done(open(files, 5))).containsExactly(1L);
 
     StreamingLog continued = open(files, 5);
-    continued.add(pieces(4));
-    continued.add(pieces(5));
+    continued.add(subranges(4));
+    continued.add(subranges(5));
     files.readOnly(true);
-    continued.add(pieces(6));
+    continued.add(subranges(6));
     files.readOnly(false);
-    continued.add(pieces(7));
+    continued.add(subranges(7));
     files.losePower();
     assertThat(done(open(files, 5))).containsExactly(1L, 4L, 5L);
     assertThat(done(open(files, 6))).isEmpty();

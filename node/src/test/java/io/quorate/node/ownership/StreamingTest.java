@@ -10,7 +10,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.ring.NodeInfo;
-import io.quorate.node.ownership.Streaming.Piece;
+import io.quorate.node.ownership.Streaming.Subrange;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
@@ -73,62 +73,62 @@ class StreamingTest {
   private final Environment environment = world.addHost("10.0.0.1", 1).boot();
   private final FirstIsDurable tables = new FirstIsDurable();
 
-  /** The pieces that are being fetched. */
-  private final Map<Piece, RangeFetch.Listener> running = new LinkedHashMap<>();
+  /** The subranges that are being fetched. */
+  private final Map<Subrange, RangeFetch.Listener> running = new LinkedHashMap<>();
 
-  private List<Piece> ofFiles = List.of();
+  private List<Subrange> ofFiles = List.of();
   private final List<FileFetch.Listener> fileListeners = new ArrayList<>();
   private final List<String> ended = new ArrayList<>();
 
   private boolean takesFiles;
 
-  private Piece piece(int table, boolean ofRegisters) {
+  private Subrange subrange(int table, boolean ofRegisters) {
     NodeInfo source =
         new NodeInfo(new UUID(0, 9), SOURCE, SOURCE, "dc", "rack", "version", List.of(9L));
-    return new Piece(
+    return new Subrange(
         source, "ks" + table, List.of(new UUID(0, table)), ofRegisters, 0, 100, !takesFiles);
   }
 
   private final class Recorded implements Streaming.Fetches {
     @Override
-    public Runnable rows(Piece piece, RangePosition from, RangeFetch.Listener listener) {
-      running.put(piece, listener);
-      return () -> running.remove(piece);
+    public Runnable rows(Subrange subrange, RangePosition from, RangeFetch.Listener listener) {
+      running.put(subrange, listener);
+      return () -> running.remove(subrange);
     }
 
     @Override
-    public Runnable files(List<Piece> pieces, int failures, FileFetch.Listener listener) {
-      ofFiles = pieces;
+    public Runnable files(List<Subrange> subranges, int failures, FileFetch.Listener listener) {
+      ofFiles = subranges;
       fileListeners.add(listener);
       return () -> {};
     }
   }
 
-  /** Returns the pieces that a restarted node would not fetch again. */
-  private List<Piece> recorded(Piece... pieces) {
+  /** Returns the subranges that a restarted node would not fetch again. */
+  private List<Subrange> recorded(Subrange... subranges) {
     StreamingLog log = log();
-    return Stream.of(pieces)
-        .filter(
-            piece -> log.tokens(piece.content(), piece.source().hostId()).contains(piece.tokens()))
+    return Stream.of(subranges)
+        .filter(subrange ->
+            log.tokens(subrange.content(), subrange.source().hostId()).contains(subrange.tokens()))
         .toList();
   }
 
-  private void complete(Piece piece) {
-    Objects.requireNonNull(running.remove(piece)).done();
+  private void complete(Subrange subrange) {
+    Objects.requireNonNull(running.remove(subrange)).done();
   }
 
   private StreamingLog log() {
     return StreamingLog.open(environment.files(), Runnable::run, DATA.resolve("streaming-1"), 1);
   }
 
-  private Streaming start(Piece... pieces) throws IOException {
+  private Streaming start(Subrange... subranges) throws IOException {
     environment.files().createDirectories(DATA);
     Streaming streaming =
         new Streaming(
             environment.clock(),
             environment.shards().get(0),
             environment.random(),
-            List.of(pieces),
+            List.of(subranges),
             tables,
             new Recorded(),
             log(),
@@ -140,45 +140,47 @@ class StreamingTest {
 
   @Test
   void rowsAreFetchedAfterTheRegistersOfConditionalUpdates() throws IOException {
-    start(piece(1, false), piece(1, true), piece(2, false), piece(2, true));
-    assertThat(running.keySet()).containsExactly(piece(1, true), piece(2, true));
-    complete(piece(1, true));
-    assertThat(running.keySet()).containsExactly(piece(2, true));
-    complete(piece(2, true));
-    assertThat(running.keySet()).containsExactly(piece(1, false), piece(2, false));
-    complete(piece(2, false));
+    start(subrange(1, false), subrange(1, true), subrange(2, false), subrange(2, true));
+    assertThat(running.keySet()).containsExactly(subrange(1, true), subrange(2, true));
+    complete(subrange(1, true));
+    assertThat(running.keySet()).containsExactly(subrange(2, true));
+    complete(subrange(2, true));
+    assertThat(running.keySet()).containsExactly(subrange(1, false), subrange(2, false));
+    complete(subrange(2, false));
     assertThat(ended).isEmpty();
-    complete(piece(1, false));
+    complete(subrange(1, false));
     assertThat(ended).containsExactly("all");
   }
 
   /** A crash loses the memtables of a table that does not use the commit log. */
   @Test
-  void aPieceIsRecordedWhenItsRowsAreDurable() throws IOException {
-    Piece[] all = {piece(2, true), piece(2, false), piece(1, false), piece(3, false)};
+  void aSubrangeIsRecordedWhenItsRowsAreDurable() throws IOException {
+    Subrange[] all = {
+      subrange(2, true), subrange(2, false), subrange(1, false), subrange(3, false)
+    };
     start(all);
-    complete(piece(2, true));
-    complete(piece(2, false));
-    complete(piece(1, false));
-    assertThat(recorded(all)).containsExactlyInAnyOrder(piece(2, true), piece(1, false));
+    complete(subrange(2, true));
+    complete(subrange(2, false));
+    complete(subrange(1, false));
+    assertThat(recorded(all)).containsExactlyInAnyOrder(subrange(2, true), subrange(1, false));
 
     world.runFor(2 * Streaming.FLUSH_EVERY_NANOS);
     assertThat(tables.flushed).containsExactly(new UUID(0, 2));
     assertThat(recorded(all))
-        .containsExactlyInAnyOrder(piece(2, true), piece(1, false), piece(2, false));
+        .containsExactlyInAnyOrder(subrange(2, true), subrange(1, false), subrange(2, false));
   }
 
   @Test
   void aRestartContinuesAfterTheLastPartOfFiles() throws IOException {
     takesFiles = true;
-    Piece low = piece(2, false);
-    Piece high = low.within(200, 300);
+    Subrange low = subrange(2, false);
+    Subrange high = low.within(200, 300);
     start(high, low);
     assertThat(ofFiles).containsExactly(low, high);
     fileListeners.getLast().installed(250);
 
-    // Other pieces than before, as after a change of the sources.
-    Piece longer = low.within(200, 400);
+    // Other subranges than before, as after a change of the sources.
+    Subrange longer = low.within(200, 400);
     assertThat(start(low, longer).progress().donePieces()).isEqualTo(1);
     assertThat(ofFiles).containsExactly(low.within(251, 400));
   }
@@ -186,11 +188,11 @@ class StreamingTest {
   @Test
   void filesFollowAPartThatWasFetchedAsRows() throws IOException {
     takesFiles = true;
-    Piece piece = piece(1, false);
-    start(piece);
+    Subrange subrange = subrange(1, false);
+    start(subrange);
     fileListeners.getLast().needsRows(40);
-    complete(piece.within(0, 40));
-    assertThat(ofFiles).containsExactly(piece.within(41, 100));
+    complete(subrange.within(0, 40));
+    assertThat(ofFiles).containsExactly(subrange.within(41, 100));
     fileListeners.getLast().installed(100);
     assertThat(ended).containsExactly("all");
   }
@@ -201,10 +203,10 @@ class StreamingTest {
   private void startSmallTable() throws IOException {
     start(
         IntStream.range(0, 100)
-            .mapToObj(range -> piece(1, false).within(10 * range, 10 * range + 5))
-            .toArray(Piece[]::new));
+            .mapToObj(range -> subrange(1, false).within(10 * range, 10 * range + 5))
+            .toArray(Subrange[]::new));
     assertThat(running).hasSize(Streaming.CONCURRENCY);
-    Piece first = running.keySet().iterator().next();
+    Subrange first = running.keySet().iterator().next();
     running.get(first).reached(RangePosition.startOf(5), Streaming.SMALL_PAGE_BYTES);
     complete(first);
     assertThat(running).hasSize(Streaming.MAX_CONCURRENCY);
@@ -214,15 +216,15 @@ class StreamingTest {
   void aTableThatSeemedSmallReturnsToFewFetches() throws IOException {
     startSmallTable();
     new LinkedHashMap<>(running)
-        .forEach((piece, fetch) ->
+        .forEach((subrange, fetch) ->
             fetch.reached(
-                RangePosition.startOf(piece.firstToken() + 1), Streaming.SMALL_PAGE_BYTES + 1));
+                RangePosition.startOf(subrange.firstToken() + 1), Streaming.SMALL_PAGE_BYTES + 1));
 
     while (!running.isEmpty()) {
       assertThat(running).hasSizeLessThanOrEqualTo(Streaming.CONCURRENCY);
-      Piece piece = running.keySet().iterator().next();
-      running.get(piece).reached(RangePosition.startOf(piece.lastToken()), 1);
-      complete(piece);
+      Subrange subrange = running.keySet().iterator().next();
+      running.get(subrange).reached(RangePosition.startOf(subrange.lastToken()), 1);
+      complete(subrange);
     }
     assertThat(ended).containsExactly("all");
   }
@@ -242,7 +244,7 @@ class StreamingTest {
   @Test
   void aFetchThatKeepsFailingIsRepeatedRarely() throws IOException {
     takesFiles = true;
-    start(piece(1, false));
+    start(subrange(1, false));
     long endNanos = world.nowNanos() + TimeUnit.MINUTES.toNanos(10);
 
     while (world.nowNanos() < endNanos) {
@@ -258,7 +260,7 @@ class StreamingTest {
   @Test
   void aFailureIsShownUntilItsOwnFetchMakesProgress() throws IOException {
     takesFiles = true;
-    Streaming streaming = start(piece(2, false), piece(1, false));
+    Streaming streaming = start(subrange(2, false), subrange(1, false));
     FileFetch.Listener failing = fileListeners.getFirst();
 
     failing.failed("No space left on device");
@@ -273,8 +275,8 @@ class StreamingTest {
   @Test
   void aLastFlushThatFailsIsShownAndRepeated() throws IOException {
     tables.isFull = true;
-    Streaming streaming = start(piece(2, false));
-    complete(piece(2, false));
+    Streaming streaming = start(subrange(2, false));
+    complete(subrange(2, false));
     assertThat(streaming.progress().trouble()).contains("No space left");
     assertThat(ended).isEmpty();
 
@@ -286,20 +288,20 @@ class StreamingTest {
   /** The next fetch reads the log, which must not claim more than that fetch has seen. */
   @Test
   void aStoppedFetchRecordsNothing() throws IOException {
-    Streaming streaming = start(piece(2, false), piece(3, false));
-    complete(piece(2, false));
+    Streaming streaming = start(subrange(2, false), subrange(3, false));
+    complete(subrange(2, false));
     streaming.stop("cancelled");
     world.runFor(2 * Streaming.FLUSH_EVERY_NANOS);
-    assertThat(recorded(piece(2, false))).isEmpty();
+    assertThat(recorded(subrange(2, false))).isEmpty();
   }
 
-  /** Each of these pieces once took three frames of the stack, whose overflow stops the node. */
+  /** Each of these subranges once took three frames of the stack, whose overflow stops the node. */
   @Test
-  void thePiecesOfADroppedKeyspaceAreSkipped() throws IOException {
+  void theSubrangesOfADroppedKeyspaceAreSkipped() throws IOException {
     start(
         IntStream.range(FIRST_DROPPED, 20_000)
-            .mapToObj(table -> piece(table, true))
-            .toArray(Piece[]::new));
+            .mapToObj(table -> subrange(table, true))
+            .toArray(Subrange[]::new));
     assertThat(running).isEmpty();
     assertThat(ended).containsExactly("all");
   }
@@ -307,16 +309,16 @@ class StreamingTest {
   @Test
   void partsEndInAnyOrderAndARestartFetchesTheGaps() throws IOException {
     takesFiles = true;
-    Piece piece = piece(1, false);
-    start(piece);
+    Subrange subrange = subrange(1, false);
+    start(subrange);
     fileListeners.get(0).offered(30);
     fileListeners.get(1).offered(60);
     assertThat(fileListeners).hasSize(Streaming.CONCURRENCY);
     fileListeners.get(1).installed(60);
-    assertThat(ofFiles).containsExactly(piece.within(61, 100));
+    assertThat(ofFiles).containsExactly(subrange.within(61, 100));
 
-    start(piece);
-    assertThat(ofFiles).containsExactly(piece.within(0, 30), piece.within(61, 100));
+    start(subrange);
+    assertThat(ofFiles).containsExactly(subrange.within(0, 30), subrange.within(61, 100));
     fileListeners.get(3).offered(30);
     fileListeners.get(4).installed(100);
     assertThat(ended).isEmpty();

@@ -60,17 +60,17 @@ public final class Amounts {
     return count == 1 ? "1 row" : count(count) + " rows";
   }
 
-  /** {@code 12 of 48 pieces, 3.20 MiB}. */
-  public static String pieces(Progress fetching) {
+  /** {@code 12 of 48 subranges, 3.20 MiB}. */
+  public static String subranges(Progress fetching) {
     return fetching.donePieces()
         + " of "
         + fetching.pieces()
-        + " pieces, "
+        + " subranges, "
         + bytes(fetching.bytes());
   }
 
-  /** Like {@link #pieces}, and adds what delays the node. */
-  public static String piecesAndTrouble(Progress fetching) {
-    return pieces(fetching) + (fetching.trouble() == null ? "" : ", " + fetching.trouble());
+  /** Like {@link #subranges}, and adds what delays the node. */
+  public static String subrangesAndTrouble(Progress fetching) {
+    return subranges(fetching) + (fetching.trouble() == null ? "" : ", " + fetching.trouble());
   }
 }

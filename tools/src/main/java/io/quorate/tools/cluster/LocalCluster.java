@@ -412,7 +412,7 @@ public final class LocalCluster {
     try {
       Changes changes = ask(node, OwnershipAnswers.CHANGES);
       Progress fetching = changes == null ? null : changes.fetching();
-      return fetching == null ? "" : " (" + Amounts.piecesAndTrouble(fetching) + ")";
+      return fetching == null ? "" : " (" + Amounts.subrangesAndTrouble(fetching) + ")";
     } catch (CommandFailed notYet) {
       return "";
     }

@@ -64,7 +64,7 @@ public final class OwnershipReports {
     if (advice != null) {
       lines.add("Held up", advice);
     }
-    TextTable table = new TextTable("Receiver", "Status", "Pieces", "Of", "Bytes", "Trouble");
+    TextTable table = new TextTable("Receiver", "Status", "Subranges", "Of", "Bytes", "Trouble");
     for (Participant receiver : transition.receivers()) {
       Progress fetching = receiver.fetching();
 
@@ -118,7 +118,7 @@ public final class OwnershipReports {
     Reports.Lines lines = new Reports.Lines();
     Progress fetching = answer.fetching();
     lines.add("Mode", answer.state());
-    lines.add("Fetching", fetching == null ? "nothing" : pieces(fetching));
+    lines.add("Fetching", fetching == null ? "nothing" : subranges(fetching));
     return lines.toString();
   }
 
@@ -140,15 +140,16 @@ public final class OwnershipReports {
               + ": "
               + receivers.getFirst().address().brief()
               + " "
-              + pieces(receivers.getFirst().fetching());
-      default -> what + ": " + piecesOfAll(receivers);
+              + subranges(receivers.getFirst().fetching());
+      default -> what + ": " + subrangesOfAll(receivers);
     };
   }
 
   /**
-   * {@code 3 nodes, 24 of 96 pieces, 6.40 MiB}. The status command shows each node on its own line.
+   * {@code 3 nodes, 24 of 96 subranges, 6.40 MiB}. The status command shows each node on its own
+   * line.
    */
-  private static String piecesOfAll(List<Participant> receivers) {
+  private static String subrangesOfAll(List<Participant> receivers) {
     List<Progress> known =
         receivers.stream().map(Participant::fetching).filter(Objects::nonNull).toList();
     if (known.isEmpty()) {
@@ -159,7 +160,7 @@ public final class OwnershipReports {
             + receivers.size()
             + " nodes, ";
     Progress sum = known.stream().reduce(Progress::and).orElseThrow();
-    StringBuilder out = new StringBuilder(who + Amounts.pieces(sum));
+    StringBuilder out = new StringBuilder(who + Amounts.subranges(sum));
     for (Participant node : receivers) {
       if (node.fetching() != null && node.fetching().trouble() != null) {
         out.append("; " + node.address().brief() + ": " + node.fetching().trouble());
@@ -168,8 +169,8 @@ public final class OwnershipReports {
     return out.toString();
   }
 
-  private static String pieces(@Nullable Progress fetching) {
-    return fetching == null ? "fetches" : Amounts.piecesAndTrouble(fetching);
+  private static String subranges(@Nullable Progress fetching) {
+    return fetching == null ? "fetches" : Amounts.subrangesAndTrouble(fetching);
   }
 
   static String plan(Plan answer) {

@@ -59,7 +59,7 @@ class OwnershipReportsTest {
     Changes answer = PartialAnswer.of(Changes.class, JOIN.formatted(""));
     assertThat(OwnershipReports.status(answer)).contains("12  48  2.00 MiB").doesNotContain("DOWN");
     assertThat(OwnershipReports.line(answer.transitions().getFirst()))
-        .isEqualTo("JOIN of 127.0.0.4:7000, WRITE_BOTH: 127.0.0.4 12 of 48 pieces, 2.00 MiB");
+        .isEqualTo("JOIN of 127.0.0.4:7000, WRITE_BOTH: 127.0.0.4 12 of 48 subranges, 2.00 MiB");
     assertThat(
             OwnershipReports.status(
                 PartialAnswer.of(Changes.class, "{\"epoch\": 9, \"transitions\": []}")))
@@ -88,7 +88,7 @@ class OwnershipReportsTest {
                     idle));
     assertThat(OwnershipReports.line(transition))
         .isEqualTo(
-            "LEAVE of 127.0.0.1:7000, WRITE_BOTH: 2 of 3 nodes, 24 of 96 pieces, 4.00 MiB;"
+            "LEAVE of 127.0.0.1:7000, WRITE_BOTH: 2 of 3 nodes, 24 of 96 subranges, 4.00 MiB;"
                 + " 127.0.0.3: 127.0.0.1 does not answer");
   }
 

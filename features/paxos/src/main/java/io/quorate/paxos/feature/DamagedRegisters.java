@@ -180,7 +180,7 @@ public final class DamagedRegisters implements NodeService {
       // The floor replaces the promises of deleted registers, which other replicas may still have.
       List<TokenRange> tokens =
           TokenRange.anyContains(damaged, store.floorToken()) ? List.of(TokenRange.ALL) : damaged;
-      List<Procedure> fetchesOfPieces = new ArrayList<>();
+      List<Procedure> fetchesOfSubranges = new ArrayList<>();
       doubtful.clear();
       for (KeyspaceMetadata keyspace : metadata.storedKeyspaces()) {
         // The tables of a keyspace have the same sources, and their registers are stored together.
@@ -189,25 +189,25 @@ public final class DamagedRegisters implements NodeService {
           continue;
         }
         List<UUID> ids = tables.stream().map(TableMetadata::id).toList();
-        for (DamagedRows.Piece piece :
-            DamagedRows.pieces(metadata, node.hostId(), tables.getFirst(), tokens)) {
-          fetchesOfPieces.add(fetch(keyspace.name(), ids, piece));
+        for (DamagedRows.Subrange subrange :
+            DamagedRows.subranges(metadata, node.hostId(), tables.getFirst(), tokens)) {
+          fetchesOfSubranges.add(fetch(keyspace.name(), ids, subrange));
         }
       }
-      return steps().forEach(fetchesOfPieces, each -> each);
+      return steps().forEach(fetchesOfSubranges, each -> each);
     }
 
-    private Procedure fetch(String keyspace, List<UUID> tables, DamagedRows.Piece piece) {
-      List<NodeInfo> undamaged = new ArrayList<>(piece.sources());
+    private Procedure fetch(String keyspace, List<UUID> tables, DamagedRows.Subrange subrange) {
+      List<NodeInfo> undamaged = new ArrayList<>(subrange.sources());
       return steps()
           .forEach(
-              piece.sources(),
+              subrange.sources(),
               source ->
                   fetchRegistersAndRows(
-                      new RefillFetch(source, tables, piece.tokens(), true),
+                      new RefillFetch(source, tables, subrange.tokens(), true),
                       () -> undamaged.remove(source)))
           .run(() -> {
-            if (piece.mayBeLost(undamaged)) {
+            if (subrange.mayBeLost(undamaged)) {
               doubtful.add(keyspace);
             }
           });
