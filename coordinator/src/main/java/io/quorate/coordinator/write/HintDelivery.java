@@ -79,7 +79,6 @@ public final class HintDelivery {
   }
 
   private final UUID hostId;
-  private final Environment environment;
   private final Clock clock;
   private final MetadataRing ring;
   private final Internode internode;
@@ -130,7 +129,6 @@ public final class HintDelivery {
     this.compare = compare;
     this.alive = alive;
     this.hostId = hostId;
-    this.environment = environment;
     this.clock = environment.clock();
     this.ring = ring;
     this.internode = internode;

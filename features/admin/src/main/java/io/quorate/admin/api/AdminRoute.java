@@ -2,6 +2,7 @@ package io.quorate.admin.api;
 
 import io.quorate.admin.api.ClusterAnswers.Combined;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A route of the admin port. The node registers its handler under this value, and the tools send
@@ -20,6 +21,12 @@ public record AdminRoute<T>(String method, String path, List<String> parameters,
 
   static <T> AdminRoute<T> post(String path, Class<T> answer, String... parameters) {
     return new AdminRoute<>("POST", path, List.of(parameters), answer);
+  }
+
+  /** Returns this route with more parameters. */
+  AdminRoute<T> with(String... more) {
+    List<String> all = Stream.concat(parameters.stream(), Stream.of(more)).toList();
+    return new AdminRoute<>(method, path, all, answer);
   }
 
   /** Returns the path without its version. Nodes use this name when they ask each other. */

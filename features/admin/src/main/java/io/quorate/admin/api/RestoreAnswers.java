@@ -8,51 +8,23 @@ import org.jspecify.annotations.Nullable;
 
 /** The answers about restores. Times are in UTC, as in {@code 2026-12-18T16:36:23Z}. */
 public interface RestoreAnswers {
-  /** The parameters name a state: a backup, a later time, a scope, and new names for it. */
-  AdminRoute<RestorePlan> RESTORE_PLAN =
-      get(
-          "/v1/restore",
-          RestorePlan.class,
-          "name",
-          "directory",
-          "to",
-          "keyspace",
-          "table",
-          "as_keyspace",
-          "as_table");
+  AdminRoute<RestorePlan> RESTORE_PLAN = ofState(get("/v1/restore", RestorePlan.class));
 
   AdminRoute<RestorableTimes> RESTORE_TIMES =
-      get(
-          "/v1/restore/times",
-          RestorableTimes.class,
-          "name",
-          "directory",
-          "to",
-          "keyspace",
-          "table",
-          "as_keyspace",
-          "as_table");
+      ofState(get("/v1/restore/times", RestorableTimes.class));
 
   /** Begins a restore, unless the same one is running. */
   AdminRoute<RestoreStatus> RESTORE =
-      post(
-          "/v1/restore",
-          RestoreStatus.class,
-          "name",
-          "directory",
-          "to",
-          "keyspace",
-          "table",
-          "as_keyspace",
-          "as_table",
-          "merge",
-          "replace",
-          "partial",
-          "this_node",
-          "roles",
-          "settings",
-          "auto_snapshot",
-          "yes");
+      ofState(post("/v1/restore", RestoreStatus.class))
+          .with(
+              "merge",
+              "replace",
+              "partial",
+              "this_node",
+              "roles",
+              "settings",
+              "auto_snapshot",
+              "yes");
 
   AdminRoute<RestoreStatus> RESTORE_STATUS = get("/v1/restore/status", RestoreStatus.class);
   AdminRoute<RestoreStatus> CANCEL_RESTORE = post("/v1/restore/cancel", RestoreStatus.class);
@@ -62,6 +34,11 @@ public interface RestoreAnswers {
 
   AdminRoute<Backdated> BACKDATED =
       get("/v1/backup/backdated", Backdated.class, "keyspace", "table", "since_millis");
+
+  /** Adds the parameters that name a state: a backup, a later time, a scope, and its new names. */
+  static <T> AdminRoute<T> ofState(AdminRoute<T> route) {
+    return route.with("name", "directory", "to", "keyspace", "table", "as_keyspace", "as_table");
+  }
 
   /**
    * The state that a restore would bring back.

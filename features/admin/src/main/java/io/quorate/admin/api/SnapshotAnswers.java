@@ -36,22 +36,8 @@ public interface SnapshotAnswers {
 
   /** With {@code epoch}, the node first catches up with the metadata ring. */
   AdminRoute<Imported> IMPORT =
-      post(
-          "/v1/snapshots/import",
-          Imported.class,
-          "name",
-          "directory",
-          "to",
-          "keyspace",
-          "table",
-          "as_keyspace",
-          "as_table",
-          "epoch",
-          "only_verify",
-          "skip_damaged",
-          "merge",
-          "yes",
-          "wait");
+      RestoreAnswers.ofState(post("/v1/snapshots/import", Imported.class))
+          .with("epoch", "only_verify", "skip_damaged", "merge", "yes", "wait");
 
   AdminRoute<AutoSnapshot[]> AUTO_SNAPSHOTS = get("/v1/auto-snapshots", AutoSnapshot[].class);
 

@@ -6,7 +6,6 @@ import static io.quorate.admin.api.AdminRoute.post;
 import io.quorate.admin.api.Json.Inline;
 import io.quorate.sstable.compaction.CompactionStats;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The answers about long-running tasks, such as compactions. */
@@ -42,8 +41,7 @@ public interface TaskAnswers {
 
   /** Returns a route that starts tasks. With {@code wait=false}, it answers before they end. */
   private static AdminRoute<StartedTasks> onTables(String path, String... more) {
-    Stream<String> names = Stream.concat(Stream.of("keyspace", "table", "wait"), Stream.of(more));
-    return post(path, StartedTasks.class, names.toArray(String[]::new));
+    return post(path, StartedTasks.class, "keyspace", "table", "wait").with(more);
   }
 
   /** The answer to a request that starts tasks: their IDs. */
