@@ -88,7 +88,7 @@ public final class CqlClient {
     Consumer<Response> answer =
         response -> {
           if (RequestFailure.isRetired(response) && cluster.serves(host)) {
-            send(host, role, cql, parameters, once::accept);
+            send(host, role, cql, parameters, once);
           } else {
             once.accept(response);
           }
