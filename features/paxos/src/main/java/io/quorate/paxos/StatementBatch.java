@@ -192,7 +192,7 @@ final class StatementBatch {
       }
       Outcome first = before.get(each.id);
       if (isRetired) {
-        decide(each, false, new byte[0], each.isRepetition && first == null, new HashMap<>());
+        decide(each, false, new byte[0], each.isRepetition && first == null, before);
         each.outcome = first != null && first.applied() ? first : Submission.RETIRED;
         continue;
       }

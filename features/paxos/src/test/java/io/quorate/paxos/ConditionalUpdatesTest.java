@@ -117,7 +117,7 @@ public class ConditionalUpdatesTest {
         quorum.targets().get(1), new PaxosReply.Rows(List.of(), new ReadResult(rows, 1, null)));
     ClusterMetadata after = nodes.replicate(new Replication.Simple(2));
     proposer.ring.adopt(after);
-    assertThat(proposer.replicas.isStale(quorum.epoch())).isTrue();
+    assertThat(proposer.replicas.isStale(SimulatedReplicas.TABLE_ID, quorum.epoch())).isTrue();
 
     RecordingCallback<Done, ReplicaRefusal> repaired = new RecordingCallback<>();
     PartitionRead read = new PartitionRead(table, token, new byte[] {1}, ReadLimits.all(0));

@@ -167,6 +167,19 @@ class StatementBatchTest {
     assertThat(SwapStatement.value(fragment(batch))).isEqualTo(4);
   }
 
+  @Test
+  void aRetiredTableRecordsARepeatedStatementOnce() {
+    SwapStatement swap = new SwapStatement(1, 1, 2);
+    List<Submission> queue = List.of(submission(swap), submission(swap));
+    queue.forEach(each -> each.isRepetition = true);
+    StatementBatch batch = StatementBatch.next(PARTITION, queue, StatementBatch.MAX_STATEMENTS, 0);
+
+    batch.evaluate(new ReadResult(row(1, 500), 1, null), List.of(), () -> 1_000, MAX_BYTES, true);
+
+    assertThat(batch.decided).hasSize(2);
+    assertThat(batch.outcomes).hasSize(1);
+  }
+
   private static byte[] fragment(StatementBatch batch) {
     Mutation mutation = Mutation.of(batch.mutation());
     return Arrays.copyOfRange(mutation.bytes(), mutation.fragmentOffset(), mutation.sizeBytes());
