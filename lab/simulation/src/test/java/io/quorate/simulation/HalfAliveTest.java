@@ -233,6 +233,7 @@ class HalfAliveTest {
   @Tag("ci")
   void aNodeThatCannotTruncateHoldsUpNoChangeOfRolesAndRefusesItsClients() {
     run("CREATE ROLE reader");
+    run("ALTER TABLE k.t WITH allow_auto_snapshot = false");
     write("INSERT INTO k.t (k, v) VALUES (%d, 1)", ROWS);
     harm(Harm.NO_FLUSH);
     assertThat(story.ask(via(), QueryParameters.of(ConsistencyLevel.ALL), "TRUNCATE k.t"))

@@ -100,6 +100,14 @@ public final class DiskReport implements NodeService {
     return now - publishedNanos;
   }
 
+  /** Such a node cannot hand its ranges over, so a change of ownership must go on without it. */
+  private boolean lacksTable(EngineStatus engine) {
+    return !node.config().isWitness()
+        && node.metadata().storedKeyspaces().stream()
+            .flatMap(keyspace -> keyspace.tables().values().stream())
+            .anyMatch(table -> engine.tableHistograms(table.id()) == null);
+  }
+
   private Storage examine() {
     RaftNode raft = node.ring().raft();
     EngineStatus engine = node.engine().status();
@@ -110,7 +118,8 @@ public final class DiskReport implements NodeService {
     } else if (unpublishedNanos() >= (flushFails ? HANG_NANOS : PUBLISH_NANOS)
         || raft.status().failure() != null
         || raft.pendingWriteNanos() >= HANG_NANOS + 2 * raft.writeNanos()
-        || engine.isDiskHanging()) {
+        || engine.isDiskHanging()
+        || (refusesRows && node.metadata().isChanging() && lacksTable(engine))) {
       return Storage.STALLED;
     }
     return refusesRows ? Storage.REFUSES_ROWS : Storage.WORKING;
