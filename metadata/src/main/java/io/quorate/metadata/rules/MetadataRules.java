@@ -173,7 +173,7 @@ public final class MetadataRules {
   }
 
   /** A refusal may name a keyspace that the operator has dropped. */
-  private String withAdvice(String refusal) {
+  String withAdvice(String refusal) {
     return metadata.retired().keyspaces().keySet().stream()
         .filter(refusal::contains)
         .findFirst()

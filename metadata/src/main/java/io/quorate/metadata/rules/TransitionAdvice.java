@@ -44,7 +44,8 @@ public final class TransitionAdvice {
    */
   public static @Nullable String obstacle(
       ClusterMetadata metadata, Transition transition, Predicate<UUID> isDown) {
-    return TransitionRules.of(metadata).obstacle(transition, isDown);
+    String why = TransitionRules.of(metadata).obstacle(transition, isDown);
+    return why == null ? null : new MetadataRules(metadata).withAdvice(why);
   }
 
   /** Like the method above, for the change of ownership that a change would start. */
