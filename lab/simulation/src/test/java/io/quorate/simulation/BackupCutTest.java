@@ -60,7 +60,7 @@ class BackupCutTest {
   private void start() {
     backups =
         new BackupCluster(
-            2,
+            3,
             3,
             1,
             each -> {
@@ -73,6 +73,7 @@ class BackupCutTest {
     world = backups.world;
     first = cluster.hosts().getFirst();
     last = cluster.hosts().getLast();
+    assertThat(cluster.node(last).core().ring().isLeader()).as("the stories cut it off").isFalse();
     bank = new Accounts(cluster, "bank", ROWS);
     batches = new LoggedBatches(cluster, "ks");
     isWorking = true;
@@ -349,7 +350,9 @@ class BackupCutTest {
     repairIntervalMillis = 6_000;
     start();
     world.runFor(30 * SECOND);
-    messages.lose((_, to, message) -> to.equals(last.name()) && LostMessages.mayUpdate(message));
+    messages.lose((_, to, message) ->
+        to.equals(last.name())
+            && (LostMessages.mayUpdate(message) || LostMessages.asks(message, Verb.BATCH_STORE)));
     String keys = IntStream.range(0, ROWS).mapToObj(String::valueOf).collect(joining(", "));
     bank.execute(first, "CREATE TABLE ks.old (k int PRIMARY KEY, v int)");
     world.runFor(SECOND);

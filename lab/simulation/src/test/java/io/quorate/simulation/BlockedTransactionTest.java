@@ -18,6 +18,7 @@ import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.MessageTap;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.cluster.SimulatedRestore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -101,7 +102,24 @@ class BlockedTransactionTest {
   }
 
   @Test
+  void aRetiredTableKeepsTheOnlyCommitRecord() {
+    rounds.messages.lose((from, to, message) -> isStepToLonely(to, message) && stepsToLonely > 2);
+    execute(transaction(2));
+    crashLonely(); // it has not learnt of the commit
+    rounds.world.runFor(10 * SECOND);
+
+    execute("DROP TABLE ks.t");
+    assertThatThrownBy(() -> SimulatedRestore.clear(cluster, _ -> true))
+        .hasMessageContaining("have not ended");
+
+    assertEndsAfterRestart();
+    SimulatedRestore.clear(cluster, _ -> true);
+  }
+
+  @Test
   void aDropKeepsTheOnlyCommitRecord() {
+    execute("ALTER TABLE solo.t WITH allow_auto_snapshot = false");
+    execute("ALTER TABLE ks.t WITH allow_auto_snapshot = false");
     rounds.messages.lose((from, to, message) -> isStepToLonely(to, message) && stepsToLonely > 2);
     execute(transaction(2));
     crashLonely(); // it has not learnt of the commit

@@ -10,6 +10,7 @@ import io.quorate.node.ownership.Rebuild;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.FeedCluster.Gate;
+import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.sstable.row.RowSizes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,6 +62,7 @@ class FeedCopiesTest {
 
   private static void useTopology(FeedCluster nodes, String factors, boolean hasFeed) {
     nodes.execute(nodes.a, "DROP KEYSPACE ks");
+    SimulatedRestore.clear(nodes.cluster, _ -> true);
     nodes.execute(
         nodes.a,
         "CREATE KEYSPACE ks WITH replication = {'class': 'NetworkTopologyStrategy', %s}"

@@ -15,6 +15,7 @@ import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.History;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -135,7 +136,17 @@ abstract class OnlyCopiesFixture {
     return story.values();
   }
 
+  /** A retired table has the name that it had before. */
   Map<String, Long> givenUp() {
-    return story.cluster.node(holder).parts().data().onlyCopies().givenUp();
+    Map<String, Long> byName = new TreeMap<>();
+    story
+        .cluster
+        .node(holder)
+        .parts()
+        .data()
+        .onlyCopies()
+        .givenUp()
+        .forEach((table, count) -> byName.merge(table.replaceAll("@\\d+", ""), count, Long::sum));
+    return byName;
   }
 }

@@ -268,6 +268,7 @@ class WholeTransactionsTest {
   @Test
   void aPauseEndsWithoutTheNodeThatBeganIt() {
     begin(4, 3);
+    bank.execute(first, "ALTER TABLE bank.savings WITH allow_auto_snapshot = false");
     SimulatedHost dropping = cluster.hosts().getLast();
     new CqlClient(cluster)
         .send(dropping, "DROP KEYSPACE bank", QueryParameters.of(ConsistencyLevel.ONE), any -> {});

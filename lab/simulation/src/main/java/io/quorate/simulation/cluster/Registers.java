@@ -163,8 +163,9 @@ public final class Registers {
       once.accept(Outcome.REFUSED);
       return;
     }
+    TableMetadata known = SimulatedCluster.current(table, cluster.metadata(host));
     byte[] mutation =
-        KeyedTables.row(table, register)
+        KeyedTables.row(known, register)
             .rowLiveness(micros)
             .cell(1, null, micros, KeyedTables.bigint(value))
             .endRow()
@@ -173,7 +174,7 @@ public final class Registers {
         host,
         coordinator ->
             coordinator.write(
-                SimulatedCluster.current(table, coordinator.metadata()),
+                known,
                 mutation,
                 new RequestContext(level, cluster.deadline(WRITE_NANOS), null, session, false),
                 answer(once)));

@@ -103,21 +103,23 @@ public final class SmallRows {
       int ttlSeconds,
       ConsistencyLevel level,
       Consumer<Boolean> ended) {
+    TableMetadata known = table();
     byte[] mutation =
-        mutation(key, value, timestampMicros, ttlSeconds, cluster.wallSeconds(host)).finish();
+        mutation(known, key, value, timestampMicros, ttlSeconds, cluster.wallSeconds(host))
+            .finish();
     Once<Long> once = once(result -> ended.accept(result == 0));
     cluster.request(
         host,
         coordinator ->
             coordinator.write(
-                SimulatedCluster.current(table, coordinator.metadata()),
+                known,
                 mutation,
                 new RequestContext(level, cluster.deadline(TIMEOUT_NANOS)),
                 Callback.of(done -> once.accept(0L), failure -> once.accept(-1L))));
   }
 
-  private FragmentWriter mutation(
-      int key, long value, long micros, int ttlSeconds, long nowSeconds) {
+  private static FragmentWriter mutation(
+      TableMetadata table, int key, long value, long micros, int ttlSeconds, long nowSeconds) {
     if (value == 0) {
       return KeyedTables.partition(table, key).partitionDeletion(micros, nowSeconds);
     }
