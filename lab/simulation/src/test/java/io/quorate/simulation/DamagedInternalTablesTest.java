@@ -165,6 +165,18 @@ class DamagedInternalTablesTest {
     }
   }
 
+  /** No command can name a retired table. */
+  @Test
+  @Tag("ci")
+  void theLossOfRegistersCanBeAcceptedAfterATruncation() throws IOException {
+    UUID table = ((MetadataChange.CreateTable) ConditionalRegisters.creation()).table().id();
+    assertThat(swap(0, 0, 1)).isTrue();
+    new Registers(cluster, new History()).change(new MetadataChange.TruncateTable(table));
+
+    List<SimulatedHost> victims = cluster.hosts().subList(0, 2);
+    damageAndHeal(InternalTable.REGISTERS.id(), victims, () -> acceptLossOfMajority(victims));
+  }
+
   /** A round asks for the intents in the registers, and the refill waits for a round. */
   @Test
   @Tag("ci")

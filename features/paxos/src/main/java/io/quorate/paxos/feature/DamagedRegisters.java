@@ -27,6 +27,7 @@ import io.quorate.sstable.StorageEngine;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -213,15 +214,17 @@ public final class DamagedRegisters implements NodeService {
           });
     }
 
+    /** No command names a retired table, so the consent for the other tables covers it. */
     private Procedure requireConsent() {
-      for (KeyspaceMetadata keyspace : node.metadata().storedKeyspaces()) {
-        if (doubtful.contains(keyspace.name())
-            && !keyspace.tables().values().stream()
-                .allMatch(table -> rows.isAccepted(table.id(), files))) {
+      for (String name : doubtful) {
+        KeyspaceMetadata named = node.metadata().keyspace(name);
+        Collection<TableMetadata> tables = named == null ? List.of() : named.tables().values();
+        if (tables.isEmpty() || !tables.stream().allMatch(it -> rows.isAccepted(it.id(), files))) {
+          String command = tables.isEmpty() ? "autosnapshot clear" : "acceptloss";
           return fail(
               ("the last conditional updates in keyspace %s may be lost, because too few of their"
-                      + " replicas are undamaged. Give them up with 'nodetool acceptloss %s' on this node")
-                  .formatted(keyspace.name(), keyspace.name()));
+                      + " replicas are undamaged. Give them up with 'nodetool %s %s' on this node")
+                  .formatted(name, command, name.split("@", 2)[0]));
         }
       }
       return NOTHING;
