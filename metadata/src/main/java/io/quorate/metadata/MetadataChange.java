@@ -464,6 +464,9 @@ public sealed interface MetadataChange {
   /** Adds tables to the {@link MarkedTables}. */
   record MarkTables(SortedSet<UUID> tables) implements RoundChange {}
 
+  /** A node gives up damaged entries of its batch log. Their tables may have no marks yet. */
+  record LoseBatches() implements RoundChange {}
+
   /** A change of the {@link TransactionState}. One that comes twice or late has no effect. */
   sealed interface TransactionChange extends MetadataChange {
 

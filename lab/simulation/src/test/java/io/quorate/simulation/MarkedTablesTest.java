@@ -7,11 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.admin.api.ClusterAnswers.PurgeHold;
 import io.quorate.admin.monitor.RepairStatus;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.repair.RepairRound;
 import io.quorate.metadata.repair.RepairRound.Step;
+import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
@@ -86,9 +90,7 @@ class MarkedTablesTest extends OnlyCopiesFixture {
   }
 
   /** The batch needs no mark. Its two logs are cut off before one of them can ask for it. */
-  @Test
-  @Tag("soak")
-  void twoAbsentNodesMayHideTheFirstBatchOfATable() {
+  private SimulatedHost interruptTheFirstBatch() {
     begin(7, "", _ -> {});
     SimulatedHost partner = story.cluster.hosts().get(5);
     cutOff(holder, partner);
@@ -97,10 +99,36 @@ class MarkedTablesTest extends OnlyCopiesFixture {
     String batch = batchOf(keysOf(holder), keysOf(partner), "USING TIMESTAMP 1 ");
     story.ask(holder, QueryParameters.of(ALL), batch);
     assertThat(rowsAt(holder)).isOne();
+    story.cluster.node(partner).engine().flushAll(Callback.ended(() -> {}));
+    story.runFor(1);
     holder.kill();
     partner.kill();
     messages.heal();
     story.world.links().heal();
+    return partner;
+  }
+
+  @Test
+  @Tag("soak")
+  void aBatchIsCompletedAlthoughItsSecondLogIsDamaged() throws IOException {
+    SimulatedHost partner = interruptTheFirstBatch();
+    for (Path file : partner.disk().files()) {
+      if (file.toString().matches(".*/" + InternalTable.BATCH_LOG.id() + "/.*[.]sst")) {
+        partner.disk().flipBit(file, 80);
+      }
+    }
+    story.start(partner);
+    runRounds(10);
+    assertThat(isMarkedAt(story.first)).isFalse();
+
+    story.start(holder);
+    assertThat(rowsAfterDelivery()).isEqualTo(2);
+  }
+
+  @Test
+  @Tag("soak")
+  void twoAbsentNodesMayHideTheFirstBatchOfATable() {
+    SimulatedHost partner = interruptTheFirstBatch();
     runRounds(6);
     assertThat(isMarkedAt(story.first)).isFalse();
     assertThat(RepairStatus.holds(metadata()).getFirst().scope()).isEqualTo("all tables");

@@ -83,7 +83,8 @@ final class ChangeLayouts {
         .kind(47, MetadataChange.MarkTables.class)
         .kind(48, RemovalChange.Expire.class)
         .kind(49, RemovalChange.Revive.class)
-        .kind(50, RemovalChange.Succeed.class);
+        .kind(50, RemovalChange.Succeed.class)
+        .kind(51, MetadataChange.LoseBatches.class);
   }
 
   private static void declareBackups(Layouts all) {

@@ -5,6 +5,7 @@ import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.EndComparison;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
+import io.quorate.metadata.MetadataChange.LoseBatches;
 import io.quorate.metadata.MetadataChange.MarkTables;
 import io.quorate.metadata.MetadataChange.RewindRounds;
 import io.quorate.metadata.MetadataChange.RoundChange;
@@ -111,7 +112,7 @@ final class OldRounds {
       case RewindRounds rewind -> rules.rewind(rewind.wallSeconds());
       case LeaveOutOfRound leave -> rules.leaveOut(leave.hosts());
       case EndComparison end -> rules.newest = rules.newest.endedBy(end.hostId());
-      case MarkTables _ -> {}
+      case MarkTables _, LoseBatches _ -> {}
     }
     rules.completeStep();
     return rules.result();
@@ -147,7 +148,7 @@ final class OldRounds {
               && newest.step() == Step.COMPARING
               && newest.awaits(end.hostId());
       case RewindRounds rewind -> newest.number() == rewind.round();
-      case MarkTables _ -> false; // no old release has this change
+      case MarkTables _, LoseBatches _ -> false; // no old release has these changes
     };
   }
 

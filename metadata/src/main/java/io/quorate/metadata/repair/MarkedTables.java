@@ -13,7 +13,7 @@ import java.util.UUID;
  * @param roundsUntilComplete the number of further rounds that must be closed without a wait. Until
  *     then, any table may have such writes from before an upgrade
  * @param singleLogEpoch a batch from before this epoch may be in only one batch log, because a node
- *     has left, or was alone in its data centre
+ *     has left, was alone in its data centre, or has lost entries of its log
  */
 public record MarkedTables(
     SortedMap<UUID, Mark> marks, HintWait hintWait, int roundsUntilComplete, long singleLogEpoch) {

@@ -5,6 +5,7 @@ import io.quorate.metadata.MetadataChange.BeginRound;
 import io.quorate.metadata.MetadataChange.CloseRound;
 import io.quorate.metadata.MetadataChange.EndComparison;
 import io.quorate.metadata.MetadataChange.LeaveOutOfRound;
+import io.quorate.metadata.MetadataChange.LoseBatches;
 import io.quorate.metadata.MetadataChange.MarkTables;
 import io.quorate.metadata.MetadataChange.RewindRounds;
 import io.quorate.metadata.MetadataChange.RoundChange;
@@ -144,6 +145,7 @@ final class RoundRules {
       case LeaveOutOfRound leave -> rules.leaveOut(leave.hosts());
       case EndComparison end -> rules.newest = rules.newest.endedBy(end.hostId());
       case MarkTables mark -> mark.tables().forEach(rules::mark);
+      case LoseBatches _ -> rules.singleLogEpoch = rules.epoch;
     }
     rules.completeStep();
     return rules.result();
@@ -200,7 +202,7 @@ final class RoundRules {
               && newest.step() == Step.COMPARING
               && newest.awaits(end.hostId());
       case RewindRounds rewind -> newest.number() == rewind.round();
-      case MarkTables _ -> true;
+      case MarkTables _, LoseBatches _ -> true;
     };
   }
 

@@ -12,12 +12,14 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Procedure;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.MetadataChange.LoseBatches;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Worker;
 import io.quorate.node.state.NodeService;
@@ -185,14 +187,21 @@ public final class DamagedRows implements NodeService {
    * Gives up the lost rows of an internal table. Each logged batch is also in the log of another
    * node, and each canary is written again within seconds. After a failure, the next pass tries
    * again.
+   *
+   * <p>The purge must first wait for that other log (rule A20). This node cannot read its damaged
+   * log, so it closes no round with unknown marks until then.
    */
   private Procedure dropLostRows(UUID table) {
     log.warn("internal table {} has a damaged SSTable; its lost rows are not needed", table);
     pause(table, true);
-    return steps()
+    boolean mayLackMarks =
+        table.equals(InternalTable.BATCH_LOG.id())
+            && node.metadata().has(ClusterVersion.MARKED_TABLES);
+    return (mayLackMarks ? node.propose(new LoseBatches(), _ -> steps()) : steps())
         .await(ended -> node.engine().maintenance().salvage(table, Callback.ended(ended)))
         .await(ended ->
-            state.forgetQuarantined(table, state.quarantinedFiles(table), Callback.ended(ended)));
+            state.forgetQuarantined(table, state.quarantinedFiles(table), Callback.ended(ended)))
+        .ifFailed(why -> state.explainDamage(table, "it waits for the metadata ring: " + why));
   }
 
   private void pause(UUID table, boolean hasSource) {
