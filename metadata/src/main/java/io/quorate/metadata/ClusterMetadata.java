@@ -66,6 +66,7 @@ public final class ClusterMetadata {
   private final @Nullable UUID clusterId;
   private final @Nullable Seal seal;
   private final GrantTimes grantTimes;
+  private volatile long lastGrantSeconds = -1;
   private final RetiredTables retired;
   private final StoredKeyspaces stored;
   private final SortedMap<UUID, Long> lifetimeLimits;
@@ -331,6 +332,14 @@ public final class ClusterMetadata {
 
   public GrantTimes grantTimes() {
     return grantTimes;
+  }
+
+  /** Returns {@link GrantTimes#lastSeconds()}, which each write needs, without a search. */
+  public long lastGrantSeconds() {
+    if (lastGrantSeconds < 0) {
+      lastGrantSeconds = grantTimes.lastSeconds();
+    }
+    return lastGrantSeconds;
   }
 
   /** Returns the address of a node for a message, or its host ID if it is no member. */

@@ -1,5 +1,6 @@
 package io.quorate.cql.request;
 
+import io.quorate.coordinator.clock.CheckedClock;
 import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestContext;
@@ -44,6 +45,7 @@ public final class ExecutionContext implements ScalarFunction.Context {
   private final Work work;
   private final ResponseReceiver receiver;
   private long timestampMicros;
+  private long writeSeconds = -1;
 
   /** The time limit that the statement has asked for; negative if there is none. */
   private long timeoutNanos = -1;
@@ -277,6 +279,21 @@ public final class ExecutionContext implements ScalarFunction.Context {
 
   public long nowSeconds() {
     return nowSeconds;
+  }
+
+  /**
+   * Returns the time of new tombstones, at which TTLs also begin. A change feed compares it with
+   * the time of a grant, which is from the shared clock. So it is {@link #nowSeconds}, unless that
+   * would put the write before an earlier grant, or after a later one.
+   */
+  public long writeSeconds() {
+    if (writeSeconds < 0) {
+      long shared = CheckedClock.orderedSeconds(node.coordinator().nowMicros(), nowSeconds);
+      long afterGrants = node.coordinator().metadata().lastGrantSeconds() + 1;
+      boolean isGiven = parameters.nowSeconds() == nowSeconds && nowSeconds != clockSeconds();
+      writeSeconds = isGiven ? nowSeconds : Math.min(shared, Math.max(nowSeconds, afterGrants));
+    }
+    return writeSeconds;
   }
 
   /**

@@ -197,7 +197,7 @@ public record ModificationPlan(
       byte[] key, @Nullable StoredCells stored, ExecutionContext context, FragmentWriter writer) {
     long timestampMicros = timestampMicros(context);
     CellChanges changes =
-        new CellChanges(writer, timestampMicros, ttlSeconds(context), context.nowSeconds());
+        new CellChanges(writer, timestampMicros, ttlSeconds(context), context.writeSeconds());
     if (stored != null) {
       changes.useStored(stored);
     }
@@ -270,7 +270,7 @@ public record ModificationPlan(
     long timestampMicros = timestampMicros(context) + leadMicros;
     List<byte[]> keys = restrictions.keys(table.partitionKey().size(), context);
     CellChanges changes =
-        new CellChanges(out.writer(), timestampMicros, ttlSeconds(context), context.nowSeconds());
+        new CellChanges(out.writer(), timestampMicros, ttlSeconds(context), context.writeSeconds());
     for (int i = 0; i < keys.size(); i++) {
       write(keys.get(i), context, out, changes, timestampMicros);
     }
@@ -300,7 +300,7 @@ public record ModificationPlan(
           count == 1 ? List.of(key) : CompositeKey.decode(key, count),
           context);
     }
-    long nowSeconds = context.nowSeconds();
+    long nowSeconds = context.writeSeconds();
     out.begin(this, key);
     switch (target) {
       case DELETED_PARTITION -> writer.partitionDeletion(timestampMicros, nowSeconds);
@@ -392,7 +392,7 @@ public record ModificationPlan(
       int ttlSeconds = changes.ttlSeconds();
       if (ttlSeconds > 0) {
         IrreversibleStep.EXPIRY_OF_A_WRITE.reached();
-        writer.rowLiveness(timestampMicros, ttlSeconds, context.nowSeconds() + ttlSeconds);
+        writer.rowLiveness(timestampMicros, ttlSeconds, context.writeSeconds() + ttlSeconds);
       } else {
         writer.rowLiveness(timestampMicros);
       }
@@ -469,12 +469,12 @@ public record ModificationPlan(
   private void deleteRows(ExecutionContext context, FragmentWriter writer, long timestampMicros) {
     if (restrictions.namesRows(table)) {
       for (NamedRow row : NamedRow.all(restrictions.clustering(), context)) {
-        writer.beginRow(row.key()).rowDeletion(timestampMicros, context.nowSeconds()).endRow();
+        writer.beginRow(row.key()).rowDeletion(timestampMicros, context.writeSeconds()).endRow();
       }
       return;
     }
     for (Slice slice : ClusteringSlices.of(restrictions.clustering(), context)) {
-      writer.rangeTombstone(slice.start(), slice.end(), timestampMicros, context.nowSeconds());
+      writer.rangeTombstone(slice.start(), slice.end(), timestampMicros, context.writeSeconds());
     }
   }
 

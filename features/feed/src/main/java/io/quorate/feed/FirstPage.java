@@ -40,7 +40,8 @@ record FirstPage(
     Resource table = Resource.table(read.table().keyspace(), read.table().name());
     long seconds =
         role == null ? 0 : metadata.grantTimes().lastSeconds(metadata.roles(), role, table);
-    boolean isMisdated = seconds > nowSeconds + CheckedClock.TOLERANCE_SECONDS;
+    // Two tolerances lie between this clock and the leader's, and two between that and the grant.
+    boolean isMisdated = seconds > nowSeconds + 4 * CheckedClock.TOLERANCE_SECONDS;
     return seconds == 0 ? 0 : (isMisdated ? nowSeconds : seconds) + 1;
   }
 

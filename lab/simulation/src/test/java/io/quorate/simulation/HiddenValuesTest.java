@@ -89,6 +89,16 @@ class HiddenValuesTest {
             test -> test.aFeedNamesNoRowWhoseDeletionComesLate(Late.ROW),
             new Edit("feed.OldDeletions", "newest < seconds", "false")),
         mistake(
+            "A_GRANT_HAS_THE_WALL_TIME",
+            test -> test.aFastClockShowsNoDeletionFromBeforeTheGrant(0, 1_000),
+            new Edit(
+                "node.core.RaftMetadataRing", "sharedMicros.getAsLong()", "clock.wallMicros()")),
+        mistake(
+            "A_DELETION_HAS_THE_WALL_TIME",
+            test -> test.aSlowClockOfACoordinatorEndsNoCursor("DELETE FROM ks.t WHERE k = 1"),
+            new Edit(
+                "cql.request.ExecutionContext", "Math.max(nowSeconds, afterGrants)", "nowSeconds")),
+        mistake(
             "A_LATE_INSERT_NAMES_A_DELETED_ROW",
             HiddenValuesTest::aFeedNamesNoRowWhoseInsertIsRepaired,
             new Edit("feed.OldDeletions", "rows.getOrDefault(key, 0L) >= seconds", "true")),
@@ -400,6 +410,44 @@ class HiddenValuesTest {
     execute("DELETE FROM ks.t WHERE k = 1");
     nodes.catchUp(nodes.a);
     assertThat(nodes.changes).containsExactly("[row, 1, 1]", "[delete, 1, null]");
+  }
+
+  /** One of the coordinators is not the leader. The others may not have heard of the jump yet. */
+  @ParameterizedTest
+  @CsvSource({"0, 1000", "1, 1000", "0, 0", "1, 0"})
+  void aFastClockShowsNoDeletionFromBeforeTheGrant(int coordinator, int millisAfterJump) {
+    createWideTable("");
+    SimulatedHost fast = nodes.cluster.hosts().get(coordinator);
+    FeedCluster.Gate late = nodes.hold(nodes.c, Verb.MUTATION);
+    fast.jumpClock(4_000_000);
+    nodes.run(millisAfterJump);
+    nodes.execute(fast, "DELETE FROM ks.w USING TIMEOUT 30s WHERE k = 7 AND c = 7");
+    grantWideTable();
+    nodes.catchUp(fast);
+    late.open();
+    nodes.run(100);
+    assertThat(nodes.pages(fast)).contains("deleted before the GRANT");
+    assertThat(nodes.changes).containsExactly("[row, 2, 1, 1]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DELETE FROM ks.t WHERE k = 1",
+        "DELETE FROM ks.t WHERE k = 1 IF EXISTS",
+        "BEGIN TRANSACTION DELETE FROM ks.t WHERE k IN (1, 2); COMMIT TRANSACTION",
+        "INSERT INTO ks.t (k, v) VALUES (1, 2) USING TTL 1"
+      })
+  void aSlowClockOfACoordinatorEndsNoCursor(String removal) {
+    execute("INSERT INTO ks.t (k, v) VALUES (1, 1)");
+    grant("anna");
+    nodes.catchUp(nodes.a);
+    // Any node may decide a conditional update.
+    nodes.cluster.hosts().forEach(host -> host.jumpClock(-4_000_000));
+    execute(removal);
+    nodes.run(8_000);
+    nodes.catchUp(nodes.a);
+    assertThat(nodes.changes).contains("[delete, 1, null]");
   }
 
   @Test

@@ -10,8 +10,8 @@ import java.util.UUID;
 import org.pcollections.TreePMap;
 
 /**
- * The wall times at which roles were granted {@code SELECT} or {@code UNMASK}. A change feed names
- * no row to a role that was deleted before. Immutable.
+ * The times of the shared clock at which roles were granted {@code SELECT} or {@code UNMASK}. A
+ * change feed names no row to a role that was deleted before. Immutable.
  *
  * @param secondsByRole by the ID of the role. A new membership counts for all keyspaces. Grants
  *     from before an upgrade have no time
@@ -32,6 +32,13 @@ public record GrantTimes(SortedMap<UUID, SortedMap<Resource, Long>> secondsByRol
       }
     }
     return last;
+  }
+
+  /** Returns the second of the last grant to any role; 0 if none is known. */
+  public long lastSeconds() {
+    return secondsByRole.values().stream()
+        .flatMap(times -> times.values().stream())
+        .reduce(0L, Math::max);
   }
 
   private SortedMap<Resource, Long> of(Role role) {
