@@ -64,7 +64,7 @@ public final class OutlierText {
   public static boolean isMasked(TableMetadata table, ColumnMetadata column, Access viewer) {
     TableMetadata stored = table.stored();
     Resource rows = Resource.table(stored.keyspace(), stored.name());
-    return Removal.isRetired(stored)
+    return Removal.isHidden(stored.toString())
         || !viewer.has(Permission.SELECT, rows)
         || (column.mask() != null && !viewer.has(Permission.UNMASK, rows));
   }

@@ -83,8 +83,8 @@ public record Removal(
     return name + "@" + epoch;
   }
 
-  public static boolean isRetired(TableMetadata table) {
-    return table.toString().contains("@");
+  public static boolean isHidden(String name) {
+    return name.contains("@");
   }
 
   public Removal at(long newSeconds) {

@@ -10,6 +10,7 @@ import io.quorate.environment.Randomness;
 import io.quorate.environment.Shard;
 import io.quorate.environment.connections.CongestionWindow;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.rules.Receivers.Fetch;
@@ -142,9 +143,14 @@ public final class Streaming {
       return new Subrange(source, keyspace, tables, ofRegisters, first, last, onlyMissing);
     }
 
-    /** Returns a name for the data of the subrange, whatever its source and its tokens. */
+    /**
+     * Returns a name for the data of the subrange, whatever its source and its tokens. The drop of
+     * a keyspace renames its registers. Rows must follow them, so their name changes too.
+     */
     String content() {
-      return ofRegisters ? "registers of " + keyspace : table().toString();
+      return ofRegisters
+          ? "registers of " + keyspace
+          : table() + (Removal.isHidden(keyspace) ? " of " + keyspace : "");
     }
 
     StreamingLog.Entry entry() {

@@ -152,6 +152,21 @@ class StreamingTest {
     assertThat(ended).containsExactly("all");
   }
 
+  @Test
+  void rowsFollowTheirRegistersAgainAfterTheDropOfTheirKeyspace() throws IOException {
+    start(subrange(1, true), subrange(1, false));
+    complete(subrange(1, true));
+    complete(subrange(1, false));
+    Subrange old = subrange(1, true);
+    Subrange registers = new Subrange(old.source(), "ks1@7", old.tables(), true, 0, 100, true);
+    Subrange rows = new Subrange(old.source(), "ks1@7", old.tables(), false, 0, 100, true);
+
+    start(registers, rows);
+    complete(registers);
+
+    assertThat(running.keySet()).containsExactly(rows);
+  }
+
   /** A crash loses the memtables of a table that does not use the commit log. */
   @Test
   void aSubrangeIsRecordedWhenItsRowsAreDurable() throws IOException {
