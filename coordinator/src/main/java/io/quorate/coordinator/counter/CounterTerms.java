@@ -6,6 +6,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.ConsistencyLevel;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,11 +34,11 @@ final class CounterTerms {
 
   /**
    * @param unchanged the epochs of the terms that the last change of ownership has not ended, by
-   *     keyspace
+   *     table. The name of a keyspace may pass to another one, and back
    */
-  private record State(ClusterMetadata metadata, Map<String, Long> unchanged) {
-    long epochOf(String keyspace) {
-      return unchanged.getOrDefault(keyspace, metadata.ownershipEpoch());
+  private record State(ClusterMetadata metadata, Map<UUID, Long> unchanged) {
+    long epochOf(TableMetadata table) {
+      return unchanged.getOrDefault(table.id(), metadata.ownershipEpoch());
     }
   }
 
@@ -90,7 +91,7 @@ final class CounterTerms {
                 ^ table.id().getLeastSignificantBits()
                 ^ Long.reverse(metadata.truncatedAt(table)))
         .putLong(generation.of(token, level))
-        .putLong(state.epochOf(table.keyspace()))
+        .putLong(state.epochOf(table))
         .array();
   }
 
@@ -102,22 +103,24 @@ final class CounterTerms {
     }
   }
 
-  private Map<String, Long> unchanged(ClusterMetadata old, ClusterMetadata newer) {
+  private Map<UUID, Long> unchanged(ClusterMetadata old, ClusterMetadata newer) {
     if (newer.ownershipEpoch() != old.epoch() + 1) {
       return Map.of(); // a range may have been lost and regained in between
     }
-    Map<String, Long> epochs = new HashMap<>();
+    Map<UUID, Long> epochs = new HashMap<>();
     for (KeyspaceMetadata keyspace : old.keyspaces()) {
       String name = keyspace.name();
+      List<TableMetadata> counters =
+          keyspace.tables().values().stream().filter(TableMetadata::isCounter).toList();
       if (newer.keyspace(name) != null
-          && keyspace.tables().values().stream().anyMatch(TableMetadata::isCounter)
+          && !counters.isEmpty()
           && old.placement()
               .ownedTokens(hostId, name)
               .equals(newer.placement().ownedTokens(hostId, name))
           && old.placement()
               .readTokens(hostId, name)
               .equals(newer.placement().readTokens(hostId, name))) {
-        epochs.put(name, state.epochOf(name));
+        counters.forEach(table -> epochs.put(table.id(), state.epochOf(table)));
       }
     }
     return epochs;
