@@ -77,7 +77,9 @@ class RestorePermissionsTest {
       admin.execute("DROP ROLE anna");
       assertThat(node.tool(0, asAdmin)).contains("--roles brings them back");
       assertThat(admin.execute("LIST ROLES").rows()).hasSize(2);
-      assertThat(node.tool(0, with(asAdmin, "--roles"))).contains("role admin stays as it is");
+      assertThat(node.tool(1, with(asAdmin, "--roles"))).contains("role anna would see the rows");
+      assertThat(node.tool(0, with(asAdmin, "--roles", "--yes")))
+          .contains("role admin stays as it is");
       assertThat(admin.execute("LIST SELECT ON ks.u OF anna").rows()).hasSize(1);
       node.tool(0, "-u", "admin", "-pw", "the new secret", "status");
 
@@ -150,8 +152,10 @@ class RestorePermissionsTest {
       }
       admin.execute("DROP TABLE ks.t");
       node.tool(0, with(tool, "autosnapshot", "clear", "--all"));
-      assertThat(node.tool(0, with(tool, "restore", "one", "ks.t")))
-          .contains("ks.t may have got masks between the backup and a DROP");
+      node.tool(0, with(tool, "restore", "one", "ks.t"));
+      assertThat(admin.execute("DESCRIBE TABLE ks.t").rows().getFirst().value(3))
+          .asString()
+          .contains("k text MASKED WITH", "card text MASKED WITH");
 
       // The creator of a keyspace has all permissions on it, but not on an earlier namesake.
       admin.execute("DROP KEYSPACE ks");
