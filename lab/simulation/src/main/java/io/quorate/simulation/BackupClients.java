@@ -14,7 +14,6 @@ import io.quorate.metadata.backup.BackupState;
 import io.quorate.metadata.backup.KeptBackup;
 import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.backup.RestoreScope;
-import io.quorate.metadata.roles.Requester;
 import io.quorate.node.RunningNode;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
@@ -109,8 +108,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   public void end() {
     isWorking = false;
     atSomeNode(host -> {
-      BackupCommands control =
-          BackupFeature.of(cluster.node(host).parts()).backup().control().commands(Requester.NODE);
+      BackupCommands control = commands(cluster.node(host));
       cluster
           .shard(host, 0)
           .execute(
@@ -150,8 +148,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   /** Gives a random command. The names of backups are used again and again. */
   private void act(SimulatedHost host) {
     RunningNode node = cluster.node(host);
-    BackupCommands control =
-        BackupFeature.of(node.parts()).backup().control().commands(Requester.NODE);
+    BackupCommands control = commands(node);
     Callback<Done, String> ignored = Callback.ended(() -> {});
     List<KeptBackup> kept = state().kept();
     String name = "manual" + world.random().nextInt(2);

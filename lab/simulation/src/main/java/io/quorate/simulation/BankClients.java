@@ -14,20 +14,12 @@ import java.util.function.Consumer;
  * accounts, so the total never changes. One account of a customer may be overdrawn, but not both
  * together. A transfer reads both and changes one, so write skew breaks this rule.
  */
-final class BankClients implements Actor {
+record BankClients(TransactionClients clients, Randomness random) implements Actor {
   static final String KEYSPACE = "bank";
 
   private static final List<String> TABLES = List.of("checking", "savings");
   private static final int CUSTOMERS = 3;
   private static final int FIRST_BALANCE = 50;
-
-  private final TransactionClients clients;
-  private final Randomness random;
-
-  BankClients(TransactionClients clients, Randomness random) {
-    this.clients = clients;
-    this.random = random;
-  }
 
   @Override
   public void create(Simulation run) {

@@ -1,19 +1,13 @@
 package io.quorate.simulation;
 
-import io.quorate.backup.BackupCommands;
-import io.quorate.backup.BackupFolder;
-import io.quorate.backup.feature.BackupFeature;
 import io.quorate.backup.restore.RestoreSource;
-import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.backup.BackupRequest;
 import io.quorate.metadata.backup.KeptBackup;
 import io.quorate.metadata.backup.RestoreScope;
-import io.quorate.metadata.roles.Requester;
-import io.quorate.node.RunningNode;
 import io.quorate.simulation.cluster.LoggedBatches;
 import io.quorate.simulation.cluster.LoggedBatches.Cut;
+import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.RandomQuery;
 import io.quorate.sstable.snapshot.Exports;
@@ -96,14 +90,7 @@ final class BankRestores implements Actor {
   private static void backUp(Simulation run) {
     SimulatedHost host = RandomQuery.any(run.cluster.hosts(), run.world.random());
     if (run.cluster.serves(host)) {
-      BackupRequest request =
-          new BackupRequest("at" + run.world.elapsedNanos(), "", "", false, false);
-      BackupCommands control =
-          BackupFeature.of(run.cluster.node(host).parts())
-              .backup()
-              .control()
-              .commands(Requester.NODE);
-      run.cluster.shard(host, 0).execute(() -> control.begin(request, Callback.ended(() -> {})));
+      SimulatedBackups.request(run.cluster, host, "at" + run.world.elapsedNanos());
     }
   }
 
@@ -116,9 +103,7 @@ final class BankRestores implements Actor {
 
   @Override
   public void check(Simulation run) throws IOException {
-    RunningNode node = run.cluster.node(run.cluster.serving().getFirst());
-    Exports folder =
-        new BackupFolder(BackupFeature.of(node.parts()).backup().store(), "").exports();
+    Exports folder = SimulatedBackups.exports(run.cluster.node(run.cluster.serving().getFirst()));
     for (KeptBackup backup : kept(run).stream().limit(3).toList()) {
       restore(run, RestoreSource.of(folder, backup.name(), null, copy("of_" + backup.number())));
       run.story.count("restored_backups");

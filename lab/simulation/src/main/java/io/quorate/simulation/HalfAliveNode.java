@@ -1,17 +1,14 @@
 package io.quorate.simulation;
 
-import io.quorate.backup.BackupCommands;
-import io.quorate.backup.feature.BackupFeature;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.metadata.backup.BackupRequest;
 import io.quorate.metadata.backup.BackupState;
 import io.quorate.metadata.backup.RunningBackup;
 import io.quorate.metadata.ring.Transition;
-import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.rules.BackupRules;
+import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.RandomQuery;
 import java.util.HashSet;
@@ -199,11 +196,7 @@ final class HalfAliveNode {
       return true;
     }
     if (state.running() == null) {
-      SimulatedHost via = working().getFirst();
-      BackupCommands control =
-          BackupFeature.of(cluster.node(via).parts()).backup().control().commands(Requester.NODE);
-      BackupRequest request = new BackupRequest("half-alive", "", "", false, false);
-      cluster.shard(via, 0).execute(() -> control.begin(request, Callback.ended(() -> {})));
+      SimulatedBackups.request(cluster, working().getFirst(), "half-alive");
       run.runSeconds(1);
     }
     return false;

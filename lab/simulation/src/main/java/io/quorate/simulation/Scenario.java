@@ -85,23 +85,19 @@ public enum Scenario {
   public Recipe recipe(long seed) {
     Recipe recipe = drawn(new Draw(seed, SimulatedWorld.stream(seed, name())));
     return switch (this) {
-      case CHANGING, DELETES, QUERIES, WRITERS, TRANSACTIONS, CHANGES, SWARM -> withLosses(recipe);
+      case CHANGING, DELETES, QUERIES, WRITERS, TRANSACTIONS, CHANGES, SWARM ->
+          withSome(recipe, "losses", 12, OF_LOSS);
       default -> recipe;
     };
   }
 
-  private static Recipe withLosses(Recipe recipe) {
-    Randomness random = SimulatedWorld.stream(recipe.seed(), "losses");
-    Recipe more = recipe;
-    for (Ingredient fault : OF_LOSS) {
-      if (random.nextInt(100) < 12
-          && Combinations.objection(
-                  Combinations.complete(Combinations.both(more.ingredients(), List.of(fault))))
-              == null) {
-        more = more.with(fault);
-      }
-    }
-    return more;
+  /** Adds each candidate that fits with a probability, drawn from a random stream of its own. */
+  private static Recipe withSome(
+      Recipe recipe, String stream, int percent, List<Ingredient> candidates) {
+    Draw draw = new Draw(recipe.seed(), SimulatedWorld.stream(recipe.seed(), stream));
+    draw.chosen = recipe.ingredients();
+    draw.percent(percent, candidates.toArray(Ingredient[]::new));
+    return recipe.with(draw.chosen.toArray(Ingredient[]::new));
   }
 
   private Recipe drawn(Draw draw) {
@@ -150,7 +146,7 @@ public enum Scenario {
               .percent(30, Fault.UNRELIABLE_LINKS, Setting.IMPATIENT_CHANGES)
               .percent(15, Setting.ROUNDS, Workload.SCHEMA_CHANGES, Setting.CHANGING_SHARDS)
               .recipe(10, Math.min(1, draw.below(3)), 1 << draw.below(3));
-      case AVAILABILITY -> withIdentityFaults(availability(draw), 15);
+      case AVAILABILITY -> withSome(availability(draw), "addresses", 15, OF_IDENTITY);
       case LONG_LIFE ->
           draw.add(Fault.EPISODES, Setting.IMPATIENT_CHANGES)
               .percent(25, Setting.ONE_REPLICA, Setting.TWO_REPLICAS, Setting.SHORT_HINTS)
@@ -158,21 +154,11 @@ public enum Scenario {
               .percent(15, Setting.CHANGING_SHARDS, Setting.METADATA_SNAPSHOTS, Setting.ENCRYPTION)
               .percent(15, Fault.LATE_COPIES, Fault.SLOW_LINKS, Fault.PAUSES)
               .recipe(1, draw.below(3) / 2, 4);
-      case SWARM -> withHalfAliveNode(withIdentityFaults(swarm(draw), 25));
-    };
-  }
-
-  private static Recipe withIdentityFaults(Recipe recipe, int percent) {
-    Randomness random = SimulatedWorld.stream(recipe.seed(), "addresses");
-    Recipe more = recipe;
-    for (Ingredient fault : OF_IDENTITY) {
-      if (random.nextInt(100) < percent
-          && Combinations.objection(Combinations.both(more.ingredients(), List.of(fault)))
-              == null) {
-        more = more.with(fault);
+      case SWARM -> {
+        Recipe moving = withSome(swarm(draw), "addresses", 25, OF_IDENTITY);
+        yield withSome(moving, "half alive", 10, List.of(Fault.HALF_ALIVE));
       }
-    }
-    return more;
+    };
   }
 
   private static Recipe changing(Draw draw) {
@@ -377,10 +363,7 @@ public enum Scenario {
             .add(sizes.chosen.toArray(Ingredient[]::new))
             .recipe(
                 8 + draw.below(draw.below(8) == 0 ? 60 : 15), draw.below(3), 1 << draw.below(3));
-    if (SimulatedWorld.stream(draw.seed, "writers").nextInt(100) < 15
-        && Combinations.objection(draw.plus(Workload.WRITERS)) == null) {
-      recipe = recipe.with(Workload.WRITERS);
-    }
+    recipe = withSome(recipe, "writers", 15, List.of(Workload.WRITERS));
     boolean fitsBulk =
         recipe.has(Setting.NARROW_DISKS)
             && Combinations.objection(draw.plus(Workload.BULK)) == null;
@@ -389,12 +372,6 @@ public enum Scenario {
     }
     boolean fitsUndo = Combinations.objection(draw.plus(Workload.UNDO)) == null;
     return fitsUndo && sizes.below(4) == 0 ? recipe.with(Workload.UNDO) : recipe;
-  }
-
-  private static Recipe withHalfAliveNode(Recipe recipe) {
-    boolean isDrawn = SimulatedWorld.stream(recipe.seed(), "half alive").nextInt(100) < 10;
-    List<Ingredient> all = Combinations.both(recipe.ingredients(), List.of(Fault.HALF_ALIVE));
-    return isDrawn && Combinations.objection(all) == null ? recipe.with(Fault.HALF_ALIVE) : recipe;
   }
 
   private static Ingredient[] withoutSizes(Ingredient[] all) {

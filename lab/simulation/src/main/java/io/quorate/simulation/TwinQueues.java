@@ -8,7 +8,7 @@ import java.util.List;
  * Two partitions in which transactions insert and delete the same rows. Other transactions read the
  * first or the last row of both with {@code LIMIT 1}, and must find them equal.
  */
-final class TwinQueues implements Actor {
+record TwinQueues(TransactionClients clients, Randomness random) implements Actor {
   private static final String SCHEMA =
       "CREATE TABLE IF NOT EXISTS lists.queues (p int, c int, PRIMARY KEY (p, c))";
 
@@ -22,14 +22,6 @@ final class TwinQueues implements Actor {
         SELECT a.c, b.c;
       COMMIT TRANSACTION\
       """;
-
-  private final TransactionClients clients;
-  private final Randomness random;
-
-  TwinQueues(TransactionClients clients, Randomness random) {
-    this.clients = clients;
-    this.random = random;
-  }
 
   @Override
   public void create(Simulation run) {

@@ -10,6 +10,7 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.roles.Login;
 import io.quorate.metadata.roles.RoleUsage;
 import io.quorate.protocol.ColumnSpec;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
@@ -98,6 +99,22 @@ public final class CqlClient {
     cluster
         .shard(host, world.random().nextInt(host.shardCount()))
         .execute(() -> processor.process(new Request.Query(cql, parameters), client, receiver));
+  }
+
+  /** Sends a statement if there is a host, and ignores a failure. */
+  void attempt(
+      @Nullable SimulatedHost host, String cql, ConsistencyLevel level, Runnable succeeded) {
+    if (host != null) {
+      send(
+          host,
+          cql,
+          QueryParameters.of(level),
+          response -> {
+            if (!(response instanceof Response.Failure)) {
+              succeeded.run();
+            }
+          });
+    }
   }
 
   private Login login(SimulatedHost host, String role) {

@@ -120,18 +120,7 @@ public final class FollowedRows {
   }
 
   private void send(String cql, Runnable succeeded) {
-    SimulatedHost host = anyIn(HOME);
-    if (host != null) {
-      client.send(
-          host,
-          cql,
-          QueryParameters.of(ConsistencyLevel.LOCAL_QUORUM),
-          response -> {
-            if (!(response instanceof Response.Failure)) {
-              succeeded.run();
-            }
-          });
-    }
+    client.attempt(anyIn(HOME), cql, ConsistencyLevel.LOCAL_QUORUM, succeeded);
   }
 
   private @Nullable SimulatedHost anyIn(String datacenter) {

@@ -1,12 +1,8 @@
 package io.quorate.simulation.cluster;
 
-import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.protocol.QueryParameters;
-import io.quorate.protocol.Response;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Writes values whose TTL outlasts the run, and checks that none of them is lost. */
 public final class LivingValues {
@@ -31,7 +27,7 @@ public final class LivingValues {
     int key = keys++;
     send(
         "UPDATE living.t USING TTL %d SET v = %d WHERE k = %d".formatted(TTL_SECONDS, key, key),
-        _ -> {
+        () -> {
           acknowledged.add(key);
           cluster.story().count("living_values");
         });
@@ -42,22 +38,11 @@ public final class LivingValues {
    * take the value for expired.
    */
   public void read() {
-    send(SCAN + " WHERE k = " + cluster.world().random().nextInt(keys + 1), _ -> {});
+    send(SCAN + " WHERE k = " + cluster.world().random().nextInt(keys + 1), () -> {});
   }
 
-  private void send(String cql, Consumer<Response> succeeded) {
-    SimulatedHost host = client.anyWith(KEYSPACE, "t");
-    if (host != null) {
-      client.send(
-          host,
-          cql,
-          QueryParameters.of(ConsistencyLevel.QUORUM),
-          response -> {
-            if (!(response instanceof Response.Failure)) {
-              succeeded.accept(response);
-            }
-          });
-    }
+  private void send(String cql, Runnable succeeded) {
+    client.attempt(client.anyWith(KEYSPACE, "t"), cql, ConsistencyLevel.QUORUM, succeeded);
   }
 
   /** Checks the rows of {@link #SCAN} after the faults. */

@@ -1,17 +1,12 @@
 package io.quorate.simulation.cluster;
 
-import io.quorate.backup.BackupCommands;
-import io.quorate.backup.feature.BackupFeature;
 import io.quorate.coordinator.index.ColumnIndex;
 import io.quorate.coordinator.repair.TableRepair;
-import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.metadata.backup.BackupRequest;
 import io.quorate.metadata.backup.BackupState;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Transition;
-import io.quorate.metadata.roles.Requester;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;
 import io.quorate.node.data.HintedHandoff;
@@ -152,10 +147,7 @@ public final class LongJobs {
   private boolean backUp(SimulatedHost via) {
     BackupState state = cluster.metadata().backups();
     if (state.kept().isEmpty() && state.running() == null) {
-      BackupCommands control =
-          BackupFeature.of(cluster.node(via).parts()).backup().control().commands(Requester.NODE);
-      BackupRequest request = new BackupRequest("loaded", "", "", false, false);
-      cluster.shard(via, 0).execute(() -> control.begin(request, Callback.ended(() -> {})));
+      SimulatedBackups.request(cluster, via, "loaded");
     }
     return !state.kept().isEmpty();
   }

@@ -60,6 +60,21 @@ public class SimulatedBackups {
     return new BackupConfig(Path.of("/backups"), ADDRESS, bytesPerSecond);
   }
 
+  protected static BackupCommands commands(RunningNode node) {
+    return BackupFeature.of(node.parts()).backup().control().commands(Requester.NODE);
+  }
+
+  public static Exports exports(RunningNode node) {
+    return new BackupFolder(BackupFeature.of(node.parts()).backup().store(), "").exports();
+  }
+
+  /** Asks a node for a backup of all keyspaces, and ignores the answer. */
+  public static void request(SimulatedCluster cluster, SimulatedHost via, String name) {
+    BackupCommands control = commands(cluster.node(via));
+    BackupRequest request = new BackupRequest(name, "", "", false, false);
+    cluster.shard(via, 0).execute(() -> control.begin(request, Callback.ended(() -> {})));
+  }
+
   public void change(MetadataChange change) {
     new Registers(cluster, new History()).change(change);
   }
@@ -87,8 +102,7 @@ public class SimulatedBackups {
   public String command(
       SimulatedHost via, BiConsumer<BackupCommands, Callback<Done, String>> command) {
     List<String> answers = new ArrayList<>();
-    BackupCommands control =
-        BackupFeature.of(cluster.node(via).parts()).backup().control().commands(Requester.NODE);
+    BackupCommands control = commands(cluster.node(via));
     cluster
         .shard(via, 0)
         .execute(() -> command.accept(control, Callback.of(done -> answers.add(""), answers::add)));
@@ -171,8 +185,7 @@ public class SimulatedBackups {
               table.table().id(),
               node.coordinator().metadata().placement().ownedTokens(node.core().hostId(), KEYSPACE),
               SnapshotImport.PurgedTombstones.IGNORED);
-      Exports exports =
-          new BackupFolder(BackupFeature.of(node.parts()).backup().store(), "").exports();
+      Exports exports = exports(node);
       List<Object> results = new ArrayList<>();
       node.engine()
           .snapshots()

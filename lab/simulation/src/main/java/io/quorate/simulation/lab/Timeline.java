@@ -17,16 +17,10 @@ import java.util.function.Predicate;
  * The times of a scenario of the lab: the network is whole, then cut, then healed. Requests are
  * counted by the second in which they began.
  */
-final class Timeline {
+record Timeline(long beginNanos) {
   private static final int CUT_SECONDS = Strip.HEALED_SECOND - Strip.CUT_SECOND;
   private static final int HEALED_SECONDS = Strip.SECONDS - Strip.HEALED_SECOND;
   private static final long CONVERGE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(120);
-
-  private final long beginNanos;
-
-  Timeline(long beginNanos) {
-    this.beginNanos = beginNanos;
-  }
 
   /**
    * Runs the phases, ends the clients, and waits until the replicas of each group have converged.

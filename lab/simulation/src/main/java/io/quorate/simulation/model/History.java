@@ -62,17 +62,11 @@ public final class History {
   /** Returns the reads that missed a write which was acknowledged before they started. */
   public List<Operation> staleReads(ConsistencyLevel writeLevel, ConsistencyLevel readLevel) {
     Map<Integer, NavigableMap<Long, Long>> acknowledged = newestAcknowledged(writeLevel);
-    List<Operation> stale = new ArrayList<>();
-    for (Operation read : operations) {
-      if (read.kind() == Kind.READ
-          && read.client() >= 0
-          && read.outcome() == Outcome.OK
-          && read.level() == readLevel
-          && read.value() < valueBefore(read, acknowledged)) {
-        stale.add(read);
-      }
-    }
-    return stale;
+    return operations.stream()
+        .filter(read -> read.kind() == Kind.READ && read.client() >= 0)
+        .filter(read -> read.outcome() == Outcome.OK && read.level() == readLevel)
+        .filter(read -> read.value() < valueBefore(read, acknowledged))
+        .toList();
   }
 
   /**
