@@ -30,18 +30,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the conditional updates and the transactions of clients. Immutable. */
-final class ConditionalUpdates {
+record ConditionalUpdates(ExecutionContext.NodeServices services) {
   /** Shorter than the time for which replicas keep outcomes, as clocks differ. */
   private static final long MAX_REQUEST_AGE_SECONDS = 300;
 
   /** A partition that is locked is about as much work as this number of ordinary requests. */
   private static final int PARTITION_WEIGHT = 8;
-
-  private final ExecutionContext.NodeServices services;
-
-  ConditionalUpdates(ExecutionContext.NodeServices services) {
-    this.services = services;
-  }
 
   /**
    * Decides statements together. Those of several partitions become a transaction.

@@ -5,13 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Converts the parse trees of a selection or of GROUP BY to terms. Used for one statement. */
-final class SelectorBuilder {
-  private final TermBuilder terms;
-
-  SelectorBuilder(TermBuilder terms) {
-    this.terms = terms;
-  }
-
+record SelectorBuilder(TermBuilder terms) {
   List<Selector> selection(CqlParser.SelectionContext tree) {
     List<Selector> selectors = new ArrayList<>();
     for (CqlParser.AliasedSelectorContext each : tree.aliasedSelector()) {
@@ -41,11 +35,7 @@ final class SelectorBuilder {
   }
 
   private List<Term> selectors(List<CqlParser.SelectorContext> trees) {
-    List<Term> selectors = new ArrayList<>();
-    for (CqlParser.SelectorContext tree : trees) {
-      selectors.add(selector(tree));
-    }
-    return List.copyOf(selectors);
+    return trees.stream().map(this::selector).toList();
   }
 
   private Term operand(CqlParser.OperandContext tree) {

@@ -22,13 +22,7 @@ import org.antlr.v4.runtime.ParserRuleContext;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a parse tree to a {@link ParsedStatement}. Used for one statement. */
-final class StatementBuilder {
-  private final TermBuilder terms;
-
-  StatementBuilder(TermBuilder terms) {
-    this.terms = terms;
-  }
-
+record StatementBuilder(TermBuilder terms) {
   ParsedStatement statement(CqlParser.StatementContext tree) {
     ParserRuleContext child = (ParserRuleContext) tree.getChild(0);
     return switch (child.getRuleIndex()) {
@@ -102,15 +96,14 @@ final class StatementBuilder {
   ParsedStatement.Select select(CqlParser.SelectStatementContext tree) {
     SelectorBuilder selection = new SelectorBuilder(terms);
     List<Selector> selectors = selection.selection(tree.selection());
-    List<Term> groupBy = new ArrayList<>();
-    tree.groupBy.forEach(selector -> groupBy.add(selection.selector(selector)));
+    List<Term> groupBy = tree.groupBy.stream().map(selection::selector).toList();
     return new ParsedStatement.Select(
         table(tree.tableName()),
         tree.JSON() != null,
         tree.DISTINCT() != null,
         selectors,
         where(tree.whereClause()),
-        List.copyOf(groupBy),
+        groupBy,
         orderBy(tree.ordering()),
         tree.perPartitionLimit == null ? null : terms.limit(tree.perPartitionLimit),
         tree.limit == null ? null : terms.limit(tree.limit),
@@ -220,12 +213,11 @@ final class StatementBuilder {
   }
 
   private ParsedStatement.Update update(CqlParser.UpdateStatementContext tree) {
-    List<Assignment> assignments = new ArrayList<>();
-    tree.assignment().forEach(assignment -> assignments.add(assignment(assignment)));
+    List<Assignment> assignments = tree.assignment().stream().map(this::assignment).toList();
     return new ParsedStatement.Update(
         table(tree.tableName()),
         attributes(tree.usingClause()),
-        List.copyOf(assignments),
+        assignments,
         where(tree.whereClause()),
         conditions(tree.ifClause()));
   }

@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Checks the conditions after CHECK, and converts them. Used for one column. */
-final class ConstraintDefinitions {
+record ConstraintDefinitions(ColumnMetadata column) {
   private static final int MAX_PER_COLUMN = 32;
   private static final int MAX_LITERAL_LENGTH = 1_000;
 
@@ -51,12 +51,6 @@ final class ConstraintDefinitions {
               Stream.of(Scalar.values()).filter(type -> type.isNumeric() && type != Scalar.COUNTER),
               Stream.of(Scalar.DATE, Scalar.TIME, Scalar.TIMESTAMP))
           .toList();
-
-  private final ColumnMetadata column;
-
-  private ConstraintDefinitions(ColumnMetadata column) {
-    this.column = column;
-  }
 
   /** Returns a column with these constraints in place of its own. */
   static ColumnMetadata constrained(ColumnMetadata column, List<Constraint> written) {

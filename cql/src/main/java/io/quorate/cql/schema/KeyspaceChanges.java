@@ -24,13 +24,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Plans CREATE, ALTER and DROP KEYSPACE. A null result means that there is nothing to do. */
-final class KeyspaceChanges {
-  private final ClusterView cluster;
-
-  KeyspaceChanges(ClusterView cluster) {
-    this.cluster = cluster;
-  }
-
+record KeyspaceChanges(ClusterView cluster) {
   @Nullable PlannedChange createKeyspace(
       ParsedStatement.CreateKeyspace create, Schema schema, OptionWarnings warnings) {
     if (schema.system().isSystem(create.name())) {

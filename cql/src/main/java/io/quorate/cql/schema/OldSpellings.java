@@ -10,7 +10,7 @@ import java.util.Map;
  * Translates the table options of Cassandra 2 and 3. Cassandra 5 refuses them, but applications and
  * saved schemas still have them. Only the present spelling is stored. Used for one statement.
  */
-final class OldSpellings {
+record OldSpellings(OptionWarnings warnings) {
   private static final List<String> REMOVED =
       List.of(
           "read_repair_chance",
@@ -18,12 +18,6 @@ final class OldSpellings {
           "index_interval",
           "replicate_on_write",
           "populate_io_cache_on_flush");
-
-  private final OptionWarnings warnings;
-
-  OldSpellings(OptionWarnings warnings) {
-    this.warnings = warnings;
-  }
 
   Map<String, Object> translated(Map<String, Object> properties) {
     Map<String, Object> now = new LinkedHashMap<>(properties);

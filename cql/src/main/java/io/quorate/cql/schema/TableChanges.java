@@ -29,17 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Plans the statements that create, alter and drop tables and their indexes. A null result means
  * that there is nothing to do.
  */
-final class TableChanges {
-  private final ClusterView cluster;
-  private final Clock clock;
-  private final Randomness random;
-
-  TableChanges(ClusterView cluster, Clock clock, Randomness random) {
-    this.clock = clock;
-    this.cluster = cluster;
-    this.random = random;
-  }
-
+record TableChanges(ClusterView cluster, Clock clock, Randomness random) {
   @Nullable PlannedChange createTable(
       ParsedStatement.CreateTable create, Schema schema, OptionWarnings warnings) {
     String keyspace = schema.modifiableKeyspaceOf(create.table());

@@ -42,17 +42,11 @@ import org.jspecify.annotations.Nullable;
  * Plans CREATE, ALTER and DROP MATERIALIZED VIEW, as changes of the view's table. The checks have
  * the order of Cassandra's. A null result means that there is nothing to do.
  */
-final class ViewChanges {
+record ViewChanges(Randomness random) {
   /** Cassandra's reason. It does not apply here, but a schema should work on both servers. */
   private static final String OF_NO_GRACE =
       ", since this value is used to TTL undelivered updates. Setting gc_grace_seconds too low"
           + " might cause undelivered updates to expire before being replayed.";
-
-  private final Randomness random;
-
-  ViewChanges(Randomness random) {
-    this.random = random;
-  }
 
   @Nullable PlannedChange createView(
       CreateView create, Schema schema, ExecutionContext context, OptionWarnings warnings) {

@@ -12,13 +12,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The tables of system_auth, which show the roles in the layout of Cassandra 5.0. */
-final class AuthTables {
-  private final ClusterView cluster;
-
-  AuthTables(ClusterView cluster) {
-    this.cluster = cluster;
-  }
-
+record AuthTables(ClusterView cluster) {
   List<VirtualTable> all() {
     return List.of(
         table(

@@ -22,13 +22,10 @@ import java.util.function.Supplier;
  * the token ranges of this node. Spark and similar tools extrapolate from these ranges to the whole
  * ring, and so choose the number of subranges in which they read a table.
  */
-final class EstimateTables {
+record EstimateTables(ClusterView cluster, SystemTables.Sizes sizes) {
   private static final String NAMES = "keyspace_name text PK, table_name text CK, ";
   private static final String ESTIMATES =
       "range_start text CK, range_end text CK, mean_partition_size bigint, partitions_count bigint";
-
-  private final ClusterView cluster;
-  private final SystemTables.Sizes sizes;
 
   /**
    * A range of tokens as Cassandra shows it.
@@ -45,11 +42,6 @@ final class EstimateTables {
           ? new TokenRange(Long.MIN_VALUE, Long.MIN_VALUE) // no key has this token
           : new TokenRange(start + 1, end == Long.MIN_VALUE ? Long.MAX_VALUE : end);
     }
-  }
-
-  EstimateTables(ClusterView cluster, SystemTables.Sizes sizes) {
-    this.cluster = cluster;
-    this.sizes = sizes;
   }
 
   List<VirtualTable> all() {

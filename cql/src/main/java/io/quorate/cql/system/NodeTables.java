@@ -19,18 +19,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The tables with information about nodes: system.local, peers and peers_v2; others are empty. */
-final class NodeTables {
+record NodeTables(ClusterView cluster, String clusterName) {
   private static final String SYSTEM = "system";
   private static final String PARTITIONER = "org.apache.cassandra.dht.Murmur3Partitioner";
   private static final String CQL_VERSION = "3.4.7";
-
-  private final ClusterView cluster;
-  private final String clusterName;
-
-  NodeTables(ClusterView cluster, String clusterName) {
-    this.cluster = cluster;
-    this.clusterName = clusterName;
-  }
 
   List<VirtualTable> all() {
     return List.of(

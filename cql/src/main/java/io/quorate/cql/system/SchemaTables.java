@@ -28,8 +28,12 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The tables with information about the schema: system_schema and system_virtual_schema. */
-final class SchemaTables {
+/**
+ * The tables with information about the schema: system_schema and system_virtual_schema.
+ *
+ * @param virtualTables all virtual tables
+ */
+record SchemaTables(ClusterView cluster, Supplier<Collection<VirtualTable>> virtualTables) {
   static final String SCHEMA = "system_schema";
   static final String VIRTUAL = "system_virtual_schema";
   private static final String VIEWS = "system_views";
@@ -49,16 +53,6 @@ final class SchemaTables {
   private static final String COLUMNS =
       "keyspace_name text PK, table_name text CK, column_name text CK, clustering_order text,"
           + " column_name_bytes blob, kind text, position int, type text";
-
-  private final ClusterView cluster;
-
-  /** All virtual tables. */
-  private final Supplier<Collection<VirtualTable>> virtualTables;
-
-  SchemaTables(ClusterView cluster, Supplier<Collection<VirtualTable>> virtualTables) {
-    this.cluster = cluster;
-    this.virtualTables = virtualTables;
-  }
 
   List<VirtualTable> all() {
     return List.of(

@@ -24,17 +24,9 @@ import org.jspecify.annotations.Nullable;
  * requests that it has coordinated itself. A role sees its own traces. For the traces of other
  * roles it needs SELECT on these tables, because statements may contain values.
  */
-final class TraceTables {
+record TraceTables(ClusterView cluster, Traces traces) {
   private static final String TRACES = "system_traces";
   private static final int UUID_BYTES = 16;
-
-  private final ClusterView cluster;
-  private final Traces traces;
-
-  TraceTables(ClusterView cluster, Traces traces) {
-    this.cluster = cluster;
-    this.traces = traces;
-  }
 
   List<VirtualTable> all() {
     return List.of(
@@ -128,11 +120,9 @@ final class TraceTables {
 
   /** Returns the node that has coordinated a request; null if it has left the cluster. */
   private @Nullable NodeInfo owner(UUID trace) {
-    for (NodeInfo node : cluster.metadata().nodes()) {
-      if (TraceIds.isOf(trace, node.hostId())) {
-        return node;
-      }
-    }
-    return null;
+    return cluster.metadata().nodes().stream()
+        .filter(node -> TraceIds.isOf(trace, node.hostId()))
+        .findFirst()
+        .orElse(null);
   }
 }

@@ -28,15 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Checks the conditions of a transaction, and converts them to tests. Unlike in the IF clause of a
  * single statement, each comparison with null is false. Used for one statement.
  */
-final class BranchConditions {
-  private final TransactionPlanner planner;
-  private final References references;
-
-  BranchConditions(TransactionPlanner planner, References references) {
-    this.planner = planner;
-    this.references = references;
-  }
-
+record BranchConditions(TransactionPlanner planner, References references) {
   /** Returns a test, which is immutable and has no reference to the planner. */
   Predicate<ExecutionContext> of(ParsedCondition condition) {
     return switch (condition) {

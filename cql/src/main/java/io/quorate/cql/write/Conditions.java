@@ -132,11 +132,7 @@ public record Conditions(
 
   static List<Condition> onColumns(
       TableMetadata table, ParsedStatement.Conditions parsed, ExpressionBuilder expressions) {
-    List<Condition> columns = new ArrayList<>();
-    for (ParsedStatement.Condition condition : parsed.columns()) {
-      columns.add(condition(table, condition, expressions));
-    }
-    return List.copyOf(columns);
+    return parsed.columns().stream().map(each -> condition(table, each, expressions)).toList();
   }
 
   private static Condition condition(

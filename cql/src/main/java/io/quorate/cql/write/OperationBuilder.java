@@ -28,16 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Checks the assignments of an UPDATE and the deletions of a DELETE, and converts them to {@link
  * ColumnOperation}s. Errors have the same messages as in Cassandra. Used for one statement.
  */
-final class OperationBuilder {
+record OperationBuilder(TableMetadata table, ExpressionBuilder expressions) {
   private static final String NULL_INDEX = "Invalid null value for list index";
-
-  private final TableMetadata table;
-  private final ExpressionBuilder expressions;
-
-  OperationBuilder(TableMetadata table, ExpressionBuilder expressions) {
-    this.table = table;
-    this.expressions = expressions;
-  }
 
   /**
    * @param isConditional whether the statement has an IF clause, and so reads its row

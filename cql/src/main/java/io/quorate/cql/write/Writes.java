@@ -28,16 +28,10 @@ import org.jspecify.annotations.Nullable;
  * Executes the INSERT, UPDATE, DELETE and BATCH statements that have no conditions, and TRUNCATE.
  * Each method answers through the receiver of its context. Immutable.
  */
-public final class Writes {
+public record Writes(Supplier<Timeouts> timeouts) {
   /** Each thread reuses one buffer, so that a large value does not need a new one. */
   private static final ThreadLocal<FragmentWriter> WRITER =
       ThreadLocal.withInitial(FragmentWriter::new);
-
-  private final Supplier<Timeouts> timeouts;
-
-  public Writes(Supplier<Timeouts> timeouts) {
-    this.timeouts = timeouts;
-  }
 
   /** Executes a single statement. */
   public void write(ModificationPlan plan, ExecutionContext context) {
