@@ -27,15 +27,7 @@ import java.util.UUID;
  *
  * <p>Owned by one shard at a time.
  */
-public final class CausalRequest {
-  private final Replicas replicas;
-  private final CausalSession session;
-
-  public CausalRequest(Replicas replicas, CausalSession session) {
-    this.replicas = replicas;
-    this.session = session;
-  }
-
+public record CausalRequest(Replicas replicas, CausalSession session) {
   /** Identifies a partition in a context. The token is a hash of its key already. */
   public static long partition(TableMetadata table, long token) {
     UUID id = table.id();

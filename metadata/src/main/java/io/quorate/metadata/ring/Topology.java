@@ -131,12 +131,7 @@ public record Topology(
 
   /** Returns a transition by its number; null if there is none. */
   public @Nullable Transition transition(long number) {
-    for (Transition transition : transitions) {
-      if (transition.number() == number) {
-        return transition;
-      }
-    }
-    return null;
+    return transitions.stream().filter(each -> each.number() == number).findFirst().orElse(null);
   }
 
   /** Returns the joining nodes that ask for the place of a node. They may have its name. */

@@ -118,10 +118,6 @@ public final class SchemaSize {
   }
 
   private static <T> long sum(Collection<T> parts, ToLongFunction<T> size) {
-    long sum = 0;
-    for (T part : parts) {
-      sum += size.applyAsLong(part);
-    }
-    return sum;
+    return parts.stream().mapToLong(size).sum();
   }
 }

@@ -16,19 +16,12 @@ import org.jspecify.annotations.Nullable;
  * Traces requests of clients: those whose client asks for it, and a random share of all requests.
  * The kinds of requests and the names of their parameters are those of Cassandra. Values that are
  * bound to markers are not recorded. Safe for concurrent use.
+ *
+ * @param tracing keeps the traces
  */
-final class RequestTracer {
+record RequestTracer(Tracing tracing) {
   /** A trace keeps less of a text than this. */
   private static final int SEARCHED_LENGTH = 8 << 10;
-
-  private final Tracing tracing;
-
-  /**
-   * @param tracing keeps the traces
-   */
-  RequestTracer(Tracing tracing) {
-    this.tracing = tracing;
-  }
 
   /**
    * Starts the trace of a request. Returns null if it is not traced.

@@ -152,12 +152,7 @@ public final class OutdatedRows implements GainGuard {
   }
 
   private boolean isLeftOut(ClusterMetadata metadata) {
-    for (Transition transition : metadata.transitions()) {
-      if (transition.absent().contains(hostId)) {
-        return true;
-      }
-    }
-    return false;
+    return metadata.transitions().stream().anyMatch(each -> each.absent().contains(hostId));
   }
 
   private boolean awaitsRemoval(

@@ -25,28 +25,14 @@ import org.jspecify.annotations.Nullable;
  * expired SSTables, garbage, the merges of the {@link CompactionStrategy}, tombstones, old time
  * windows, strong compression. Owned by the deciding thread of its {@link Compaction}.
  */
-final class CompactionPlanner {
-  private final Compaction compaction;
-  private final CompactionScheduler<ScheduledJob, ?> scheduler;
-  private final CompactionSpace space;
-  private final TableFiles files;
-  private final StorageEvents events;
-
+record CompactionPlanner(
+    Compaction compaction,
+    CompactionScheduler<ScheduledJob, ?> scheduler,
+    CompactionSpace space,
+    TableFiles files,
+    StorageEvents events) {
   /** A due job and the reason for it. */
   record Due(JobReason reason, CompactionJob job) {}
-
-  CompactionPlanner(
-      Compaction compaction,
-      CompactionScheduler<ScheduledJob, ?> scheduler,
-      CompactionSpace space,
-      TableFiles files,
-      StorageEvents events) {
-    this.compaction = compaction;
-    this.scheduler = scheduler;
-    this.space = space;
-    this.files = files;
-    this.events = events;
-  }
 
   private CompactionQueue queue(Table table) {
     return compaction.queue(table);

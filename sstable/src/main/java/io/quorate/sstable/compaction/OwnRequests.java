@@ -14,23 +14,10 @@ import java.util.function.BiConsumer;
 /**
  * The requests for {@link Maintenance} that a node makes by itself. Owned by the deciding thread of
  * its {@link Compaction}.
+ *
+ * @param thread the deciding thread
  */
-final class OwnRequests {
-  private final Compaction compaction;
-  private final Executor thread;
-  private final TableFiles files;
-  private final StorageEvents events;
-
-  /**
-   * @param thread the deciding thread
-   */
-  OwnRequests(Compaction compaction, Executor thread, TableFiles files, StorageEvents events) {
-    this.compaction = compaction;
-    this.thread = thread;
-    this.files = files;
-    this.events = events;
-  }
-
+record OwnRequests(Compaction compaction, Executor thread, TableFiles files, StorageEvents events) {
   /** Requests the restoration of writes that were set aside, and the build of missing indexes. */
   void plan(Table table) {
     if (!compaction.restorableWrites(table).isEmpty()) {

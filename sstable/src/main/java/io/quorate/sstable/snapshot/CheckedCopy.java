@@ -17,22 +17,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads whole files to verify them against a manifest, and copies valid files. Belongs to one task
  * and blocks. Safe for concurrent use.
+ *
+ * @param task counts the bytes read and can be cancelled; null when there is no task
  */
-final class CheckedCopy {
+record CheckedCopy(FileSystem files, Pacer pacer, @Nullable StorageTask task) {
   private static final int READ_BYTES = 1 << 20;
-
-  private final FileSystem files;
-  private final Pacer pacer;
-  private final @Nullable StorageTask task;
-
-  /**
-   * @param task counts the bytes read and can be cancelled; null when there is no task
-   */
-  CheckedCopy(FileSystem files, Pacer pacer, @Nullable StorageTask task) {
-    this.files = files;
-    this.pacer = pacer;
-    this.task = task;
-  }
 
   /** Counts bytes that were read or skipped. Fails when the task was cancelled. */
   void advance(long bytes) throws IOException {

@@ -33,33 +33,20 @@ import org.jspecify.annotations.Nullable;
  * <p>A value that differs may have been written after the backup: its timestamp tells. Counters
  * count as new when they differ, and so do collections that the backup has with other elements. An
  * older value is lost, unless clients have sent such old timestamps since the backup.
+ *
+ * @param backupMicros values that were written before this time have to be in the backup
  */
-final class RowComparison {
+record RowComparison(Session live, Session restored, long backupMicros, Backdating backdating) {
   private static final int PAGE_ROWS = 1_000;
   private static final int MAX_SUSPECTS = 100_000;
 
   /** A value that expires so soon may have expired between the two reads. */
   private static final int EXPIRING_SECONDS = 60;
 
-  private final Session live;
-  private final Session restored;
-  private final long backupMicros;
-  private final Backdating backdating;
-
   /** Asks the running cluster about the writes with old timestamps since the backup. */
   interface Backdating {
     /** Returns a lower bound of their timestamps. */
     long leastMicros(String keyspace, String table);
-  }
-
-  /**
-   * @param backupMicros values that were written before this time have to be in the backup
-   */
-  RowComparison(Session live, Session restored, long backupMicros, Backdating backdating) {
-    this.live = live;
-    this.restored = restored;
-    this.backupMicros = backupMicros;
-    this.backdating = backdating;
   }
 
   /**

@@ -101,12 +101,10 @@ final class TransitionWatch {
 
   /** Returns a change by its number; null when it is over. */
   static @Nullable Change of(Changes answer, long number) {
-    for (Change transition : answer.transitions()) {
-      if (transition.number() == number) {
-        return transition;
-      }
-    }
-    return null;
+    return answer.transitions().stream()
+        .filter(transition -> transition.number() == number)
+        .findFirst()
+        .orElse(null);
   }
 
   /**

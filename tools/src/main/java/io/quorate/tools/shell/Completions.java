@@ -14,16 +14,10 @@ import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 
 /** Tab completion. */
-final class Completions implements Completer {
+record Completions(Interpreter interpreter) implements Completer {
   private static final Set<String> FILE_COMMANDS =
       Set.of("CAPTURE", "COPY", "SOURCE", "\\I", "\\O");
   private static final int MAX_FILES = 1_000;
-
-  private final Interpreter interpreter;
-
-  Completions(Interpreter interpreter) {
-    this.interpreter = interpreter;
-  }
 
   @Override
   public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.UUID;
 
 /** Prints the trace of a statement as a table. Its lines have at most 80 columns. */
-final class TracePrinter {
+record TracePrinter(Session session, PrintWriter out) {
   private static final int WIDTH = 80;
 
   /** Width of the gaps between the three columns of the table. */
@@ -22,14 +22,6 @@ final class TracePrinter {
 
   private static final int LEAST_WIDTH = 20;
   private static final String INDENT = "  ";
-
-  private final Session session;
-  private final PrintWriter out;
-
-  TracePrinter(Session session, PrintWriter out) {
-    this.session = session;
-    this.out = out;
-  }
 
   void print(UUID id) {
     List<Row> sessions = rows("sessions", id);

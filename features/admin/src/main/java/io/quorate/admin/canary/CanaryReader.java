@@ -10,15 +10,7 @@ import io.quorate.environment.Clock;
 import io.quorate.protocol.ConsistencyLevel;
 
 /** Reads canaries at QUORUM, for this node and for other nodes. Safe for use from every shard. */
-final class CanaryReader {
-  private final Clock clock;
-  private final Coordinator coordinator;
-
-  CanaryReader(Clock clock, Coordinator coordinator) {
-    this.clock = clock;
-    this.coordinator = coordinator;
-  }
-
+record CanaryReader(Clock clock, Coordinator coordinator) {
   /** Answers the requests of other nodes. To be called before the messaging starts. */
   void handleRequests(Internode internode) {
     internode.onRequest(

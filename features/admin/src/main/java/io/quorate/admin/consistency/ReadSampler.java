@@ -72,12 +72,7 @@ final class ReadSampler {
 
     /** Returns whether each replica has the very bytes that the client has got, as is usual. */
     boolean isUnanimous() {
-      for (ReadResult each : ofReplicas) {
-        if (!Arrays.equals(each.fragment(), got.fragment())) {
-          return false;
-        }
-      }
-      return true;
+      return ofReplicas.stream().allMatch(each -> Arrays.equals(each.fragment(), got.fragment()));
     }
   }
 

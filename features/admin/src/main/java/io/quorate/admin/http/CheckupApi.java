@@ -13,21 +13,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** The production checklist, for {@code nodetool doctor}. */
-final class CheckupApi {
+record CheckupApi(
+    NodeCore node, StorageWatch watch, ProblemWatch problems, @Nullable Inspection machine) {
   private static final int MAX_WAITING = 16;
-
-  private final NodeCore node;
-  private final StorageWatch watch;
-  private final ProblemWatch problems;
-  private final @Nullable Inspection machine;
-
-  CheckupApi(
-      NodeCore node, StorageWatch watch, ProblemWatch problems, @Nullable Inspection machine) {
-    this.node = node;
-    this.watch = watch;
-    this.problems = problems;
-    this.machine = machine;
-  }
 
   void addTo(ClusterRoutes cluster) {
     // The checks of the machine block, perhaps at a network file system that does not answer.

@@ -15,17 +15,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The consistency levels that clients use. */
-final class ConsistencyApi {
-  private final NodeCore node;
-  private final NodeConsistency own;
-  private final Executor thread;
-
-  ConsistencyApi(NodeCore node, NodeConsistency own, Executor thread) {
-    this.node = node;
-    this.own = own;
-    this.thread = thread;
-  }
-
+record ConsistencyApi(NodeCore node, NodeConsistency own, Executor thread) {
   void addTo(ClusterRoutes cluster) {
     cluster.get(
         ConsistencyAnswers.CONSISTENCY.as(ReportedLevels.class),

@@ -17,15 +17,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 
 /** The distribution of latencies and sizes since the start of the node. */
-final class HistogramsApi {
-  private final NodeCore node;
-  private final Clients clients;
-
-  HistogramsApi(NodeCore node, Clients clients) {
-    this.node = node;
-    this.clients = clients;
-  }
-
+record HistogramsApi(NodeCore node, Clients clients) {
   void addTo(AdminServer server) {
     server.answer(TableAnswers.PROXY_HISTOGRAMS, request -> requests());
     server.add(TableAnswers.TABLE_HISTOGRAMS, AdminServer.json(this::tables));

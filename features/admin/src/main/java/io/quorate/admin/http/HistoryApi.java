@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** The metrics and the events of the past. Both routes also exist below {@code /v1/cluster}. */
-final class HistoryApi {
+record HistoryApi(Clock clock, ClusterClock clusterClock, NodeHistory history, Executor thread) {
   /** The time after the end of a step in which the nodes take its sample. */
   private static final long SAMPLING_MILLIS = 2_000;
 
@@ -31,18 +31,6 @@ final class HistoryApi {
 
   /** The number of nodes that are asked for the events that all nodes see. */
   private static final int OBSERVERS = 16;
-
-  private final Clock clock;
-  private final ClusterClock clusterClock;
-  private final NodeHistory history;
-  private final Executor thread;
-
-  HistoryApi(Clock clock, ClusterClock clusterClock, NodeHistory history, Executor thread) {
-    this.clock = clock;
-    this.clusterClock = clusterClock;
-    this.history = history;
-    this.thread = thread;
-  }
 
   void addTo(ClusterRoutes cluster) {
     cluster.get(HistoryAnswers.HISTORY, this::metrics, (request, _) -> sum(request));

@@ -31,13 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The run is a random ID of the command. So a command can repeat a request whose outcome is
  * unknown, and two commands never send the same text. Safe for concurrent use.
  */
-final class InitScriptsApi {
-  private final NodeCore node;
-
-  InitScriptsApi(NodeCore node) {
-    this.node = node;
-  }
-
+record InitScriptsApi(NodeCore node) {
   void addTo(AdminServer server) {
     server.add(ClusterAnswers.INITIALIZED, (request, reply) -> reply.accept(health(request)));
     server.add(ClusterAnswers.INIT_PROGRESS, this::show);

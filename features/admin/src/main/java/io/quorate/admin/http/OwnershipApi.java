@@ -48,20 +48,8 @@ import org.jspecify.annotations.Nullable;
  * Changes of ownership: nodes that join, leave or move, and keyspaces that get another replication.
  * They continue in the background.
  */
-final class OwnershipApi {
-  private final NodeCore node;
-  private final Rebuild rebuild;
-  private final Transitions transitions;
-  private final List<MonitoredFeature> features;
-
-  OwnershipApi(
-      NodeCore node, Rebuild rebuild, Transitions transitions, List<MonitoredFeature> features) {
-    this.node = node;
-    this.features = features;
-    this.rebuild = rebuild;
-    this.transitions = transitions;
-  }
-
+record OwnershipApi(
+    NodeCore node, Rebuild rebuild, Transitions transitions, List<MonitoredFeature> features) {
   void addTo(AdminServer server) {
     server.answer(OwnershipAnswers.CHANGES, request -> transition());
     server.add(OwnershipAnswers.PLAN, this::plan);

@@ -29,17 +29,11 @@ import java.util.stream.Collectors;
  *
  * <p>All routes also exist below {@code /v1/cluster}.
  */
-final class PartitionsApi {
+record PartitionsApi(NodeCore node) {
   private static final int USUAL_COUNT = 10;
 
   /** A partition with fewer requests in the sample may be there by chance. */
   private static final int LEAST_SAMPLES = 3;
-
-  private final NodeCore node;
-
-  PartitionsApi(NodeCore node) {
-    this.node = node;
-  }
 
   void addTo(ClusterRoutes cluster) {
     cluster.get(

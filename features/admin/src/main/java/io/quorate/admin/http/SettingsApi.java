@@ -24,17 +24,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link NodeSettings} that can change at run time. */
-final class SettingsApi {
+record SettingsApi(NodeCore node, RingCoordinator coordinator) {
   /** Not {@code metadata_request_timeout_ms}: a value that is too short could not be reset. */
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-  private final NodeCore node;
-  private final RingCoordinator coordinator;
-
-  SettingsApi(NodeCore node, RingCoordinator coordinator) {
-    this.node = node;
-    this.coordinator = coordinator;
-  }
 
   void addTo(AdminServer server) {
     server.add(

@@ -19,19 +19,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The threads of this node, and the work that waits for them. */
-final class ThreadsApi {
+record ThreadsApi(NodeCore node, Clients clients) {
   /** Time limit for the answer. A shard that takes longer is reported without metrics. */
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long NOT_KNOWN = -1;
-
-  private final NodeCore node;
-  private final Clients clients;
-
-  ThreadsApi(NodeCore node, Clients clients) {
-    this.node = node;
-    this.clients = clients;
-  }
 
   void addTo(AdminServer server) {
     server.add(NodeAnswers.THREADS, this::threads);

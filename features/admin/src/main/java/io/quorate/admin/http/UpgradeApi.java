@@ -25,13 +25,7 @@ import java.util.function.Consumer;
  * Rolling upgrades. Each node registers its release and its {@link ClusterVersion} when it starts.
  * New features stay off until the operator finalizes the upgrade, so nodes can go back until then.
  */
-final class UpgradeApi {
-  private final NodeCore node;
-
-  UpgradeApi(NodeCore node) {
-    this.node = node;
-  }
-
+record UpgradeApi(NodeCore node) {
   void addTo(AdminServer server) {
     server.answer(ClusterAnswers.UPGRADE, request -> describe(node.metadata()));
     server.add(ClusterAnswers.FINALIZE, this::catchUpAndFinalize);

@@ -24,8 +24,10 @@ import java.util.stream.IntStream;
 /**
  * The statements of all nodes by fingerprint, with advice. Each node reports the statements that
  * have taken most time, and one sum for all others. Safe for concurrent use.
+ *
+ * @param thread adds the totals, which would take too long for a shard
  */
-public final class ClusterStatements {
+public record ClusterStatements(NodeCore node, RequestCounts requests, Executor thread) {
   /** So many texts fit into one message, whatever their characters are. */
   private static final int MAX_LISTED = 200;
 
@@ -61,21 +63,8 @@ public final class ClusterStatements {
           "many tombstones",
           "These reads scan more tombstones than live rows. Leave values unset instead of writing null. In a queue, start at the first live row, or use a new partition every hour or day.");
 
-  private final NodeCore node;
-  private final RequestCounts requests;
-  private final Executor thread;
-
   /** The answer of one node. */
   public record ReportedStatements(List<StatementTotals> statements) {}
-
-  /**
-   * @param thread adds the totals, which would take too long for a shard
-   */
-  public ClusterStatements(NodeCore node, RequestCounts requests, Executor thread) {
-    this.node = node;
-    this.requests = requests;
-    this.thread = thread;
-  }
 
   /**
    * Collects the statements of this node.

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * says what to change. None stops the start: a node on a tight machine is better than a missing
  * replica.
  */
-public final class MachineCheck {
+public record MachineCheck(NodeConfig config, Machine machine, Installation installation) {
   public static final String LIBRARY_ADVICE =
       "Name a directory from which programs may run: QUORATE_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY";
 
@@ -60,16 +60,6 @@ public final class MachineCheck {
     long lostLogLines();
 
     Installation installation();
-  }
-
-  private final NodeConfig config;
-  private final Machine machine;
-  private final Installation installation;
-
-  public MachineCheck(NodeConfig config, Machine machine, Installation installation) {
-    this.installation = installation;
-    this.config = config;
-    this.machine = machine;
   }
 
   private static Optional<Problem> problemIf(

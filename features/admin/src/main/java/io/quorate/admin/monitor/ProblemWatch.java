@@ -382,12 +382,11 @@ public final class ProblemWatch {
   }
 
   private void addDownNodes(List<Problem> problems) {
-    List<String> down = new ArrayList<>();
-    for (NodeInfo info : node.metadata().members()) {
-      if (!node.isAlive(info.hostId())) {
-        down.add(info.internode().brief());
-      }
-    }
+    List<String> down =
+        node.metadata().members().stream()
+            .filter(info -> !node.isAlive(info.hostId()))
+            .map(info -> info.internode().brief())
+            .toList();
     if (down.isEmpty()) { // they may have returned since the last check
       problems.removeIf(each -> each.name().equals(Alert.QUORUM_AT_RISK.alert()));
     } else {

@@ -13,8 +13,10 @@ import java.util.stream.IntStream;
 /**
  * The metrics of client requests and of the event loops, from the statistics of all shards. A kind
  * and level without requests has no series, because each histogram has some forty lines.
+ *
+ * @param shards the statistics of each shard, by index
  */
-final class RequestMetrics {
+record RequestMetrics(List<ShardStats> shards) {
   /** The first bucket of a series. It includes the lower buckets, and ends at 64 us. */
   private static final int FIRST_BUCKET = Histogram.bucketOf(63);
 
@@ -28,15 +30,6 @@ final class RequestMetrics {
           .toArray();
 
   private static final double NANOS_PER_SECOND = 1e9;
-
-  private final List<ShardStats> shards;
-
-  /**
-   * @param shards the statistics of each shard, by index
-   */
-  RequestMetrics(List<ShardStats> shards) {
-    this.shards = shards;
-  }
 
   void addTo(Scrape scrape) {
     for (RequestKind kind : RequestKind.values()) {

@@ -15,7 +15,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.DoubleStream;
 
 /** The metrics of the largest tables on this node. The limit keeps the answer short. */
-final class TableMetrics {
+record TableMetrics(NodeCore node) {
   static final int MAX_TABLES = 100;
 
   /** The upper bounds of the buckets of a duration: 2 us, 4 us, 8 us, …, 8.4 s, infinity. */
@@ -24,12 +24,6 @@ final class TableMetrics {
               DoubleStream.iterate(2, micros -> 2 * micros).limit(23).map(micros -> micros / 1e6),
               DoubleStream.of(Double.POSITIVE_INFINITY))
           .toArray();
-
-  private final NodeCore node;
-
-  TableMetrics(NodeCore node) {
-    this.node = node;
-  }
 
   /** Adds the largest tables of the schema. Internal tables have no name. */
   void addTo(Scrape scrape) {

@@ -29,23 +29,8 @@ import java.util.function.Function;
 /**
  * The backups of the cluster. Any node takes these requests. The commands answer with the status.
  */
-final class BackupControlApi {
-  private final NodeCore node;
-  private final BackdatedWrites backdatedWrites;
-  private final BackupControl backups;
-  private final SnapshotApi snapshots;
-
-  BackupControlApi(
-      NodeCore node,
-      BackupControl backups,
-      BackdatedWrites backdatedWrites,
-      SnapshotApi snapshots) {
-    this.node = node;
-    this.backdatedWrites = backdatedWrites;
-    this.backups = backups;
-    this.snapshots = snapshots;
-  }
-
+record BackupControlApi(
+    NodeCore node, BackupControl backups, BackdatedWrites backdatedWrites, SnapshotApi snapshots) {
   void addTo(AdminServer server) {
     server.add(SnapshotAnswers.BACKUP_STATUS, AdminServer.json(request -> backups.status()));
     server.add(SnapshotAnswers.BACKUPS, this::list);

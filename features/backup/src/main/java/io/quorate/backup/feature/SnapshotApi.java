@@ -53,18 +53,7 @@ import java.util.function.Predicate;
  *
  * <p>Directories are relative to the node's {@code backup_directory}, and must be inside it.
  */
-final class SnapshotApi {
-
-  private final NodeCore node;
-  private final LocalImports imports;
-  private final Retention retention;
-
-  SnapshotApi(NodeCore node, LocalImports imports, Retention retention) {
-    this.retention = retention;
-    this.node = node;
-    this.imports = imports;
-  }
-
+record SnapshotApi(NodeCore node, LocalImports imports, Retention retention) {
   void addTo(AdminServer server) {
     server.add(SnapshotAnswers.SNAPSHOT, this::create);
     server.add(SnapshotAnswers.SNAPSHOTS, this::list);

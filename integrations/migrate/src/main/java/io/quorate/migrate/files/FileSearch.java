@@ -36,8 +36,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Snapshots and backups may be old, and have rows whose tombstones are gone. So they are read
  * only if they are asked for, or if there is nothing else. Used by one thread.
+ *
+ * @param snapshot the tag of the snapshots to read
  */
-public final class FileSearch {
+public record FileSearch(@Nullable String snapshot, boolean wantsBackups, ChosenTables only) {
   private static final Pattern TABLE_AND_ID = Pattern.compile("(\\w+)-([0-9a-f]{32})");
   private static final Pattern PART =
       Pattern.compile("(.*-)(Data|Index|Partitions|Statistics)\\.db");
@@ -47,10 +49,6 @@ public final class FileSearch {
           "CREATE (?:TABLE|MATERIALIZED VIEW) (?:IF NOT EXISTS )?\"?(\\w+)\"?\\.\"?(\\w+)");
   private static final String SCHEMA = "schema.cql";
   private static final String MANIFEST = "manifest.json";
-
-  private final @Nullable String snapshot;
-  private final boolean wantsBackups;
-  private final ChosenTables only;
 
   private enum Kind {
     LIVE,
@@ -71,15 +69,6 @@ public final class FileSearch {
     String tag() {
       return name(directory);
     }
-  }
-
-  /**
-   * @param snapshot the tag of the snapshots to read
-   */
-  public FileSearch(@Nullable String snapshot, boolean wantsBackups, ChosenTables only) {
-    this.snapshot = snapshot;
-    this.wantsBackups = wantsBackups;
-    this.only = only;
   }
 
   /** Returns the tables below the directories, except those of the system. */

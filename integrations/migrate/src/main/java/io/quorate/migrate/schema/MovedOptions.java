@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** Chooses the options that a table gets in the target, and names those that it loses. */
-final class MovedOptions {
+record MovedOptions(
+    Entry row, ClusterFacts source, ClusterFacts target, Consumer<String> conversions) {
   /** These mean the same to all servers. */
   private static final List<String> KEPT =
       List.of(
@@ -34,18 +35,6 @@ final class MovedOptions {
   private static final Pattern STRATEGY =
       Pattern.compile("(SizeTiered|Leveled|TimeWindow|Unified)CompactionStrategy");
   private static final Pattern COMPRESSOR = Pattern.compile("(LZ4|Zstd|Snappy|Deflate)Compressor");
-
-  private final Entry row;
-  private final ClusterFacts source;
-  private final ClusterFacts target;
-  private final Consumer<String> conversions;
-
-  MovedOptions(Entry row, ClusterFacts source, ClusterFacts target, Consumer<String> conversions) {
-    this.row = row;
-    this.source = source;
-    this.target = target;
-    this.conversions = conversions;
-  }
 
   /**
    * @param mayHaveFeed false for a view, and in a keyspace without durable writes

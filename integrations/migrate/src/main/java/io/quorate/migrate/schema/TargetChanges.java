@@ -10,17 +10,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Runs planned statements in the target, one after the other. Used by one thread. */
-public final class TargetChanges {
+public record TargetChanges(Session session, ClusterFacts target) {
   private static final Duration AGREEMENT_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration AGREEMENT_PAUSE = Duration.ofMillis(50);
-
-  private final Session session;
-  private final ClusterFacts target;
-
-  public TargetChanges(Session session, ClusterFacts target) {
-    this.session = session;
-    this.target = target;
-  }
 
   /** Returns a remark for each object or option that the target has refused. */
   public List<Remark> run(List<TargetStatement> statements) throws InterruptedException {

@@ -12,18 +12,10 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** The chapter about clients that want the same lock, the same name, or the same goods. */
-final class ContentionChapter {
+record ContentionChapter(Session session, TourOutput output) {
   private static final int CLIENTS = 4;
   private static final int STOCK = 100;
   private static final int SALES_PER_CLIENT = 10;
-
-  private final Session session;
-  private final TourOutput output;
-
-  ContentionChapter(Session session, TourOutput output) {
-    this.session = session;
-    this.output = output;
-  }
 
   void run() {
     output.chapter("Conditional updates: several clients want the same thing at once");

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Sends the requests of the playground, and finds their messages in their traces. Safe for
  * concurrent use.
  */
-final class TracedRequests {
+record TracedRequests(Playground playground) {
   enum Outcome {
     DONE,
     /** The request has had no effect. */
@@ -71,12 +71,6 @@ final class TracedRequests {
 
   private static final Duration LATE_ANSWER_LIMIT = Duration.ofSeconds(3);
   private static final long TRACE_POLL_MILLIS = 30;
-
-  private final Playground playground;
-
-  TracedRequests(Playground playground) {
-    this.playground = playground;
-  }
 
   Result write(String node, RowKey row, long value, ConsistencyLevel level) {
     PlaygroundRing ring = playground.ring();
