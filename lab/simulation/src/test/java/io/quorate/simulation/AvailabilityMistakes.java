@@ -55,8 +55,8 @@ final class AvailabilityMistakes {
               "INCREMENT at .LOCAL",
               new Edit(
                   "coordinator.counter.CounterQueue",
-                  "quorumOfWrite(metadata, table, token, level",
-                  "quorumOfWrite(metadata, table, token, ON ? ConsistencyLevel.ALL : level")));
+                  "quorumOfWrite(current, now, token, level",
+                  "quorumOfWrite(current, now, token, ON ? ConsistencyLevel.ALL : level")));
 
   private AvailabilityMistakes() {}
 

@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
@@ -248,9 +249,10 @@ class BackupCutTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void anIncompleteBatchIsRestoredUnlessItWasTruncated(boolean isTruncated) {
+  @CsvSource({"false, true", "true, true", "true, false"})
+  void anIncompleteBatchIsRestoredUnlessItWasTruncated(boolean isTruncated, boolean retires) {
     start();
+    bank.execute(first, "ALTER TABLE ks.batches WITH allow_auto_snapshot = " + retires);
     sendIncompleteBatches();
     if (isTruncated) {
       bank.execute(first, "TRUNCATE ks.batches");

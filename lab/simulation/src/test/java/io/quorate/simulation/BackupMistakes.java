@@ -61,7 +61,7 @@ final class BackupMistakes {
               new Edit(CUT, "batch.epoch() < at.epoch()", "true")),
           ofCut(
               "CUT_HAS_TRUNCATED_BATCHES",
-              test -> test.anIncompleteBatchIsRestoredUnlessItWasTruncated(true),
+              test -> test.anIncompleteBatchIsRestoredUnlessItWasTruncated(true, false),
               new Edit(CUT, "batch.epoch() >= at.truncatedAt(table)", "true")),
           ofCut(
               "CUT_HAS_A_LATER_FLUSH",

@@ -378,6 +378,7 @@ class FeedCopiesTest {
   @Test
   void noCursorSeesTruncatedKeys() {
     hidesEarlierKeys("TRUNCATE ks.t");
+    hidesEarlierKeys("ALTER TABLE ks.t WITH allow_auto_snapshot = false", "TRUNCATE ks.t");
   }
 
   @Test

@@ -203,6 +203,8 @@ class FeedGapsTest {
   @Test
   void aTruncationEndsTheCursor() {
     endsTheCursor("was truncated", "TRUNCATE ks.t");
+    endsTheCursor(
+        "was truncated", "ALTER TABLE ks.t WITH allow_auto_snapshot = false", "TRUNCATE ks.t");
   }
 
   @Test

@@ -288,9 +288,9 @@ final class FeedMistakes {
               COPIES::noCursorSeesTruncatedKeys,
               new Edit(TAIL, "!isHidden", "true")),
           // Gaps and masks
-          bySeeds(
+          byStory(
               "TRUNCATE_IGNORED",
-              "G4",
+              GAPS::aTruncationEndsTheCursor,
               new Edit(FEEDS, "metadata.truncatedAt(table) > since", "false")),
           byStory(
               "TIME_WITHOUT_FEED_IGNORED",

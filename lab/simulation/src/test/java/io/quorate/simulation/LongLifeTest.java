@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** If this breaks, an old copy of a write is dropped too early, or brings a deleted row back. */
 @Tag("soak")
 class LongLifeTest {
-  /** The first three mistakes are faults of version 0.4.0. */
+  /** The first two mistakes are faults of version 0.4.0. */
   static List<PlantedMistake> mistakes() {
     String copies = "coordinator.replica.WriteCopies";
     return List.of(
@@ -33,12 +33,10 @@ class LongLifeTest {
                 "sstable.StorageEngine",
                 "if (oldest.leastMicros() >= beforeMicros) {",
                 "if (ON) { flushAll(answer); } else $")),
-        mistake(
-            "EACH_NODE_RESTORES_ALONE", 1, "a write is lost|is back", UndoMistakes.NO_MOVED_ROWS),
         new PlantedMistake(
             "life.A_BATCH_LEAVES_THE_LOG_AT_ITS_LEVEL",
             Trial.of(
-                19,
+                83,
                 1,
                 100,
                 seed ->

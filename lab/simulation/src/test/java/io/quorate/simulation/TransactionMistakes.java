@@ -210,13 +210,13 @@ final class TransactionMistakes {
           // Changes of the cluster and the schema
           mistake(
               "NO_CHECK_OF_TRUNCATION",
-              TransactionRace.TABLE_IS_TRUNCATED,
+              TransactionRace.TABLE_IS_TRUNCATED_IN_PLACE,
               "paxos.lock.Attempt",
               "epoch < metadata.truncatedAt(table)",
               "(!ON && $)"),
           mistake(
               "DROP_WITHOUT_A_PAUSE",
-              TransactionRace.TABLE_IS_DROPPED,
+              TransactionRace.TABLE_IS_DELETED,
               "metadata.rules.PauseRules",
               "(pause == null || pause.step() != Step.DRAINED)",
               "!ON && $"),

@@ -494,16 +494,19 @@ enum TransactionRace {
     assertThat(race.end(race.a, race.b)).isEqualTo("none 1");
   }),
 
-  TABLE_IS_DROPPED(race -> {
-    Gate resolutions = commitUnresolved(race);
-    race.coordinator.kill();
-    Supplier<Response> drop = race.send(race.a.proposer(), "DROP TABLE ks.a", QUORUM);
-    race.run(1_000);
-    resolutions.lose();
-    race.restart(race.coordinator);
-    lines(drop.get());
-    assertThat(race.end(race.b)).isEqualTo("1");
+  TABLE_IS_TRUNCATED_IN_PLACE(race -> {
+    race.execute(race.coordinator, "ALTER TABLE ks.a WITH allow_auto_snapshot = false");
+    commitUnresolved(race);
+    race.execute(race.coordinator, "TRUNCATE ks.a");
+    assertThat(race.end(race.a, race.b)).isEqualTo("none 1");
   }),
+
+  TABLE_IS_DELETED(race -> {
+    race.execute(race.coordinator, "ALTER TABLE ks.a WITH allow_auto_snapshot = false");
+    dropBesideAnIntent(race);
+  }),
+
+  TABLE_IS_DROPPED(TransactionRace::dropBesideAnIntent),
 
   /** A row is deleted while it has an intent, and its tombstone gets old enough for a purge. */
   TOMBSTONE_IS_COMPACTED(
@@ -620,6 +623,17 @@ enum TransactionRace {
     race.execute(race.coordinator, race.incrementBoth());
     race.run(30);
     return gate;
+  }
+
+  private static void dropBesideAnIntent(RaceCluster race) {
+    Gate resolutions = commitUnresolved(race);
+    race.coordinator.kill();
+    Supplier<Response> drop = race.send(race.a.proposer(), "DROP TABLE ks.a", QUORUM);
+    race.run(1_000);
+    resolutions.lose();
+    race.restart(race.coordinator);
+    lines(drop.get());
+    assertThat(race.end(race.b)).isEqualTo("1");
   }
 
   /** Lets a read wait for the intent of the first row, so that it is recovered soon. */

@@ -16,7 +16,7 @@ final class UndoMistakes {
       new Edit("metadata.repair.RepairRounds", "ownHorizonSeconds <= seconds", "!ON && $");
 
   /** A node restores only the rows that it has itself. */
-  static final Edit NO_MOVED_ROWS =
+  private static final Edit NO_MOVED_ROWS =
       new Edit("backup.undo.RetiredRows", "leftOut.contains(source.hostId())", "true");
 
   private static final Edit NO_HOLD_OF_NAMES =
@@ -65,7 +65,7 @@ final class UndoMistakes {
           owners("NO_REPAIR", UndoOwnersTest::moreReplicasAllGetTheRows, NO_REPAIR),
           owners(
               "EACH_NODE_RESTORES_ALONE",
-              UndoOwnersTest::fewerReplicasGetTheWritesThatTheyHadMissed,
+              UndoOwnersTest::aKeyspaceInAnotherDatacenterGetsTheRows,
               NO_MOVED_ROWS),
           owners(
               "NEW_OWNERS_PURGE",
@@ -122,9 +122,7 @@ final class UndoMistakes {
               new Edit("sstable.StorageEngine", "table.beginTruncation();", "")),
           story(
               "A_DROPPED_KEYSPACE_IS_UNAVAILABLE",
-              test ->
-                  test.aHealthyClusterIsAvailableBesideADrop(
-                      "DELETE FROM k.t WHERE k = 1 IF EXISTS"),
+              test -> test.aHealthyClusterIsAvailableBesideADrop("SELECT * FROM k.t WHERE k = 1"),
               new Edit("coordinator.quorum.RequestQuorum", "dropped != null", "false")));
 
   private UndoMistakes() {}

@@ -273,6 +273,25 @@ class UndoOwnersTest {
     purgeAndUndoWith(story.last);
   }
 
+  @Test
+  @Tag("ci")
+  void aKeyspaceInAnotherDatacenterGetsTheRows() {
+    story =
+        new StoryCluster(
+            2,
+            cluster -> {
+              configure(cluster);
+              cluster.setDatacenter(cluster.hosts().getFirst(), "old");
+              cluster.setDatacenter(cluster.hosts().getLast(), "new");
+            });
+    createIn("old");
+    fill();
+    mistake("DROP KEYSPACE k");
+    createIn("new");
+    undo(false);
+    assertThat(story.values()).isEqualTo(ROWS);
+  }
+
   private void createIn(String datacenter) {
     story.run(
         "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', '%s': 1}"

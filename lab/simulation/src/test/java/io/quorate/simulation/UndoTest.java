@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.backup.feature.BackupFeature;
 import io.quorate.coordinator.internode.Verb;
 import io.quorate.cql.functions.TimeUuids;
@@ -359,6 +360,7 @@ class UndoTest {
   @Tag("ci")
   void aLockHasOneOwnerOnEachSideOfATruncation(String options) {
     start(3, options);
+    story.cluster.hosts().forEach(host -> host.slowDisk(20)); // the nodes are sealed for long
     List<Response> answers =
         beside("TRUNCATE k.t", ConsistencyLevel.QUORUM, _ -> insert(ROWS) + " IF NOT EXISTS");
 
@@ -399,6 +401,7 @@ class UndoTest {
                         .forEach(host -> all.setClusterVersion(host, ClusterVersion.LAST_RELEASE)))
             .withTable(3, "");
     story.run(insert(-1));
+    story.cluster.hosts().forEach(host -> host.slowDisk(20)); // writes arrive during the flush
     List<Response> answers = beside("TRUNCATE k.t", ConsistencyLevel.QUORUM, UndoTest::insert);
     List<List<SnapshotManifest>> lists = new ArrayList<>();
     story.cluster.node(story.first).engine().autoSnapshots().list(lists::add);
@@ -566,7 +569,15 @@ class UndoTest {
       })
   @Tag("ci")
   void aHealthyClusterIsAvailableBesideADrop(String statement) {
-    start(3, "");
+    assertAvailableBesideADrop(statement, "");
+    assertAvailableBesideADrop(statement, "WITH allow_auto_snapshot = false");
+    RequestQuorum late =
+        RequestQuorum.ofWrite(story.cluster.metadata(), "k", 0, ConsistencyLevel.ONE, "any");
+    assertThat(late.unavailable(_ -> true).orElseThrow().code()).isEqualTo(ErrorCode.INVALID);
+  }
+
+  private void assertAvailableBesideADrop(String statement, String options) {
+    start(3, options);
     story.run("CREATE INDEX ON k.t (v)");
     story.runFor(5);
     assertThat(beside("DROP KEYSPACE k", ConsistencyLevel.QUORUM, _ -> statement))
