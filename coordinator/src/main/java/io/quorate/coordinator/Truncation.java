@@ -22,19 +22,8 @@ import java.util.List;
  *
  * <p>Belongs to the shard that asked.
  */
-final class Truncation {
-  private final Shard shard;
-  private final Replicas replicas;
-  private final long deadlineNanos;
-  private final Callback<Done, RequestFailure> answer;
-
-  Truncation(
-      Shard shard, Replicas replicas, long deadlineNanos, Callback<Done, RequestFailure> answer) {
-    this.shard = shard;
-    this.replicas = replicas;
-    this.deadlineNanos = deadlineNanos;
-    this.answer = answer;
-  }
+record Truncation(
+    Shard shard, Replicas replicas, long deadlineNanos, Callback<Done, RequestFailure> answer) {
 
   void start(TableMetadata table, Requester by) {
     List<NodeInfo> nodes = holders();

@@ -13,7 +13,8 @@ import org.antlr.v4.runtime.tree.TerminalNode;
  * statement of a batch, is complete, it is converted, and the result replaces its subtree. The
  * subtree takes five times as much memory. Used for one statement.
  */
-final class TreePruning implements ParseTreeListener {
+record TreePruning(Tokens tokens, ParserMemory memory, TermBuilder terms)
+    implements ParseTreeListener {
   /** A term in the place of its subtree. */
   static final class BuiltTerm extends CqlParser.TermContext {
     final Term term;
@@ -35,16 +36,6 @@ final class TreePruning implements ParseTreeListener {
       super(batch, -1);
       this.modification = modification;
     }
-  }
-
-  private final Tokens tokens;
-  private final ParserMemory memory;
-  private final TermBuilder terms;
-
-  TreePruning(Tokens tokens, ParserMemory memory, TermBuilder terms) {
-    this.tokens = tokens;
-    this.memory = memory;
-    this.terms = terms;
   }
 
   @Override

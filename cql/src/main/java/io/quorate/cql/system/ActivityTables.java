@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * builds of views. They have the columns of Cassandra 5.0. A column that has no meaning here is
  * null.
  */
-public final class ActivityTables {
+public record ActivityTables(ClusterView cluster, NodeActivity activity) {
   private static final String VIEWS = "system_views";
   private static final Set<String> NAMES =
       Set.of(
@@ -36,14 +36,6 @@ public final class ActivityTables {
           "sstable_tasks");
   private static final String COMPACTIONS = "compaction_history";
   private static final long MEBIBYTE = 1 << 20;
-
-  private final ClusterView cluster;
-  private final NodeActivity activity;
-
-  ActivityTables(ClusterView cluster, NodeActivity activity) {
-    this.cluster = cluster;
-    this.activity = activity;
-  }
 
   /**
    * Returns whether a table is one of these, which show the work of other roles, or the {@link

@@ -28,22 +28,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for concurrent use. Answers may come on any thread.
  */
-public final class BackupCommands {
+public record BackupCommands(
+    NodeCore node, BackupControl control, BackupFolder ownFolder, Requester requester) {
   private static final String WOULD_DELETE =
       "nothing was changed: the schedule would delete %s. Let it keep more, or repeat the command with --yes";
-
-  private final NodeCore node;
-  private final BackupControl control;
-  private final BackupFolder ownFolder;
-  private final Requester requester;
-
-  BackupCommands(
-      NodeCore node, BackupControl control, BackupFolder ownFolder, Requester requester) {
-    this.node = node;
-    this.control = control;
-    this.ownFolder = ownFolder;
-    this.requester = requester;
-  }
 
   /** Runs a command with the latest state. */
   private void withState(Callback<?, String> answer, Consumer<BackupState> command) {

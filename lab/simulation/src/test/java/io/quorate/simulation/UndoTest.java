@@ -3,9 +3,9 @@ package io.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.backup.feature.BackupFeature;
 import io.quorate.coordinator.internode.Verb;
+import io.quorate.coordinator.quorum.RequestQuorum;
 import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;

@@ -50,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The rounds are owned by the thread for metrics. Messages are sent on the first shard.
  */
-public final class ClusterRoutes {
+public record ClusterRoutes(
+    NodeCore node, Executor thread, AdminServer server, NodeQuestions questions) {
   private static final int WINDOW = 64;
   private static final int MAX_ROUNDS_OF_A_ROUTE = 16;
   private static final int MAX_NAMED_MISSING = 20;
@@ -72,11 +73,6 @@ public final class ClusterRoutes {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long FRESH_NANOS_A_NODE = TimeUnit.MILLISECONDS.toNanos(10);
 
-  private final Executor thread;
-  private final NodeCore node;
-  private final AdminServer server;
-  private final NodeQuestions questions;
-
   /**
    * Combines the answers of nodes as they arrive.
    *
@@ -87,13 +83,6 @@ public final class ClusterRoutes {
       Supplier<Map<String, String>> nextParameters,
       BiConsumer<NodeInfo, T> add,
       Supplier<Object> result) {}
-
-  ClusterRoutes(NodeCore node, Executor thread, AdminServer server, NodeQuestions questions) {
-    this.thread = thread;
-    this.node = node;
-    this.server = server;
-    this.questions = questions;
-  }
 
   /**
    * Adds a route for this node, and {@linkplain AdminRoute#ofCluster that for the cluster}.

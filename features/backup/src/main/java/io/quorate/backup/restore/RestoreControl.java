@@ -33,20 +33,12 @@ import org.jspecify.annotations.Nullable;
  * The commands of an operator for restores. Any node answers them from the metadata. Safe for
  * concurrent use. Answers come on the first shard.
  */
-public final class RestoreControl {
+public record RestoreControl(NodeCore node, RestoreMember member) {
   static final String CANCELLED = "it was cancelled";
 
   private static final String UNKNOWN =
       "; 'nodetool restore --status' shows whether the command took effect";
   private static final int MAX_LISTED_NODES = 5;
-
-  private final NodeCore node;
-  private final RestoreMember member;
-
-  RestoreControl(NodeCore node, RestoreMember member) {
-    this.node = node;
-    this.member = member;
-  }
 
   /** Begins a restore, unless it is running already. */
   public void begin(RestoreRequest request, Requester by, Callback<RestoreStatus, String> answer) {
