@@ -5,6 +5,7 @@ import io.quorate.sstable.row.ByteWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes a dictionary from samples of the blocks that it will compress. Not thread-safe. */
@@ -77,6 +78,11 @@ public final class DictionaryTrainer {
     double savedShare = plainShare - compressedShare(trained);
     // It takes room in each SSTable and in memory.
     return savedShare > plainShare / 32 && savedShare * dataBytes > 2 * length ? trained : null;
+  }
+
+  /** Returns the samples, in the form that Zstandard gets. */
+  public List<byte[]> samples() {
+    return Stream.concat(tests.stream(), training.stream()).toList();
   }
 
   /** Returns the first sample as a dictionary, without any training; null if there is none. */
