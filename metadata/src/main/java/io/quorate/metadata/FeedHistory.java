@@ -2,6 +2,8 @@ package io.quorate.metadata;
 
 import io.quorate.metadata.backup.Restore;
 import io.quorate.metadata.feed.ChangeFeeds.Feed;
+import io.quorate.metadata.retired.Removal;
+import io.quorate.metadata.retired.Removal.Kind;
 import io.quorate.metadata.schema.TableMetadata;
 import java.util.Objects;
 import java.util.UUID;
@@ -34,7 +36,10 @@ public final class FeedHistory {
       ClusterMetadata metadata, UUID tableId, String datacenter, long since) {
     TableMetadata table = metadata.table(tableId);
     Feed feed = metadata.feeds().byTable().get(tableId);
-    if (table == null || !metadata.isNamed(tableId)) {
+    Removal removal = metadata.retirementOf(tableId);
+    if (removal != null) {
+      return removal.subject() + (removal.kind() == Kind.DROP ? " was dropped" : " was truncated");
+    } else if (table == null) {
       return "its table was truncated or dropped";
     } else if (feed == null) {
       return table + " has no change feed now: " + whyNone(metadata, table);
