@@ -105,6 +105,7 @@ SECURITY LABEL ON FIELD shop.address.street IS 'personal';
 -- A table with a history: some of its stored values must never be shown again.
 INSERT INTO shop.people (k, gone, again, old) VALUES (-1, 1, 'hidden', {a: 1});
 TRUNCATE "Other".tiers;
+TRUNCATE "Other"."Quoted";
 ALTER TABLE shop.people DROP (gone, again);
 ALTER TABLE shop.people DROP old;
 ALTER TABLE shop.people ADD again text;

@@ -43,6 +43,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -373,6 +374,7 @@ class HiddenValuesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("soak")
   void aFeedNamesNoRowWhoseDeletionComesLate(Late late) {
     missAndGrant(late, false);
     nodes.catchUp(nodes.a);
@@ -653,6 +655,7 @@ class HiddenValuesTest {
 
   /** Each read ends after 100,000 deleted rows. */
   @Test
+  @Tag("soak")
   void aClearDoesNotEndAtTheLimitOfEffort() {
     createWideTable("");
     for (int first = 10; first < 210_000; first += 1_000) {

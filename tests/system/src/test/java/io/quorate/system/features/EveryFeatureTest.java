@@ -268,6 +268,9 @@ class EveryFeatureTest {
           smaller.session().execute("DROP KEYSPACE " + keyspace);
         }
         smaller.tool(0, "restore", "--to", thirdTime);
+        // The column had its mask when this cluster dropped the table.
+        assertThat(smaller.shell("DESCRIBE TABLE shop.people")).contains("card text MASKED");
+        smaller.session().execute("ALTER TABLE shop.people ALTER card DROP MASKED");
         // ALL would need three replicas in one keyspace. QUORUM asks both nodes too.
         Contents restored = Contents.withoutSearches(smaller.session(), QUORUM);
         restored.assertSameRowsAs(third);
