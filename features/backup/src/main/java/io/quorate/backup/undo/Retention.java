@@ -60,8 +60,8 @@ public final class Retention implements NodeService {
   /** By the epoch of the removal. */
   private final Map<Long, Watched> watched = new HashMap<>();
 
-  /** The removals up to this epoch are older than this process. */
-  private long startEpoch;
+  /** A removal may be older than this process, although it is applied after the start. */
+  private long startSeconds;
 
   /** This node's knowledge of a removal. */
   private static final class Watched {
@@ -90,7 +90,7 @@ public final class Retention implements NodeService {
 
   @Override
   public void start() {
-    startEpoch = node.metadata().epoch();
+    startSeconds = node.clock().wallSeconds();
     node.onMetadata(this::lead);
     leading.every(TimeUnit.SECONDS.toNanos(1), this::lead);
     freeing.every(TimeUnit.SECONDS.toNanos(1), this::freeSpace);
@@ -212,7 +212,7 @@ public final class Retention implements NodeService {
   /** Returns an age that a removal has even if this node's wall clock is wrong. */
   private long ageMillis(Removal removal) {
     long millis = TimeUnit.NANOSECONDS.toMillis(node.clock().nanos() - watched(removal).sinceNanos);
-    return removal.epoch() > startEpoch
+    return removal.seconds() >= startSeconds
         ? millis
         : Math.max(millis, 1_000 * (node.checkedClock().confirmedSeconds() - removal.seconds()));
   }
