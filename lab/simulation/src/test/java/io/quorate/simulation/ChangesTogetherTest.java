@@ -12,6 +12,7 @@ import io.quorate.metadata.schema.Replication;
 import io.quorate.simulation.FlawedMessaging.Flaw;
 import io.quorate.simulation.OwnershipRun.Moment;
 import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.History.Outcome;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -201,6 +202,7 @@ class ChangesTogetherTest {
         () ->
             run.transition() == null && run.cluster.hosts().stream().allMatch(run.cluster::serves));
     run.registers.change(new MetadataChange.DropKeyspace(Registers.KEYSPACE, false));
+    SimulatedRestore.clear(run.cluster, _ -> true); // it would keep its three replicas
     run.registers.create(new Replication.NetworkTopology(new TreeMap<>(Map.of("datacenter2", 1))));
     run.work(2);
     ClusterMetadata metadata = run.metadata();

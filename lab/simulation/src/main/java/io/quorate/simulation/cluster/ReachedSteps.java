@@ -20,6 +20,8 @@ public final class ReachedSteps {
           IrreversibleStep.QUARANTINED_WRITES, "SetAsideTest",
           // The scenarios undo each drop of a column, or end before its snapshot expires.
           IrreversibleStep.ERASED_CELLS, "DroppedValuesTest",
+          // The tables of the scenarios are retired, and not emptied in place.
+          IrreversibleStep.TRUNCATE, "UndoTest",
           // Simulated nodes have no audit log.
           IrreversibleStep.OLDEST_AUDIT_FILE, "AuditLogTest",
           // These two are simulated with fixed stories, whose checks know the times of the logs.
