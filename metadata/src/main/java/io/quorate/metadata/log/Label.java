@@ -24,7 +24,7 @@ public record Label(String change, String subject) {
       case MetadataChange.AlterTable it -> new Label("ALTER TABLE", it.after().name());
       case MetadataChange.DropTable it -> new Label("DROP TABLE", it.name());
       case MetadataChange.TruncateTable _ -> new Label("TRUNCATE");
-      case MetadataChange.RemovalChange _ -> new Label("end of an auto snapshot");
+      case MetadataChange.RemovalChange _ -> new Label("change of retired tables");
       case MetadataChange.ExpectImport _ -> new Label("import");
       case MetadataChange.CreateType _ -> new Label("CREATE TYPE");
       case MetadataChange.AlterType _ -> new Label("ALTER TYPE");

@@ -128,8 +128,8 @@ final class SnapshotCommands {
   @Command(
       description = {
         "Deletes snapshots.",
-        "This includes the node's auto snapshots, which undo a TRUNCATE or DROP. To clear these on"
-            + " all nodes, use 'autosnapshot clear'."
+        "This includes the auto snapshots, which undo a TRUNCATE or DROP. An auto snapshot is"
+            + " deleted on all nodes."
       })
   static int clearsnapshot(
       @Option(names = "-t", paramLabel = "NAME", description = "the snapshot with this name")
