@@ -77,7 +77,7 @@ final class RestoreTask {
   private static final int MAX_REPAIRS = 3;
   private static final int MAX_IMPORTS = 3;
 
-  /** A full disk gives up an auto snapshot within this time. */
+  /** A pause for a full disk to free the replaced rows. If it is too short, the restore fails. */
   private static final long ROOM_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final NodeCore node;

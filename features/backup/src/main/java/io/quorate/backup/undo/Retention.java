@@ -48,7 +48,7 @@ public final class Retention implements NodeService {
   /** The most dropped tables and keyspaces without rows whose schema and permissions are kept. */
   private static final int MAX_EMPTY = 100;
 
-  /** The disk gets this time to show the space of deleted files, before the next ones go. */
+  /** A pause for the disk to show freed space. If it is too short, another removal ends early. */
   private static final long DELETION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final NodeCore node;
