@@ -464,8 +464,24 @@ class UndoOwnersTest {
 
   @Test
   @Tag("ci")
+  void theRowsOfADamagedFileComeFromTheOtherReplicas() throws IOException {
+    truncateAndDamage(3);
+    undo(false);
+    assertThat(rowsAtOne(story.last)).isEqualTo(ROWS);
+  }
+
+  @Test
+  @Tag("ci")
   void aDamagedFileIsNotTakenForWhole() throws IOException {
-    start(3);
+    truncateAndDamage(1);
+    assertThatThrownBy(() -> undo(false)).hasMessageContainingAll("damaged", "--partial");
+
+    undo(true);
+    assertThat(story.values()).isBetween(1, ROWS - 1);
+  }
+
+  private void truncateAndDamage(int replicas) throws IOException {
+    start(replicas);
     fill();
     String id = story.cluster.metadata().table("k", "t").id().toString();
     mistake("TRUNCATE k.t");
@@ -474,10 +490,6 @@ class UndoOwnersTest {
         story.last.disk().flipBit(file, 800);
       }
     }
-    assertThatThrownBy(() -> undo(false)).hasMessageContainingAll("damaged", "--partial");
-
-    undo(true);
-    assertThat(story.values()).isEqualTo(ROWS);
   }
 
   @Test

@@ -29,7 +29,16 @@ public record Arrival(NodeCore node, DataParts data, SerialService serial) {
   /** Waits for as long as the delivery of hints makes progress, and fails with what is left. */
   public Procedure await(Removal removal) {
     Backoff backoff = Backoff.ofBackgroundWork(node.environment().random());
-    return node.settle().then(() -> await(removal, backoff, endedHints()));
+    return node.settle()
+        .forEach(removal.tables(), this::quarantineDamage)
+        .then(() -> await(removal, backoff, endedHints()));
+  }
+
+  /** The rows of a damaged file are fetched again. The import would only refuse that file. */
+  private Procedure quarantineDamage(TableMetadata table) {
+    return steps()
+        .io(done -> node.engine().maintenance().verify(table.id(), done))
+        .attempt(MAX_ATTEMPTS, () -> 0);
   }
 
   private Procedure await(Removal removal, Backoff backoff, long endedHints) {
