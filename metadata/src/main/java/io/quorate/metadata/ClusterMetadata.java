@@ -19,7 +19,7 @@ import io.quorate.metadata.ring.Placement;
 import io.quorate.metadata.ring.TokenRing;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
-import io.quorate.metadata.roles.GrantTimes;
+import io.quorate.metadata.roles.Grants;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.roles.Seal;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -65,8 +65,7 @@ public final class ClusterMetadata {
   private final @Nullable Restore restore;
   private final @Nullable UUID clusterId;
   private final @Nullable Seal seal;
-  private final GrantTimes grantTimes;
-  private volatile long lastGrantSeconds = -1;
+  private final Grants grants;
   private final RetiredTables retired;
   private final StoredKeyspaces stored;
   private final SortedMap<UUID, Long> lifetimeLimits;
@@ -95,7 +94,7 @@ public final class ClusterMetadata {
     this.restore = draft.restore;
     this.clusterId = draft.clusterId;
     this.seal = draft.seal;
-    this.grantTimes = draft.grantTimes;
+    this.grants = draft.grants;
     this.retired = draft.retired;
     this.lifetimeLimits = draft.lifetimeLimits;
     this.version = draft.version;
@@ -131,7 +130,7 @@ public final class ClusterMetadata {
     public @Nullable Restore restore;
     public @Nullable UUID clusterId;
     public @Nullable Seal seal;
-    public GrantTimes grantTimes = GrantTimes.NONE;
+    public Grants grants = Grants.NONE;
     public RetiredTables retired = RetiredTables.NONE;
     public SortedMap<UUID, Long> lifetimeLimits = Collections.emptySortedMap();
 
@@ -161,7 +160,7 @@ public final class ClusterMetadata {
     draft.restore = restore;
     draft.clusterId = clusterId;
     draft.seal = seal;
-    draft.grantTimes = grantTimes;
+    draft.grants = grants;
     draft.retired = retired;
     draft.lifetimeLimits = lifetimeLimits;
     change.accept(draft);
@@ -330,16 +329,8 @@ public final class ClusterMetadata {
     return seal;
   }
 
-  public GrantTimes grantTimes() {
-    return grantTimes;
-  }
-
-  /** Returns {@link GrantTimes#lastSeconds()}, which each write needs, without a search. */
-  public long lastGrantSeconds() {
-    if (lastGrantSeconds < 0) {
-      lastGrantSeconds = grantTimes.lastSeconds();
-    }
-    return lastGrantSeconds;
+  public Grants grants() {
+    return grants;
   }
 
   /** Returns the address of a node for a message, or its host ID if it is no member. */

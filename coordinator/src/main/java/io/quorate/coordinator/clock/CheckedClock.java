@@ -69,17 +69,6 @@ public final class CheckedClock implements Clock {
     this.own = own;
   }
 
-  /**
-   * Returns the second of the shared clock, which is in the order of the events on all nodes. If it
-   * is further from the wall clock than that of any node can be, the wall clock limits it.
-   */
-  public static long orderedSeconds(long sharedMicros, long wallSeconds) {
-    long seconds = sharedMicros / 1_000_000;
-    return seconds < wallSeconds - TOLERANCE_SECONDS
-        ? wallSeconds
-        : Math.min(seconds, wallSeconds + 2 * TOLERANCE_SECONDS);
-  }
-
   /** Returns the clocks of the machine. */
   Clock unchecked() {
     return own;

@@ -1,6 +1,5 @@
 package io.quorate.cql.request;
 
-import io.quorate.coordinator.clock.CheckedClock;
 import io.quorate.coordinator.request.CausalSession;
 import io.quorate.coordinator.request.Coordinator;
 import io.quorate.coordinator.request.RequestContext;
@@ -9,6 +8,7 @@ import io.quorate.cql.functions.TimeUuids;
 import io.quorate.environment.Clock;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Randomness;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.roles.Access;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.BoundValues;
@@ -17,6 +17,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.types.CqlType;
+import io.quorate.sstable.row.Dates;
 import io.quorate.sstable.row.Mutation;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,6 @@ public final class ExecutionContext implements ScalarFunction.Context {
   private final Work work;
   private final ResponseReceiver receiver;
   private long timestampMicros;
-  private long writeSeconds = -1;
 
   /** The time limit that the statement has asked for; negative if there is none. */
   private long timeoutNanos = -1;
@@ -282,18 +282,18 @@ public final class ExecutionContext implements ScalarFunction.Context {
   }
 
   /**
-   * Returns the time of new tombstones, at which TTLs also begin. A change feed compares it with
-   * the time of a grant, which is from the shared clock. So it is {@link #nowSeconds}, unless that
-   * would put the write before an earlier grant, or after a later one.
+   * Returns the date of new tombstones. Its mark is the last grant that this node knows, so that a
+   * change feed can tell which roles may see the deleted key.
    */
-  public long writeSeconds() {
-    if (writeSeconds < 0) {
-      long shared = CheckedClock.orderedSeconds(node.coordinator().nowMicros(), nowSeconds);
-      long afterGrants = node.coordinator().metadata().lastGrantSeconds() + 1;
-      boolean isGiven = parameters.nowSeconds() == nowSeconds && nowSeconds != clockSeconds();
-      writeSeconds = isGiven ? nowSeconds : Math.min(shared, Math.max(nowSeconds, afterGrants));
-    }
-    return writeSeconds;
+  public long deletionDate() {
+    return Dates.of(nowSeconds, node.coordinator().metadata().grants().last());
+  }
+
+  /** Returns the date at which a new value expires. Only a table with a feed pays for a mark. */
+  public long expiryDate(TableMetadata table, int ttlSeconds) {
+    ClusterMetadata metadata = node.coordinator().metadata();
+    int mark = metadata.feeds().has(table.id()) ? metadata.grants().last() : 0;
+    return Dates.of(nowSeconds + ttlSeconds, mark);
   }
 
   /**

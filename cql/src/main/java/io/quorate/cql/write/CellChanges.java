@@ -1,7 +1,9 @@
 package io.quorate.cql.write;
 
+import io.quorate.cql.request.ExecutionContext;
 import io.quorate.cql.request.ValueSlot;
 import io.quorate.cql.request.Work;
+import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.protocol.types.ByteSink;
 import io.quorate.sstable.row.FragmentWriter;
 import java.nio.ByteBuffer;
@@ -29,7 +31,8 @@ final class CellChanges {
   private final FragmentWriter writer;
   private final long timestampMicros;
   private final int ttlSeconds;
-  private final long nowSeconds;
+  private final long deletionDate;
+  private final long expiryDate;
 
   private final ValueSlot slot = new ValueSlot();
   private final Map<byte[], Change> byPath = new TreeMap<>(Arrays::compareUnsigned);
@@ -68,11 +71,21 @@ final class CellChanges {
    *
    * @param ttlSeconds 0 for values that do not expire
    */
-  CellChanges(FragmentWriter writer, long timestampMicros, int ttlSeconds, long nowSeconds) {
+  CellChanges(
+      FragmentWriter writer,
+      TableMetadata table,
+      long timestampMicros,
+      int ttlSeconds,
+      ExecutionContext context) {
     this.writer = writer;
     this.timestampMicros = timestampMicros;
     this.ttlSeconds = ttlSeconds;
-    this.nowSeconds = nowSeconds;
+    this.deletionDate = context.deletionDate();
+    this.expiryDate = ttlSeconds > 0 ? context.expiryDate(table, ttlSeconds) : 0;
+  }
+
+  long expiryDate() {
+    return expiryDate;
   }
 
   /** Begins the changes of a partition. */
@@ -190,7 +203,7 @@ final class CellChanges {
   void remove(byte @Nullable [] path) {
     if (path == null) {
       check(null);
-      writer.tombstone(columnId, null, timestampMicros, nowSeconds);
+      writer.tombstone(columnId, null, timestampMicros, deletionDate);
     } else {
       change(path, null);
     }
@@ -214,7 +227,7 @@ final class CellChanges {
 
   void end() {
     if (deletedUpToMicros != NOTHING_DELETED) {
-      writer.complexDeletion(columnId, deletedUpToMicros, nowSeconds);
+      writer.complexDeletion(columnId, deletedUpToMicros, deletionDate);
     }
     if (increment != null) {
       byte[] amount = ByteBuffer.allocate(Long.BYTES).putLong(increment).array();
@@ -226,7 +239,7 @@ final class CellChanges {
     byPath.forEach((path, change) -> {
       byte[] value = change.value();
       if (value == null) {
-        writer.tombstone(columnId, path, timestampMicros, nowSeconds);
+        writer.tombstone(columnId, path, timestampMicros, deletionDate);
       } else {
         value(path, value, 0, value.length);
       }
@@ -235,14 +248,6 @@ final class CellChanges {
   }
 
   private void value(byte @Nullable [] path, byte[] bytes, int offset, int length) {
-    writer.cell(
-        columnId,
-        path,
-        timestampMicros,
-        ttlSeconds,
-        ttlSeconds > 0 ? nowSeconds + ttlSeconds : 0,
-        bytes,
-        offset,
-        length);
+    writer.cell(columnId, path, timestampMicros, ttlSeconds, expiryDate, bytes, offset, length);
   }
 }

@@ -197,7 +197,7 @@ public record ModificationPlan(
       byte[] key, @Nullable StoredCells stored, ExecutionContext context, FragmentWriter writer) {
     long timestampMicros = timestampMicros(context);
     CellChanges changes =
-        new CellChanges(writer, timestampMicros, ttlSeconds(context), context.writeSeconds());
+        new CellChanges(writer, table, timestampMicros, ttlSeconds(context), context);
     if (stored != null) {
       changes.useStored(stored);
     }
@@ -270,7 +270,7 @@ public record ModificationPlan(
     long timestampMicros = timestampMicros(context) + leadMicros;
     List<byte[]> keys = restrictions.keys(table.partitionKey().size(), context);
     CellChanges changes =
-        new CellChanges(out.writer(), timestampMicros, ttlSeconds(context), context.writeSeconds());
+        new CellChanges(out.writer(), table, timestampMicros, ttlSeconds(context), context);
     for (int i = 0; i < keys.size(); i++) {
       write(keys.get(i), context, out, changes, timestampMicros);
     }
@@ -300,10 +300,9 @@ public record ModificationPlan(
           count == 1 ? List.of(key) : CompositeKey.decode(key, count),
           context);
     }
-    long nowSeconds = context.writeSeconds();
     out.begin(this, key);
     switch (target) {
-      case DELETED_PARTITION -> writer.partitionDeletion(timestampMicros, nowSeconds);
+      case DELETED_PARTITION -> writer.partitionDeletion(timestampMicros, context.deletionDate());
       case DELETED_ROWS -> deleteRows(context, writer, timestampMicros);
       case STATIC_ROW -> writeStaticRow(1, context, writer, changes);
       case ROWS -> {
@@ -392,7 +391,7 @@ public record ModificationPlan(
       int ttlSeconds = changes.ttlSeconds();
       if (ttlSeconds > 0) {
         IrreversibleStep.EXPIRY_OF_A_WRITE.reached();
-        writer.rowLiveness(timestampMicros, ttlSeconds, context.writeSeconds() + ttlSeconds);
+        writer.rowLiveness(timestampMicros, ttlSeconds, changes.expiryDate());
       } else {
         writer.rowLiveness(timestampMicros);
       }
@@ -469,12 +468,12 @@ public record ModificationPlan(
   private void deleteRows(ExecutionContext context, FragmentWriter writer, long timestampMicros) {
     if (restrictions.namesRows(table)) {
       for (NamedRow row : NamedRow.all(restrictions.clustering(), context)) {
-        writer.beginRow(row.key()).rowDeletion(timestampMicros, context.writeSeconds()).endRow();
+        writer.beginRow(row.key()).rowDeletion(timestampMicros, context.deletionDate()).endRow();
       }
       return;
     }
     for (Slice slice : ClusteringSlices.of(restrictions.clustering(), context)) {
-      writer.rangeTombstone(slice.start(), slice.end(), timestampMicros, context.writeSeconds());
+      writer.rangeTombstone(slice.start(), slice.end(), timestampMicros, context.deletionDate());
     }
   }
 

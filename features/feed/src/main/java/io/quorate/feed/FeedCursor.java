@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * cursor   := version u8 (1) | origin | epoch i64 | ownership epoch i64 | removed i32 | quorum i32
  *           | pace i32 | list of (node id | position) | list of the ids of lost nodes
  *           | has scan u8 | [token i64 | key bytes16 | row key bytes32]
- *           | [last entry i64 of each position | [permitted i64]] | crc32c u32 of all before
+ *           | [last entry i64 of each position | [grant i32]] | crc32c u32 of all before
  * origin   := consumer i64 | table id | since i64 | data centre text | tokens range
  * position := stamp i64 | series i64 | place bytes32
  * </pre>
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param pace the most names that the next page takes. It falls if their rows do not fit
  * @param lost the nodes whose entries had a gap since the last covering page
  * @param scan the position of the first scan; null when it has ended
- * @param permittedSeconds no row may be named that was gone before this time (F12)
+ * @param grant no row may be named that was gone before the grant with this number (F12)
  */
 record FeedCursor(
     Origin origin,
@@ -52,7 +52,7 @@ record FeedCursor(
     SortedMap<UUID, Position> positions,
     SortedSet<UUID> lost,
     @Nullable RangePosition scan,
-    long permittedSeconds) {
+    int grant) {
 
   private static final int VERSION = 1;
   private static final int MAX_ROW_KEY_BYTES = RowKey.MAX_BYTES + 8;
@@ -113,11 +113,11 @@ record FeedCursor(
     }
     Origin ofPart =
         new Origin(origin.consumer, origin.table, origin.since, origin.datacenter, part);
-    return new FeedCursor(ofPart, epoch, covered, pace, positions, lost, rest, permittedSeconds);
+    return new FeedCursor(ofPart, epoch, covered, pace, positions, lost, rest, grant);
   }
 
-  FeedCursor with(@Nullable RangePosition otherScan, long otherSeconds) {
-    return new FeedCursor(origin, epoch, covered, pace, positions, lost, otherScan, otherSeconds);
+  FeedCursor with(@Nullable RangePosition otherScan, int otherGrant) {
+    return new FeedCursor(origin, epoch, covered, pace, positions, lost, otherScan, otherGrant);
   }
 
   /** Returns whether each node that an earlier cursor knows has moved on by some time. */
@@ -144,11 +144,11 @@ record FeedCursor(
       Wire.writeBytes16(out.writeLong(scan.token()), scan.key());
       Wire.writeBytes32(out, scan.afterRow());
     }
-    if (permittedSeconds != 0 || positions.values().stream().anyMatch(it -> it.lastEntry != 0)) {
+    if (grant != 0 || positions.values().stream().anyMatch(it -> it.lastEntry != 0)) {
       positions.values().forEach(position -> out.writeLong(position.lastEntry));
     }
-    if (permittedSeconds != 0) {
-      out.writeLong(permittedSeconds);
+    if (grant != 0) {
+      out.writeInt(grant);
     }
     return ByteBufUtil.getBytes(out.writeInt(Crc32c.of(out.array(), 0, out.writerIndex())));
   }
@@ -185,8 +185,8 @@ record FeedCursor(
     if (in.isReadable()) {
       positions.replaceAll((_, position) -> position.withLastEntry(in.readLong()));
     }
-    long permitted = in.isReadable() ? in.readLong() : 0;
-    return new FeedCursor(origin, epoch, covered, pace, positions, lost, scan, permitted);
+    int grant = in.isReadable() ? in.readInt() : 0;
+    return new FeedCursor(origin, epoch, covered, pace, positions, lost, scan, grant);
   }
 
   private static byte[] bound(ByteBuf in) {

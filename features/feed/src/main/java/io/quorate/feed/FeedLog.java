@@ -164,7 +164,7 @@ public final class FeedLog implements ChangeRecorder {
 
     @Nullable Mutation entriesOf(Mutation mutation, ClusterMetadata metadata, int maxBytes) {
       ByteWriter.setLong(epochCell, 0, metadata.epoch());
-      boolean isDated = metadata.seal() != null; // older nodes cannot read the times
+      boolean hasMarks = metadata.seal() != null; // older nodes cannot read them
       byte[] bytes = mutation.bytes();
       value.clear();
       FeedEntry.writeHead(
@@ -174,15 +174,15 @@ public final class FeedLog implements ChangeRecorder {
           reader.reset(bytes, mutation.fragmentOffset(), mutation.fragmentLength());
       entries.begin(InternalTable.FEED.id(), token, key);
       boolean isWhole = !changes.partitionDeletion().isNone();
-      long newest = Math.max(FeedEntry.UNDATED, changes.partitionDeletion().localSeconds());
+      int newest = OldDeletions.markOf(changes.partitionDeletion().date());
       FragmentReader.Entry change = changes.next();
       while (!isWhole && change != FragmentReader.Entry.END) {
-        long seconds =
+        int mark =
             change == FragmentReader.Entry.ROW
-                ? OldDeletions.writtenSeconds(changes.row(row))
-                : Math.max(FeedEntry.UNDATED, changes.localSeconds());
-        newest = Math.max(newest, seconds);
-        addName(change, changes, isDated ? seconds : FeedEntry.UNDATED);
+                ? OldDeletions.markOf(changes.row(row))
+                : OldDeletions.markOf(changes.date());
+        newest = Math.max(newest, mark);
+        addName(change, changes, hasMarks ? mark : FeedEntry.UNMARKED);
         change = changes.next();
         if (change == FragmentReader.Entry.END || value.length() > ENTRY_BYTES + 8 * headBytes) {
           endEntry(mutation, headBytes);
@@ -191,22 +191,22 @@ public final class FeedLog implements ChangeRecorder {
       }
       if (isWhole) {
         entries.begin(InternalTable.FEED.id(), token, key);
-        FeedEntry.writeSeconds(value, isDated ? newest : FeedEntry.UNDATED);
+        FeedEntry.writeMark(value, hasMarks ? newest : FeedEntry.UNMARKED);
         FeedEntry.writeSlice(value, Slice.ALL.start(), Slice.ALL.end());
         endEntry(mutation, headBytes);
       }
       return entries.isEmpty() ? null : Mutation.of(entries.finish());
     }
 
-    private void addName(FragmentReader.Entry change, FragmentReader at, long seconds) {
+    private void addName(FragmentReader.Entry change, FragmentReader at, int mark) {
       if (change == FragmentReader.Entry.ROW) {
-        FeedEntry.writeSeconds(value, seconds);
+        FeedEntry.writeMark(value, mark);
         FeedEntry.writeRow(value, at.bytes(), at.keyOffset(), at.keyLength());
         return;
       }
       RangeTombstone deleted = at.rangeTombstone();
       if (Arrays.compareUnsigned(deleted.end(), FIRST_REGULAR) > 0) {
-        FeedEntry.writeSeconds(value, seconds);
+        FeedEntry.writeMark(value, mark);
         FeedEntry.writeSlice(value, RowKeys.greater(deleted.start(), FIRST_REGULAR), deleted.end());
       }
     }

@@ -325,6 +325,6 @@ public final class FeedService implements FeedCoordinator {
         new TreeMap<>(),
         new TreeSet<>(),
         read.withRows() ? RangePosition.startOf(read.tokens().first()) : null,
-        FirstPage.permittedSeconds(metadata, read, replicas.clock().wallSeconds()));
+        FirstPage.grantOf(metadata, read).number());
   }
 }

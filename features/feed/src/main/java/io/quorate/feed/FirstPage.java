@@ -1,12 +1,12 @@
 package io.quorate.feed;
 
-import io.quorate.coordinator.clock.CheckedClock;
 import io.quorate.coordinator.request.ChangePage;
 import io.quorate.coordinator.request.ChangeRead;
 import io.quorate.coordinator.request.RequestContext;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.roles.Grants.Grant;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.sstable.row.ReadLimits;
@@ -28,39 +28,17 @@ record FirstPage(
     RequestContext context,
     Callback<ChangePage, RequestFailure> answer) {
 
-  /** A deletion after the first page must not seem older because of a small error of a clock. */
-  private static final long SKEW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
-  /**
-   * Returns the first second after the reader's grant; 0 if it may see all deletions. A grant that
-   * a wrong clock has dated in the future counts as made now.
-   */
-  static long permittedSeconds(ClusterMetadata metadata, ChangeRead read, long nowSeconds) {
+  /** Returns the last grant that the reader needs; none if it may see all deletions. */
+  static Grant grantOf(ClusterMetadata metadata, ChangeRead read) {
     Role role = read.reader() == null ? null : metadata.roles().named(read.reader());
     Resource table = Resource.table(read.table().keyspace(), read.table().name());
-    long seconds =
-        role == null ? 0 : metadata.grantTimes().lastSeconds(metadata.roles(), role, table);
-    // Two tolerances lie between this clock and the leader's, and two between that and the grant.
-    boolean isMisdated = seconds > nowSeconds + 4 * CheckedClock.TOLERANCE_SECONDS;
-    return seconds == 0 ? 0 : (isMisdated ? nowSeconds : seconds) + 1;
+    return role == null ? Grant.NONE : metadata.grants().lastOf(metadata.roles(), role, table);
   }
 
   void start(FeedCursor empty) {
-    long ageMicros = feed.replicas.clock().wallMicros() - 1_000_000 * empty.permittedSeconds();
-    long ageNanos = TimeUnit.MICROSECONDS.toNanos(ageMicros) - SKEW_NANOS;
-    if (-ageNanos > (context.deadlineNanos() - feed.replicas.nowNanos()) / 2) {
-      refuse(-ageNanos);
-    } else if (ageNanos < 0) {
-      feed.shards.currentOrFirst().schedule(-ageNanos, () -> ask(empty, feed.marginNanos()));
-    } else {
-      ask(empty, feed.marginNanos() - ageNanos);
-    }
-  }
-
-  /**
-   * @param youngNanos the time until the first page reaches back no further than the permission
-   */
-  private void ask(FeedCursor empty, long youngNanos) {
+    // A grant that a wrong clock has dated in the future counts as made now.
+    long ageSeconds = feed.replicas.clock().wallSeconds() - grantOf(metadata, read).seconds() - 1;
+    long youngNanos = feed.marginNanos() - TimeUnit.SECONDS.toNanos(Math.max(0, ageSeconds));
     Callback<ChangePage, RequestFailure> then =
         youngNanos <= 0 || !read.withRows()
             ? answer
@@ -71,6 +49,8 @@ record FirstPage(
   /**
    * Moves a first cursor past the entries that are older than it. Their rows are read and dropped.
    * That brings them to a quorum (F4), so the first scan will find them.
+   *
+   * @param youngNanos the time until the first page reaches back no further than the permission
    */
   private void skipRecent(ChangePage firstPage, long youngNanos) {
     FeedCursor first = Objects.requireNonNull(FeedCursor.decode(firstPage.cursor()));
@@ -78,7 +58,7 @@ record FirstPage(
         page -> {
           FeedCursor next = Objects.requireNonNull(FeedCursor.decode(page.cursor()));
           if (page.isComplete() && next.isAheadOf(first, feed.marginNanos())) {
-            byte[] cursor = next.with(first.scan(), first.permittedSeconds()).encode();
+            byte[] cursor = next.with(first.scan(), first.grant()).encode();
             answer.succeeded(new ChangePage(List.of(), cursor, false));
           } else {
             refuse(youngNanos);

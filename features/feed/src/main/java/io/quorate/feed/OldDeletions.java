@@ -3,6 +3,9 @@ package io.quorate.feed;
 import io.quorate.coordinator.request.ChangePage;
 import io.quorate.coordinator.request.ChangeRead;
 import io.quorate.coordinator.request.RowCompletion;
+import io.quorate.metadata.roles.Grants;
+import io.quorate.sstable.row.Dates;
+import io.quorate.sstable.row.Deletion;
 import io.quorate.sstable.row.FragmentReader;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.Slice;
@@ -13,33 +16,49 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Hides the keys that may have been deleted before the permission of a consumer. Writes and
- * deletions can reach a feed late, so the time of their arrival proves nothing. A page shows a key
- * only if its row exists, or has got a tombstone or a TTL since the grant (F12, F13). Stateless.
+ * deletions can reach a feed late, so their arrival proves nothing, and neither does a clock. A
+ * page shows a key only if its row exists, or has got a tombstone or a TTL from a coordinator that
+ * knew the grant (F12, F13). Stateless.
  */
 final class OldDeletions {
-  private static final long EXISTS = Long.MAX_VALUE;
+  /** The best reason that a page finds for showing a key. */
+  private enum Proof {
+    /** Nothing has removed the row. */
+    NONE,
+    OLD_DELETION,
+    /** The row exists, or was removed after the grant. */
+    USE;
+
+    Proof or(Proof other) {
+      return compareTo(other) >= 0 ? this : other;
+    }
+  }
 
   private OldDeletions() {}
 
+  /** Returns the mark of a tombstone or a TTL, as a {@link FeedEntry.Name} has it. */
+  static int markOf(long date) {
+    return Math.max(FeedEntry.UNMARKED, Dates.mark(date));
+  }
+
   /**
-   * Returns the second in which a row has got its newest tombstone or TTL; 0 if it has none.
+   * Returns the greatest mark among the tombstones and TTLs of a row; 0 if it has none of them.
    *
    * @param row before its first cell
    */
-  static long writtenSeconds(RowReader row) {
-    long last = row.hasDeletion() ? Math.max(FeedEntry.UNDATED, row.deletionLocalSeconds()) : 0;
+  static int markOf(RowReader row) {
+    int last = row.hasDeletion() ? markOf(row.deletionDate()) : 0;
     if (row.livenessExpires()) {
-      last = Math.max(last, row.livenessExpiresAtSeconds() - row.livenessTtlSeconds());
+      last = Math.max(last, markOf(row.livenessDate()));
     }
     while (row.nextCell()) {
       if (!row.isLiveCell(Long.MAX_VALUE)) {
-        long seconds =
-            row.isExpiring() ? row.expiresAtSeconds() - row.ttlSeconds() : row.localSeconds();
-        last = Math.max(last, Math.max(FeedEntry.UNDATED, seconds));
+        last = Math.max(last, markOf(row.date()));
       }
     }
     return last;
@@ -52,50 +71,48 @@ final class OldDeletions {
             page.table(), stored.row(new RowReader()), page.limits().nowSeconds());
   }
 
-  /** Returns the second since which a deleted or expired row is gone. */
-  private static long goneSeconds(RowReader row) {
-    long last = row.hasDeletion() ? row.deletionLocalSeconds() : 0;
-    last = Math.max(last, row.livenessExpiresAtSeconds());
-    while (row.nextCell()) {
-      last = Math.max(last, row.isExpiring() ? row.expiresAtSeconds() : row.localSeconds());
-    }
-    return last;
-  }
-
   /**
    * Returns a part in which a slice replaces each row whose key may be hidden. {@link WideClears}
    * then hides the bounds of the slices.
    *
    * @param names the names that the part has answered
-   * @param seconds the first second after the grant
+   * @param grant the number of the consumer's grant
    * @return a part without changes if neither the names nor the replicas have any deletion; null if
    *     all their deletions are older than the grant
    */
   static ChangePage.@Nullable Part permitted(
-      ChangePage.Part part, Collection<FeedEntry.Name> names, long seconds, ChangeRead page) {
+      ChangePage.Part part,
+      Collection<FeedEntry.Name> names,
+      Grants grants,
+      int grant,
+      ChangeRead page) {
     if (part.named().isEmpty() && part.cleared().isEmpty()) {
       return part;
     }
     FragmentReader stored = new FragmentReader().reset(part.rows().fragment());
-    // The last times at which the partition and each row are known to have been in use.
-    long newest = stored.partitionDeletion().localSeconds();
-    NavigableMap<byte[], Long> rows = new TreeMap<>(Arrays::compareUnsigned);
+    IntFunction<Proof> byMark =
+        mark ->
+            grants.isSince(mark, grant) ? Proof.USE : mark == 0 ? Proof.NONE : Proof.OLD_DELETION;
+    Deletion whole = stored.partitionDeletion();
+    Proof ofPartition = whole.isNone() ? Proof.NONE : byMark.apply(markOf(whole.date()));
+    NavigableMap<byte[], Proof> rows = new TreeMap<>(Arrays::compareUnsigned);
     for (FeedEntry.Name name : names) {
-      rows.merge(name.rows().start(), name.clears() ? 0 : name.seconds(), Math::max);
-      newest = Math.max(newest, name.seconds());
+      Proof proof = byMark.apply(name.mark());
+      rows.merge(name.rows().start(), name.clears() ? Proof.NONE : proof, Proof::or);
+      ofPartition = ofPartition.or(proof);
     }
     RowReader row = new RowReader();
     for (var entry = stored.next(); entry != FragmentReader.Entry.END; entry = stored.next()) {
       if (entry == FragmentReader.Entry.ROW) {
-        long last = exists(stored, page) ? EXISTS : goneSeconds(stored.row(row));
-        rows.merge(stored.rowKey(), last, Math::max);
+        Proof proof = exists(stored, page) ? Proof.USE : byMark.apply(markOf(stored.row(row)));
+        rows.merge(stored.rowKey(), proof, Proof::or);
       } else {
-        newest = Math.max(newest, stored.localSeconds());
+        ofPartition = ofPartition.or(byMark.apply(markOf(stored.date())));
       }
     }
-    newest = Math.max(newest, Collections.max(rows.values()));
-    if (newest < seconds) {
-      return newest == 0
+    ofPartition = ofPartition.or(Collections.max(rows.values()));
+    if (ofPartition != Proof.USE) {
+      return ofPartition == Proof.NONE
           ? new ChangePage.Part(part.rows(), part.below(), List.of(), List.of())
           : null;
     }
@@ -103,8 +120,7 @@ final class OldDeletions {
     List<byte[]> named = new ArrayList<>(part.named().size());
     for (byte[] key : part.named()) {
       // A static row, or the only row, shows no more than the partition key.
-      if (Arrays.compareUnsigned(key, FeedLog.FIRST_REGULAR) <= 0
-          || rows.getOrDefault(key, 0L) >= seconds) {
+      if (Arrays.compareUnsigned(key, FeedLog.FIRST_REGULAR) <= 0 || rows.get(key) == Proof.USE) {
         named.add(key);
       } else {
         cleared.add(Slice.ofRow(key));

@@ -16,6 +16,7 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.Timer;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.roles.Grants;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.ReadLimits;
 import java.util.ArrayList;
@@ -317,7 +318,7 @@ final class PageCoordination implements NamedRows.Listener {
             positions,
             lost,
             cursor.scan(),
-            cursor.permittedSeconds());
+            cursor.grant());
     succeed(List.of(), first, false);
   }
 
@@ -344,20 +345,22 @@ final class PageCoordination implements NamedRows.Listener {
 
   @Override
   public void delivered(List<ChangePage.Part> parts, int rows, OptionalInt fittingNames) {
-    if (cursor.permittedSeconds() == 0) {
+    if (cursor.grant() == 0) {
       continueScan(parts, rows, fittingNames);
       return;
     }
+    Grants grants = replicas.ring().metadata().grants();
     List<ChangePage.Part> permitted = new ArrayList<>(parts.size());
     for (ChangePage.Part part : parts) {
       var names = entries.partition(part.rows().key()).names;
-      var shown = OldDeletions.permitted(part, names, cursor.permittedSeconds(), read);
+      var shown = OldDeletions.permitted(part, names, grants, cursor.grant(), read);
       if (shown == null) {
         failed(
             FeedService.invalidCursor(
-                "it would name a row that was deleted before the GRANT to this consumer. A replica"
-                    + " has reported the deletion late, or a client has written the row with an"
-                    + " older timestamp. A new cursor is safe from this two minutes later"));
+                "it would name a row that may have been deleted before the GRANT to this consumer."
+                    + " A replica has reported the deletion late, a node that was cut off has made"
+                    + " it, or a client has written the row with an older timestamp. A new cursor"
+                    + " is safe from this two minutes later"));
         return;
       }
       awaitsDeletion |= shown.cleared().isEmpty() && shown.named().size() < part.named().size();
@@ -449,7 +452,7 @@ final class PageCoordination implements NamedRows.Listener {
             positions,
             covers ? new TreeSet<>() : lost,
             scan,
-            cursor.permittedSeconds());
+            cursor.grant());
     succeed(parts, next, covers && scan == null && !awaitsDeletion);
   }
 

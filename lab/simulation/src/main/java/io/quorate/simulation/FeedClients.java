@@ -111,8 +111,6 @@ final class FeedClients implements Actor {
     run.schema.change(
         new MetadataChange.ChangeRoles(
             run.cluster.metadata().epoch(), List.of(role), new TreeSet<>()));
-    // The role may see all deletions. One in the second of its grant would count as earlier (F12).
-    run.world.runFor(TimeUnit.SECONDS.toNanos(1));
     String repair = run.has(Setting.NO_READ_REPAIR) ? "'NONE'" : "'BLOCKING'";
     List<String> statements = new ArrayList<>();
     statements.add(plain.creation("bigint", "read_repair = " + repair));

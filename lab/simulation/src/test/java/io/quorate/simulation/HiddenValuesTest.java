@@ -88,21 +88,22 @@ class HiddenValuesTest {
         mistake(
             "A_LATE_DELETION_IS_SHOWN",
             test -> test.aFeedNamesNoRowWhoseDeletionComesLate(Late.ROW),
-            new Edit("feed.OldDeletions", "newest < seconds", "false")),
+            new Edit("feed.OldDeletions", "ofPartition != Proof.USE", "false")),
         mistake(
-            "A_GRANT_HAS_THE_WALL_TIME",
-            test -> test.aFastClockShowsNoDeletionFromBeforeTheGrant(0, 1_000),
-            new Edit(
-                "node.core.RaftMetadataRing", "sharedMicros.getAsLong()", "clock.wallMicros()")),
-        mistake(
-            "A_DELETION_HAS_THE_WALL_TIME",
+            "A_DELETION_HAS_NO_MARK",
             test -> test.aSlowClockOfACoordinatorEndsNoCursor("DELETE FROM ks.t WHERE k = 1"),
             new Edit(
-                "cql.request.ExecutionContext", "Math.max(nowSeconds, afterGrants)", "nowSeconds")),
+                "cql.request.ExecutionContext",
+                "node.coordinator().metadata().grants().last()",
+                "0")),
+        mistake(
+            "AN_EARLIER_GRANT_COUNTS",
+            test -> test.aFutureDateShowsNoDeletionFromBeforeTheGrant(Misdating.NOW_IN_SECONDS),
+            new Edit("metadata.roles.Grants", "grant <= number", "1 < number")),
         mistake(
             "A_LATE_INSERT_NAMES_A_DELETED_ROW",
             HiddenValuesTest::aFeedNamesNoRowWhoseInsertIsRepaired,
-            new Edit("feed.OldDeletions", "rows.getOrDefault(key, 0L) >= seconds", "true")),
+            new Edit("feed.OldDeletions", "rows.get(key) == Proof.USE", "true")),
         mistake(
             "A_CLEAR_KEEPS_ITS_BOUNDS",
             test -> test.aRepairedSliceShowsNoBounds("c = 7"),
@@ -123,7 +124,7 @@ class HiddenValuesTest {
             "A_PURGED_DELETION_IS_LEFT_OUT",
             test ->
                 test.aRowWhoseTombstoneIsPurgedIsNamed("DELETE FROM ks.w WHERE k = 2 AND c = 1"),
-            new Edit("feed.FeedLog", "OldDeletions.writtenSeconds(changes.row(row))", "0")),
+            new Edit("feed.FeedLog", "OldDeletions.markOf(changes.row(row))", "0")),
         mistake(
             "A_REPORT_SHOWS_ANY_KEY",
             HiddenValuesTest::aReportShowsAKeyOnlyToAReaderOfItsTable,
@@ -430,6 +431,77 @@ class HiddenValuesTest {
     nodes.run(100);
     assertThat(nodes.pages(fast)).contains("deleted before the GRANT");
     assertThat(nodes.changes).containsExactly("[row, 2, 1, 1]");
+  }
+
+  /** The ways in which a deletion gets a time that is after a later grant. */
+  enum Misdating {
+    NOW_IN_SECONDS,
+    ALL_CLOCKS_LEAP_AND_RETURN,
+    A_CUT_OFF_NODE_RESTARTS_WITH_A_FAST_CLOCK
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aFutureDateShowsNoDeletionFromBeforeTheGrant(Misdating how) {
+    createWideTable("");
+    grant("bert");
+    String deletion = "DELETE FROM ks.w USING TIMEOUT 30s WHERE k = 7 AND c = 7";
+    long hourMicros = TimeUnit.HOURS.toMicros(1);
+    FeedCluster.Gate late = nodes.hold(nodes.c, Verb.MUTATION);
+    switch (how) {
+      case NOW_IN_SECONDS -> {
+        int future =
+            (int) TimeUnit.MICROSECONDS.toSeconds(SimulatedWorld.EPOCH_MICROS + hourMicros);
+        var parameters =
+            QueryParameters.of(ConsistencyLevel.QUORUM, ConsistencyLevel.SERIAL, future, null);
+        RaceCluster.lines(nodes.send(nodes.a, deletion, parameters).get());
+      }
+      case ALL_CLOCKS_LEAP_AND_RETURN -> {
+        nodes.cluster.hosts().forEach(host -> host.jumpClock(hourMicros));
+        nodes.run(2_000);
+        execute(deletion);
+        nodes.cluster.hosts().forEach(host -> host.jumpClock(-hourMicros));
+      }
+      case A_CUT_OFF_NODE_RESTARTS_WITH_A_FAST_CLOCK -> {
+        FeedCluster.Gate cut = cutOff(nodes.b);
+        nodes.b.kill();
+        nodes.b.jumpClock(hourMicros);
+        nodes.start(nodes.b);
+        execute(nodes.b, ConsistencyLevel.ONE, deletion);
+        cut.lose();
+        nodes.b.jumpClock(-hourMicros);
+      }
+    }
+    nodes.run(20_000);
+    grantWideTable();
+    nodes.catchUp(nodes.a);
+    late.open();
+    execute(nodes.a, ConsistencyLevel.ALL, "ALTER TABLE ks.w WITH read_repair = 'BLOCKING'");
+    execute(nodes.a, ConsistencyLevel.ALL, "SELECT * FROM ks.w WHERE k = 7");
+    String outcome = nodes.pages(nodes.a);
+    assertThat(nodes.changes).containsExactly("[row, 2, 1, 1]");
+    assertThat(outcome).contains("deleted before the GRANT");
+  }
+
+  /** Nothing tells this deletion from one that the node made just before the grant. */
+  @Test
+  void aDeletionByANodeThatLacksTheGrantEndsTheCursor() {
+    createWideTable("");
+    FeedCluster.Gate cut = cutOff(nodes.c);
+    nodes.run(20_000);
+    grantWideTable();
+    nodes.run(121_000);
+    execute(nodes.c, ConsistencyLevel.ONE, "DELETE FROM ks.w WHERE k = 2");
+    nodes.catchUp(nodes.a);
+    cut.lose();
+    nodes.run(20_000);
+    execute(nodes.a, ConsistencyLevel.ALL, "SELECT * FROM ks.w WHERE k = 2");
+    assertThat(nodes.pages(nodes.a)).contains("deleted before the GRANT", "cut off");
+    assertThat(nodes.changes).containsExactly("[row, 2, 1, 1]");
+  }
+
+  private FeedCluster.Gate cutOff(SimulatedHost host) {
+    return nodes.hold((from, to, _) -> from.equals(host.name()) != to.equals(host.name()));
   }
 
   @ParameterizedTest

@@ -13,7 +13,7 @@ import io.quorate.metadata.ring.MissedRanges;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
-import io.quorate.metadata.roles.GrantTimes;
+import io.quorate.metadata.roles.Grants;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.roles.Seal;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -53,7 +53,7 @@ record StoredMetadata(
     PastRings rings,
     @Nullable UUID clusterId,
     @Nullable Seal seal,
-    GrantTimes grantTimes,
+    Grants grants,
     RetiredTables retired) {
 
   /** The {@link ChangeFeeds} without their rings. */
@@ -66,7 +66,7 @@ record StoredMetadata(
 
   static Codec<StoredMetadata> declare(Layouts all) {
     SortedMap<?, ?> none = Collections.emptySortedMap();
-    all.bare(Feeds.class, GrantTimes.class);
+    all.bare(Feeds.class, Grants.Grant.class, Grants.class);
     all.record(Seal.class).closed();
     all.record(LastAccess.class).section(1, "masked", null).section(2, "successor", null).closed();
     all.add(
@@ -94,7 +94,7 @@ record StoredMetadata(
         .section(17, "rings", PastRings.NONE)
         .section(18, "clusterId", null)
         .section(19, "seal", null)
-        .section(20, "grantTimes", GrantTimes.NONE)
+        .section(20, "grants", Grants.NONE)
         .section(21, "retired", RetiredTables.NONE)
         .closed();
   }
@@ -136,7 +136,7 @@ record StoredMetadata(
         metadata.feeds().rings(),
         metadata.clusterId(),
         metadata.seal(),
-        metadata.grantTimes(),
+        metadata.grants(),
         metadata.retired());
   }
 
@@ -166,7 +166,7 @@ record StoredMetadata(
           draft.restore = restore;
           draft.clusterId = clusterId;
           draft.seal = seal;
-          draft.grantTimes = grantTimes;
+          draft.grants = grants;
           draft.retired = retired;
           draft.lifetimeLimits = lifetimeLimits;
         });

@@ -3,7 +3,7 @@ package io.quorate.metadata.rules;
 import io.quorate.metadata.ChangeOutcome;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
-import io.quorate.metadata.roles.GrantTimes;
+import io.quorate.metadata.roles.Grants;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
@@ -20,7 +20,7 @@ import java.util.function.IntFunction;
 
 /**
  * The rules that need more than the metadata and a change. They give a cluster its {@link Seal} as
- * soon as its version allows one, and note the times of grants and of removals from then on.
+ * soon as its version allows one, and note the grants and the times of removals from then on.
  */
 public final class SealRules {
   private SealRules() {}
@@ -55,8 +55,8 @@ public final class SealRules {
     if (outcome instanceof ChangeOutcome.Applied(ClusterMetadata next)
         && next.seal() != null
         && next.roles().epoch() != before.roles().epoch()) {
-      GrantTimes times = before.grantTimes().after(before.roles(), next.roles(), nowSeconds);
-      return new ChangeOutcome.Applied(next.at(next.epoch(), draft -> draft.grantTimes = times));
+      Grants grants = before.grants().after(before.roles(), next.roles(), next.seal(), nowSeconds);
+      return new ChangeOutcome.Applied(next.at(next.epoch(), draft -> draft.grants = grants));
     }
     return outcome;
   }

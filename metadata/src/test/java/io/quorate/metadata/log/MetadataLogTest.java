@@ -9,7 +9,7 @@ import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.repair.RepairRound;
 import io.quorate.metadata.ring.NodeInfo;
-import io.quorate.metadata.roles.GrantTimes;
+import io.quorate.metadata.roles.Grants;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
@@ -111,7 +111,7 @@ class MetadataLogTest {
 
   /** The ring skips a proposal that it may have applied long ago. */
   @Test
-  void theTimeOfAGrantIsStoredUntilItsRoleIsDropped() {
+  void aGrantIsStoredUntilItsRoleIsDropped() {
     RandomProposals changes = new RandomProposals(1);
     while (metadata.seal() == null) {
       commit(changes.next(metadata, ClusterVersion.LATEST));
@@ -124,13 +124,19 @@ class MetadataLogTest {
     Role changed = anna.withStatus(true, false);
     commit(new MetadataChange.ChangeRoles(granted + 1, List.of(changed), new TreeSet<>()));
 
-    GrantTimes stored = MetadataCodec.decode(MetadataCodec.encode(metadata)).grantTimes();
-    assertThat(stored.lastSeconds(metadata.roles(), changed, Resource.table("shop", "t")))
-        .isEqualTo(granted);
-    assertThat(stored.lastSeconds(metadata.roles(), changed, Resource.table("other", "t")))
-        .isZero();
+    Grants stored = MetadataCodec.decode(MetadataCodec.encode(metadata)).grants();
+    assertThat(stored.lastOf(metadata.roles(), changed, Resource.table("shop", "t")))
+        .isEqualTo(new Grants.Grant(stored.last(), granted));
+    assertThat(stored.lastOf(metadata.roles(), changed, Resource.table("other", "t")))
+        .isEqualTo(Grants.Grant.NONE);
+    int number = stored.last();
+    assertThat(List.of(number - 1, number, number + 1, number + 1_000_000))
+        .as("the last number is of another cluster")
+        .map(each -> stored.isSince(each, number))
+        .containsExactly(false, true, true, false);
     commit(new MetadataChange.ChangeRoles(granted + 2, List.of(), new TreeSet<>(Set.of("reader"))));
-    assertThat(metadata.grantTimes().secondsByRole()).doesNotContainKey(anna.id());
+    assertThat(metadata.grants().byRole()).doesNotContainKey(anna.id());
+    assertThat(metadata.grants().last()).as("no number is used twice").isEqualTo(stored.last());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.quorate.node.core;
 
-import io.quorate.coordinator.clock.CheckedClock;
 import io.quorate.coordinator.request.MetadataRing;
 import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
@@ -68,7 +67,6 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
   private final List<Consumer<ClusterMetadata>> nodeListeners = new CopyOnWriteArrayList<>();
   private final Set<Waiter> waiters = new LinkedHashSet<>();
   private final Preparation preparation;
-  private volatile LongSupplier sharedMicros;
 
   /**
    * The metadata after all applied log entries. Ahead of the published ones while this node
@@ -145,12 +143,6 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
     this.clock = clock;
     this.shard = shard;
     this.preparation = preparation;
-    this.sharedMicros = clock::wallMicros;
-  }
-
-  /** Sets the clock that dates a change, so that it is after the earlier writes of all nodes. */
-  public void useSharedClock(LongSupplier micros) {
-    sharedMicros = micros;
   }
 
   /** Returns the name of a member of the cluster in the ring; see {@link RaftNames}. */
@@ -353,9 +345,9 @@ public final class RaftMetadataRing implements MetadataRing, StateMachine {
       public byte[] apply(byte[] command) {
         ahead = last == null ? ahead : MetadataLog.apply(ahead, last).metadata();
         last = null;
-        long seconds = CheckedClock.orderedSeconds(sharedMicros.getAsLong(), clock.wallSeconds());
         byte[] entry =
-            MetadataLog.decide(ahead, command, environment.random()::secretBytes, seconds);
+            MetadataLog.decide(
+                ahead, command, environment.random()::secretBytes, clock.wallSeconds());
         last = entry;
         return entry;
       }

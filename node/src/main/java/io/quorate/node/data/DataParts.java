@@ -112,7 +112,6 @@ public record DataParts(
                 new LinkWatch.Disk(
                     node.engine().status().recentSyncNanos(),
                     node.engine().writePacer().isFarBehind()));
-    node.ring().useSharedClock(clock::nowMicros);
     clock.onOwnTrouble(trouble ->
         node.membership()
             .updateSelf(own -> own.withHealth(trouble == null ? Member.HEALTHY : trouble.name())));

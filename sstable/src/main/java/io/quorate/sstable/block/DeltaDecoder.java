@@ -2,6 +2,7 @@ package io.quorate.sstable.block;
 
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.Dates;
 import io.quorate.sstable.row.MalformedException;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.RowReader;
@@ -229,6 +230,11 @@ final class DeltaDecoder {
 
   private void putSeconds(int ttlSeconds) {
     seconds = readVarlong(seconds);
+    if (number != (int) number) {
+      putInt(Dates.LONG_FORM);
+      putInt((int) (number >>> Integer.SIZE) - 1);
+      seconds = readVarlong(seconds);
+    }
     int written = times.seconds() + (int) number;
     times.noteSeconds(written);
     putInt(written + ttlSeconds);

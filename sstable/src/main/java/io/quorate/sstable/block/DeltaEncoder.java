@@ -2,6 +2,7 @@ package io.quorate.sstable.block;
 
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
+import io.quorate.sstable.row.Dates;
 import io.quorate.sstable.row.RowReader;
 import io.quorate.sstable.row.StoreKey;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.List;
  * steps     if STEP: the rise of the row key, less the rise before it
  * micros    each timestamp, less its {@link TimePrediction}
  * seconds   each time of expiry or deletion, less its prediction
+ *           before it, if the date has the long form: (its mark + 1) * 2^32
  * contents  the key as in a packed block, unless STEP
  *           if ROW: original key, paths and values, each with its length
  *           unless ROW: the whole value, with its length
@@ -206,7 +208,12 @@ final class DeltaEncoder {
   }
 
   private void addSeconds(int ttlSeconds) {
-    int written = body.readInt() - ttlSeconds;
+    int time = body.readInt();
+    if (time == Dates.LONG_FORM) {
+      seconds.putVarlong((body.readInt() + 1L) << Integer.SIZE);
+      time = body.readInt();
+    }
+    int written = time - ttlSeconds;
     seconds.putVarlong(written - times.seconds());
     times.noteSeconds(written);
   }

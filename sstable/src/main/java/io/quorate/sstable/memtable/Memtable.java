@@ -568,7 +568,7 @@ public final class Memtable {
         PartitionHead head =
             PartitionHead.read(at.valueBytes(), at.valueOffset(), at.valueLength());
         if (!head.deletion().isNone()) {
-          out.partitionDeletion(head.deletion().timestampMicros(), head.deletion().localSeconds());
+          out.partitionDeletion(head.deletion().timestampMicros(), head.deletion().date());
         }
         RangeTombstone range =
             head.hasRanges() ? at.rangeTombstones(entryKey).firstEndingAfter(RowKeys.LOWEST) : null;

@@ -78,11 +78,6 @@ public class ByteReader {
     return value;
   }
 
-  /** An unsigned 32-bit number, such as a time in seconds. */
-  final long readUnsignedInt() {
-    return readInt() & 0xFFFF_FFFFL;
-  }
-
   public final long readLong() {
     require(8);
     long value = (long) LONG.get(bytes, position);

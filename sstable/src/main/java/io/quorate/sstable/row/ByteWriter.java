@@ -81,11 +81,6 @@ public final class ByteWriter {
     length += 4;
   }
 
-  void putUnsignedInt(long value) {
-    Invariant.check(value >>> 32 == 0, "a 32-bit number of seconds", value, 0xFFFF_FFFFL);
-    putInt((int) value);
-  }
-
   public void putLong(long value) {
     reserve(8);
     LONG.set(bytes, length, value);

@@ -199,11 +199,8 @@ final class CellMerger {
     if (left.isTombstone() != right.isTombstone()) {
       return left.isTombstone() ? 1 : -1;
     }
-    if (left.isTombstone() || left.isComplexDeletion()) {
-      return Long.compare(left.localSeconds(), right.localSeconds());
-    }
-    if (left.expiresAtSeconds() != right.expiresAtSeconds()) {
-      return Long.compare(left.expiresAtSeconds(), right.expiresAtSeconds());
+    if (left.date() != right.date()) {
+      return Dates.compare(left.date(), right.date());
     }
     if (left.ttlSeconds() != right.ttlSeconds()) {
       return Integer.compare(right.ttlSeconds(), left.ttlSeconds());

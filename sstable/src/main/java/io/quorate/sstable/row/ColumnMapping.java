@@ -53,7 +53,7 @@ public final class ColumnMapping {
     FragmentWriter converted = new FragmentWriter().begin();
     Deletion deletion = in.partitionDeletion();
     if (!deletion.isNone()) {
-      converted.partitionDeletion(deletion.timestampMicros(), deletion.localSeconds());
+      converted.partitionDeletion(deletion.timestampMicros(), deletion.date());
     }
     for (FragmentReader.Entry entry = in.next();
         entry != FragmentReader.Entry.END;

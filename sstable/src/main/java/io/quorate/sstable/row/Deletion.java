@@ -3,23 +3,28 @@ package io.quorate.sstable.row;
 /**
  * A tombstone of a row, a range, a collection or a partition. It deletes all data that it covers
  * and whose timestamp is not greater. Of two deletions the one with the greater timestamp wins,
- * then the one with the greater local time.
+ * then the one with the greater date.
  *
  * @param timestampMicros greatest timestamp of the deleted data
- * @param localSeconds wall time of the deletion, by which it is purged
+ * @param date see {@link Dates}
  */
-public record Deletion(long timestampMicros, long localSeconds) implements Comparable<Deletion> {
+public record Deletion(long timestampMicros, long date) implements Comparable<Deletion> {
 
   /** No deletion. */
   public static final Deletion NONE = new Deletion(Long.MIN_VALUE, 0);
 
   static Deletion read(ByteReader in) {
-    return new Deletion(in.readLong(), in.readUnsignedInt());
+    return new Deletion(in.readLong(), Dates.read(in));
   }
 
   void write(ByteWriter out) {
     out.putLong(timestampMicros);
-    out.putUnsignedInt(localSeconds);
+    Dates.write(out, date);
+  }
+
+  /** Returns the wall time of the deletion, by which it is purged. */
+  public long localSeconds() {
+    return Dates.seconds(date);
   }
 
   public boolean isNone() {
@@ -32,7 +37,7 @@ public record Deletion(long timestampMicros, long localSeconds) implements Compa
 
   /**
    * Returns whether this deletes everything that is not newer than a timestamp, deletions included.
-   * At an equal timestamp another deletion could still win by its local time.
+   * At an equal timestamp another deletion could still win by its date.
    */
   public boolean deletesAllUpTo(long newestMicros) {
     return newestMicros < timestampMicros;
@@ -49,6 +54,6 @@ public record Deletion(long timestampMicros, long localSeconds) implements Compa
   @Override
   public int compareTo(Deletion other) {
     int byTimestamp = Long.compare(timestampMicros, other.timestampMicros);
-    return byTimestamp != 0 ? byTimestamp : Long.compare(localSeconds, other.localSeconds);
+    return byTimestamp != 0 ? byTimestamp : Dates.compare(date, other.date);
   }
 }

@@ -72,7 +72,7 @@ public final class FragmentAssembler {
     out.begin();
     Deletion deletion = partition.partitionDeletion();
     if (!deletion.isNone()) {
-      out.partitionDeletion(deletion.timestampMicros(), deletion.localSeconds());
+      out.partitionDeletion(deletion.timestampMicros(), deletion.date());
     }
     boolean direct = !partition.hasRanges() && !limits.reversed();
     boolean staticLeads = limits.includeStatic() && !limits.reversed() && beginsLow(limits);

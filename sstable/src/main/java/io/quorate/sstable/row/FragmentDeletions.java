@@ -16,7 +16,7 @@ public final class FragmentDeletions {
     FragmentWriter out = new FragmentWriter().begin();
     Deletion ofPartition = in.partitionDeletion();
     if (!ofPartition.isNone()) {
-      out.partitionDeletion(ofPartition.timestampMicros(), ofPartition.localSeconds());
+      out.partitionDeletion(ofPartition.timestampMicros(), ofPartition.date());
     }
     RowReader row = new RowReader();
     for (Entry entry = in.next(); entry != Entry.END; entry = in.next()) {
@@ -31,7 +31,7 @@ public final class FragmentDeletions {
 
   private static void copy(RowReader row, FragmentWriter out) {
     if (row.hasDeletion()) {
-      out.rowDeletion(row.deletionTimestampMicros(), row.deletionLocalSeconds());
+      out.rowDeletion(row.deletionTimestampMicros(), row.deletionDate());
     }
     while (row.nextCell()) {
       if (row.isTombstone() || row.isComplexDeletion()) {

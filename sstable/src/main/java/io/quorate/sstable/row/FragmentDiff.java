@@ -62,7 +62,7 @@ public final class FragmentDiff {
     out.begin();
     Deletion deletion = merged.partitionDeletion();
     if (deletion.supersedes(replica.partitionDeletion())) {
-      out.partitionDeletion(deletion.timestampMicros(), deletion.localSeconds());
+      out.partitionDeletion(deletion.timestampMicros(), deletion.date());
     }
     replicaEntry = replica.next();
     for (Entry entry = merged.next(); entry != Entry.END; entry = merged.next()) {
@@ -144,17 +144,15 @@ public final class FragmentDiff {
   private void diffBody(RowReader wanted, RowReader has) {
     if (wanted.hasLiveness()
         && (wanted.livenessTimestampMicros() != has.livenessTimestampMicros()
-            || wanted.livenessExpiresAtSeconds() != has.livenessExpiresAtSeconds()
+            || wanted.livenessDate() != has.livenessDate()
             || wanted.livenessTtlSeconds() != has.livenessTtlSeconds())) {
       out.rowLiveness(
-          wanted.livenessTimestampMicros(),
-          wanted.livenessTtlSeconds(),
-          wanted.livenessExpiresAtSeconds());
+          wanted.livenessTimestampMicros(), wanted.livenessTtlSeconds(), wanted.livenessDate());
     }
     if (wanted.hasDeletion()
         && (wanted.deletionTimestampMicros() != has.deletionTimestampMicros()
-            || wanted.deletionLocalSeconds() != has.deletionLocalSeconds())) {
-      out.rowDeletion(wanted.deletionTimestampMicros(), wanted.deletionLocalSeconds());
+            || wanted.deletionDate() != has.deletionDate())) {
+      out.rowDeletion(wanted.deletionTimestampMicros(), wanted.deletionDate());
     }
     if (RowReader.compareOriginalKeys(wanted, has) != 0) {
       out.copyOriginalKey(wanted);
@@ -173,8 +171,7 @@ public final class FragmentDiff {
   private static boolean sameCell(RowReader left, RowReader right) {
     return left.timestampMicros() == right.timestampMicros()
         && left.isTombstone() == right.isTombstone()
-        && left.localSeconds() == right.localSeconds()
-        && left.expiresAtSeconds() == right.expiresAtSeconds()
+        && left.date() == right.date()
         && left.ttlSeconds() == right.ttlSeconds()
         && Arrays.equals(
             left.bytes(),

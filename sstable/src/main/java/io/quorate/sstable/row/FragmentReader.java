@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * Fragment := flags u8
- *           | [timestampMicros i64 | localSeconds u32]     if PARTITION_DELETION
+ *           | [timestampMicros i64 | Date]                 if PARTITION_DELETION
  *           | entries to the end
  *   flags: 1 PARTITION_DELETION, 2 HAS_RANGES (some entry is a range tombstone),
  *          4 HAS_PARTIAL_ROWS
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Entry := kind u8 (1 row, 2 range tombstone, 3 partial row)
  *   row   := keyLength uvarint | rowKey | bodyLength uvarint | body       (see RowReader)
  *   range := startLength uvarint | start | endLength uvarint | end
- *          | timestampMicros i64 | localSeconds u32        deletes the rows in [start, end)
+ *          | timestampMicros i64 | Date                    deletes the rows in [start, end)
  *   partial row := row | cellKeyLength uvarint | cellKey                  (see knownBelow)
  * </pre>
  *
@@ -49,7 +49,7 @@ public final class FragmentReader extends ByteReader {
   private int bodyOffset;
   private int bodyLength;
   private long timestampMicros;
-  private long localSeconds;
+  private long date;
   private byte @Nullable [] knownBelow;
 
   public FragmentReader reset(byte[] fragment) {
@@ -89,7 +89,7 @@ public final class FragmentReader extends ByteReader {
     if (timestampMicros == RowReader.NO_TIMESTAMP) {
       throw new MalformedException("timestamp out of range before " + position);
     }
-    localSeconds = readUnsignedInt();
+    date = Dates.read(this);
     return Entry.RANGE_TOMBSTONE;
   }
 
@@ -107,7 +107,7 @@ public final class FragmentReader extends ByteReader {
     if (timestamp == RowReader.NO_TIMESTAMP) {
       throw new MalformedException("timestamp out of range before " + position);
     }
-    return new Deletion(timestamp, readUnsignedInt());
+    return new Deletion(timestamp, Dates.read(this));
   }
 
   /** {@link Deletion#NONE} when the partition is not deleted. */
@@ -200,7 +200,12 @@ public final class FragmentReader extends ByteReader {
 
   /** Local time of the range tombstone. */
   public long localSeconds() {
-    return localSeconds;
+    return Dates.seconds(date);
+  }
+
+  /** The {@linkplain Dates date} of the range tombstone. */
+  public long date() {
+    return date;
   }
 
   /** Resets {@code row} to the body of the current row. */
@@ -212,7 +217,7 @@ public final class FragmentReader extends ByteReader {
     return new RangeTombstone(
         Arrays.copyOfRange(bytes, keyOffset, keyOffset + keyLength),
         Arrays.copyOfRange(bytes, bodyOffset, bodyOffset + bodyLength),
-        new Deletion(timestampMicros, localSeconds));
+        new Deletion(timestampMicros, date));
   }
 
   /**

@@ -66,18 +66,17 @@ public final class FragmentWriter {
   }
 
   /** Deletes the partition up to a timestamp. Must come first. */
-  public FragmentWriter partitionDeletion(long timestampMicros, long localSeconds) {
+  public FragmentWriter partitionDeletion(long timestampMicros, long date) {
     Invariant.check(out.length == fragmentStart + 1, "a partition's deletion comes first");
     Invariant.check(timestampMicros != RowReader.NO_TIMESTAMP, "a timestamp in range");
     out.bytes[fragmentStart] |= FragmentReader.PARTITION_DELETION;
     out.putLong(timestampMicros);
-    out.putUnsignedInt(localSeconds);
+    Dates.write(out, date);
     return this;
   }
 
   /** Deletes the rows with {@code start <= key < end} up to a timestamp. */
-  public FragmentWriter rangeTombstone(
-      byte[] start, byte[] end, long timestampMicros, long localSeconds) {
+  public FragmentWriter rangeTombstone(byte[] start, byte[] end, long timestampMicros, long date) {
     Invariant.check(bodyStart < 0, "the row before has ended");
     Invariant.check(Arrays.compareUnsigned(start, end) < 0, "a range is not empty");
     Invariant.check(timestampMicros != RowReader.NO_TIMESTAMP, "a timestamp in range");
@@ -88,17 +87,14 @@ public final class FragmentWriter {
     putKey(start, 0, start.length);
     out.putLengthPrefixed(end, 0, end.length);
     out.putLong(timestampMicros);
-    out.putUnsignedInt(localSeconds);
+    Dates.write(out, date);
     lastWasRow = false;
     return this;
   }
 
   public FragmentWriter rangeTombstone(RangeTombstone range) {
     return rangeTombstone(
-        range.start(),
-        range.end(),
-        range.deletion().timestampMicros(),
-        range.deletion().localSeconds());
+        range.start(), range.end(), range.deletion().timestampMicros(), range.deletion().date());
   }
 
   public FragmentWriter beginRow(byte[] rowKey) {
@@ -120,13 +116,13 @@ public final class FragmentWriter {
   }
 
   /** Marks the row as existing until it expires, even without cells. */
-  public FragmentWriter rowLiveness(long timestampMicros, int ttlSeconds, long expiresAtSeconds) {
-    row().liveness(timestampMicros, ttlSeconds, expiresAtSeconds);
+  public FragmentWriter rowLiveness(long timestampMicros, int ttlSeconds, long expiryDate) {
+    row().liveness(timestampMicros, ttlSeconds, expiryDate);
     return this;
   }
 
-  public FragmentWriter rowDeletion(long timestampMicros, long localSeconds) {
-    row().deletion(timestampMicros, localSeconds);
+  public FragmentWriter rowDeletion(long timestampMicros, long date) {
+    row().deletion(timestampMicros, date);
     return this;
   }
 
@@ -162,13 +158,11 @@ public final class FragmentWriter {
       byte @Nullable [] path,
       long timestampMicros,
       int ttlSeconds,
-      long expiresAtSeconds,
+      long expiryDate,
       byte[] bytes,
       int offset,
       int length) {
-    row()
-        .value(
-            columnId, path, timestampMicros, ttlSeconds, expiresAtSeconds, bytes, offset, length);
+    row().value(columnId, path, timestampMicros, ttlSeconds, expiryDate, bytes, offset, length);
     return this;
   }
 
@@ -178,24 +172,22 @@ public final class FragmentWriter {
       byte @Nullable [] path,
       long timestampMicros,
       int ttlSeconds,
-      long expiresAtSeconds,
+      long expiryDate,
       byte[] value) {
     Invariant.check(ttlSeconds > 0, "a time to live in range", ttlSeconds, 0);
-    row()
-        .value(
-            columnId, path, timestampMicros, ttlSeconds, expiresAtSeconds, value, 0, value.length);
+    row().value(columnId, path, timestampMicros, ttlSeconds, expiryDate, value, 0, value.length);
     return this;
   }
 
   public FragmentWriter tombstone(
-      int columnId, byte @Nullable [] path, long timestampMicros, long localSeconds) {
-    row().tombstone(columnId, path, timestampMicros, localSeconds);
+      int columnId, byte @Nullable [] path, long timestampMicros, long date) {
+    row().tombstone(columnId, path, timestampMicros, date);
     return this;
   }
 
   /** Deletes all elements of a collection up to a timestamp. Must come before its cells. */
-  public FragmentWriter complexDeletion(int columnId, long timestampMicros, long localSeconds) {
-    row().complexDeletion(columnId, timestampMicros, localSeconds);
+  public FragmentWriter complexDeletion(int columnId, long timestampMicros, long date) {
+    row().complexDeletion(columnId, timestampMicros, date);
     return this;
   }
 
@@ -247,10 +239,7 @@ public final class FragmentWriter {
     } else {
       beginRow(key, offset, length);
       if (cell.hasLiveness()) {
-        rowLiveness(
-            cell.livenessTimestampMicros(),
-            cell.livenessTtlSeconds(),
-            cell.livenessExpiresAtSeconds());
+        rowLiveness(cell.livenessTimestampMicros(), cell.livenessTtlSeconds(), cell.livenessDate());
       }
       if (originalKey != null) {
         originalKey(Long.MAX_VALUE, originalKey);

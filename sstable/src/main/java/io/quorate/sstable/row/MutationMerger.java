@@ -68,7 +68,7 @@ final class MutationMerger {
     ranges.sort(Comparator.comparing(RangeTombstone::start, Arrays::compareUnsigned));
     FragmentWriter out = new FragmentWriter(fragmentBytes).begin();
     if (!partitionDeletion.isNone()) {
-      out.partitionDeletion(partitionDeletion.timestampMicros(), partitionDeletion.localSeconds());
+      out.partitionDeletion(partitionDeletion.timestampMicros(), partitionDeletion.date());
     }
     int nextRange = 0;
     for (int next = 0; next < rows.size(); ) {

@@ -26,7 +26,7 @@ final class MutationSplit {
     begin();
     Deletion deletion = entry.partitionDeletion();
     if (!deletion.isNone()) {
-      out.partitionDeletion(deletion.timestampMicros(), deletion.localSeconds());
+      out.partitionDeletion(deletion.timestampMicros(), deletion.date());
     }
     for (Entry kind = entry.next(); kind != Entry.END; kind = entry.next()) {
       if (!out.isEmpty() && !fits(entry.keyLength() + entry.bodyLength())) {

@@ -4,7 +4,7 @@ package io.quorate.sstable.row;
  * The first entry of a partition that has deletions of more than one row.
  *
  * <pre>
- * Head := timestampMicros i64 (the least value: no deletion) | localSeconds u32 | hasRanges u8
+ * Head := timestampMicros i64 (the least value: no deletion) | Date | hasRanges u8
  * </pre>
  *
  * @param deletion deletion of the whole partition

@@ -60,7 +60,7 @@ public final class RangeSums {
     reader.reset(fragment);
     Deletion whole = reader.partitionDeletion();
     if (!whole.isNone() && !isContinued && !leftOut.drops(whole)) {
-      add(part, partition, end(key, 0, 0, whole.timestampMicros(), whole.localSeconds()), 1);
+      add(part, partition, end(key, 0, 0, whole.timestampMicros(), whole.date()), 1);
     }
     for (Entry entry = reader.next(); entry != Entry.END; entry = reader.next()) {
       if (entry == Entry.ROW) {
@@ -96,13 +96,13 @@ public final class RangeSums {
   }
 
   private Digest rangeEnd(int offset, int length) {
-    return end(reader.bytes(), offset, length, reader.timestampMicros(), reader.localSeconds());
+    return end(reader.bytes(), offset, length, reader.timestampMicros(), reader.date());
   }
 
-  private Digest end(byte[] bytes, int offset, int length, long micros, long localSeconds) {
+  private Digest end(byte[] bytes, int offset, int length, long micros, long date) {
     hashed.clear();
     hashed.putLong(micros);
-    hashed.putLong(localSeconds);
+    hashed.putLong(date);
     hashed.put(bytes, offset, length);
     return Digest.of(hashed.bytes, 0, hashed.length);
   }

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A deletion (of the partition, a range, the row, a collection) removes what it covers with a
  *       timestamp up to its own. Of two deletions of the same thing the greater remains, by
- *       timestamp, then by local time.
+ *       timestamp, then by {@linkplain Dates date}.
  *   <li>Of two cells the one with the greater timestamp wins.
  *   <li>At equal timestamps a tombstone wins over a value; of two tombstones the one with the
- *       greater local time; of two values the one that expires later (one that does not expire
- *       counts as 0), then the one with the shorter time to live, which was written later, then the
- *       greater in unsigned byte order. The expiry comes first, as in Cassandra: the tombstone of
- *       an expired value wins over other values, so the value must win before, too.
+ *       greater date; of two values the one that expires later (one that does not expire counts as
+ *       0), then the one with the shorter time to live, which was written later, then the greater
+ *       in unsigned byte order. The expiry comes first, as in Cassandra: the tombstone of an
+ *       expired value wins over other values, so the value must win before, too.
  *   <li>Of two livenesses: the greater timestamp, then the later expiry, then the shorter time to
  *       live.
  *   <li>Of two original keys: the greater timestamp, then the greater bytes. A newer liveness
@@ -256,8 +256,7 @@ public final class RowMerger {
     for (int i = 0; i < cells.sourceCount(); i++) {
       RowReader source = cells.source(i);
       if (source.hasDeletion()) {
-        Deletion its =
-            new Deletion(source.deletionTimestampMicros(), source.deletionLocalSeconds());
+        Deletion its = new Deletion(source.deletionTimestampMicros(), source.deletionDate());
         if (its.supersedes(greatest)) {
           greatest = its;
           isOutside = i >= cells.insideCount();
@@ -268,7 +267,7 @@ public final class RowMerger {
       return cover;
     }
     if (!isOutside && !purge.drops(greatest)) {
-      writer.deletion(greatest.timestampMicros(), greatest.localSeconds());
+      writer.deletion(greatest.timestampMicros(), greatest.date());
     }
     return greatest;
   }
@@ -292,14 +291,13 @@ public final class RowMerger {
       return;
     }
     live = !best.livenessExpired(nowSeconds);
-    writer.liveness(
-        best.livenessTimestampMicros(), best.livenessTtlSeconds(), best.livenessExpiresAtSeconds());
+    writer.liveness(best.livenessTimestampMicros(), best.livenessTtlSeconds(), best.livenessDate());
   }
 
   private static int compareLiveness(RowReader left, RowReader right) {
     int order = Long.compare(left.livenessTimestampMicros(), right.livenessTimestampMicros());
     if (order == 0) {
-      order = Long.compare(left.livenessExpiresAtSeconds(), right.livenessExpiresAtSeconds());
+      order = Dates.compare(left.livenessDate(), right.livenessDate());
     }
     return order != 0
         ? order

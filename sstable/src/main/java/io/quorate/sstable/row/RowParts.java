@@ -59,7 +59,7 @@ public final class RowParts {
     FragmentWriter out = new FragmentWriter().begin();
     Deletion deletion = in.partitionDeletion();
     if (!deletion.isNone()) {
-      out.partitionDeletion(deletion.timestampMicros(), deletion.localSeconds());
+      out.partitionDeletion(deletion.timestampMicros(), deletion.date());
     }
     for (Entry entry = in.next(); entry != Entry.END; entry = in.next()) {
       if (entry == Entry.RANGE_TOMBSTONE) {

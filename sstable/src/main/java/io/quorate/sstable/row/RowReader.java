@@ -10,8 +10,8 @@ import java.util.Arrays;
  * <pre>
  * Body := flags u8
  *       | [livenessTimestamp i64]                          if LIVENESS
- *       | [ttlSeconds u32 | expiresAtSeconds u32]          if LIVENESS_EXPIRES
- *       | [deletionTimestamp i64 | localSeconds u32]       if DELETION
+ *       | [ttlSeconds u32 | expiry Date]                   if LIVENESS_EXPIRES
+ *       | [deletionTimestamp i64 | Date]                   if DELETION
  *       | [keyTimestamp i64 | length uvarint | bytes]      if ORIGINAL_KEY
  *       | [rowKeyLength uvarint]                           if PIECE
  *       | cells to the end
@@ -21,8 +21,8 @@ import java.util.Arrays;
  *          32 PIECE, 64 SPLIT (only in memtables and SSTables; see RowPieces), 128 ORIGINAL_KEY
  * Cell := columnId uvarint | flags u8
  *       | [timestamp i64]                                  unless ROW_TIMESTAMP
- *       | [ttlSeconds u32 | expiresAtSeconds u32]          if EXPIRING
- *       | [localSeconds u32]                               if TOMBSTONE or COMPLEX_DELETION
+ *       | [ttlSeconds u32 | expiry Date]                   if EXPIRING
+ *       | [Date]                                           if TOMBSTONE or COMPLEX_DELETION
  *       | [pathLength uvarint | path]                      if PATH
  *       | [valueLength uvarint | value]                    unless TOMBSTONE or COMPLEX_DELETION
  *   flags: 1 TOMBSTONE, 2 EXPIRING, 4 PATH, 8 ROW_TIMESTAMP (the row's liveness timestamp),
@@ -30,8 +30,8 @@ import java.util.Arrays;
  *   order: columnId, then complex deletion before cells, no path before paths, paths unsigned
  * </pre>
  *
- * <p>A deletion of the row deletes its liveness and its cells up to a timestamp. A body does not
- * contain data that its own deletions cover.
+ * <p>{@link Dates} has the form of a date. A deletion of the row deletes its liveness and its cells
+ * up to a timestamp. A body does not contain data that its own deletions cover.
  *
  * <p>The <i>original key</i> has the clustering values as the client wrote them. A row has it only
  * if they cannot be rebuilt from the row key: the decimals 2.5 and 2.50 have the same row key. It
@@ -62,9 +62,9 @@ public final class RowReader extends ByteReader {
   private int flags;
   private long livenessTimestampMicros;
   private int livenessTtlSeconds;
-  private long livenessExpiresAtSeconds;
+  private long livenessDate;
   private long deletionTimestampMicros;
-  private long deletionLocalSeconds;
+  private long deletionDate;
   private long originalKeyMicros;
   private int originalKeyOffset;
   private int originalKeyLength;
@@ -74,8 +74,7 @@ public final class RowReader extends ByteReader {
   private int cellFlags;
   private long timestampMicros;
   private int ttlSeconds;
-  private long expiresAtSeconds;
-  private long localSeconds;
+  private long date;
   private int pathOffset;
   private int pathLength;
   private int valueOffset;
@@ -91,17 +90,17 @@ public final class RowReader extends ByteReader {
     livenessTimestampMicros = (flags & LIVENESS) != 0 ? readTimestamp() : NO_TIMESTAMP;
     if ((flags & LIVENESS_EXPIRES) != 0) {
       livenessTtlSeconds = readTtl();
-      livenessExpiresAtSeconds = readUnsignedInt();
+      livenessDate = Dates.read(this);
     } else {
       livenessTtlSeconds = 0;
-      livenessExpiresAtSeconds = 0;
+      livenessDate = 0;
     }
     if ((flags & DELETION) != 0) {
       deletionTimestampMicros = readTimestamp();
-      deletionLocalSeconds = readUnsignedInt();
+      deletionDate = Dates.read(this);
     } else {
       deletionTimestampMicros = NO_TIMESTAMP;
-      deletionLocalSeconds = 0;
+      deletionDate = 0;
     }
     if ((flags & ORIGINAL_KEY) != 0) {
       originalKeyMicros = readTimestamp();
@@ -158,14 +157,8 @@ public final class RowReader extends ByteReader {
     } else {
       throw new MalformedException("cell without a timestamp before " + position);
     }
-    if ((cell & EXPIRING) != 0) {
-      ttlSeconds = readTtl();
-      expiresAtSeconds = readUnsignedInt();
-    } else {
-      ttlSeconds = 0;
-      expiresAtSeconds = 0;
-    }
-    localSeconds = (cell & (TOMBSTONE | COMPLEX_DELETION)) != 0 ? readUnsignedInt() : 0;
+    ttlSeconds = (cell & EXPIRING) != 0 ? readTtl() : 0;
+    date = (cell & (EXPIRING | TOMBSTONE | COMPLEX_DELETION)) != 0 ? Dates.read(this) : 0;
     pathOffset = position;
     pathLength = 0;
     if ((cell & PATH) != 0) {
@@ -252,11 +245,16 @@ public final class RowReader extends ByteReader {
 
   /** 0 when the liveness does not expire. */
   public long livenessExpiresAtSeconds() {
-    return livenessExpiresAtSeconds;
+    return Dates.seconds(livenessDate);
+  }
+
+  /** The {@linkplain Dates date} of the liveness's expiry; 0 when it does not expire. */
+  public long livenessDate() {
+    return livenessDate;
   }
 
   public boolean livenessExpired(long nowSeconds) {
-    return livenessExpires() && livenessExpiresAtSeconds <= nowSeconds;
+    return livenessExpires() && livenessExpiresAtSeconds() <= nowSeconds;
   }
 
   public boolean hasDeletion() {
@@ -269,7 +267,12 @@ public final class RowReader extends ByteReader {
   }
 
   public long deletionLocalSeconds() {
-    return deletionLocalSeconds;
+    return Dates.seconds(deletionDate);
+  }
+
+  /** The {@linkplain Dates date} of the row's deletion; 0 when it is not deleted. */
+  public long deletionDate() {
+    return deletionDate;
   }
 
   public boolean hasOriginalKey() {
@@ -331,7 +334,7 @@ public final class RowReader extends ByteReader {
   public boolean hasTimesOfLiveness() {
     return timestampMicros == livenessTimestampMicros
         && ttlSeconds == livenessTtlSeconds
-        && expiresAtSeconds == livenessExpiresAtSeconds;
+        && expiresAtSeconds() == livenessExpiresAtSeconds();
   }
 
   public boolean hasPath() {
@@ -341,7 +344,7 @@ public final class RowReader extends ByteReader {
   /** Returns whether the current cell has a value that has not expired at {@code nowSeconds}. */
   public boolean isLiveCell(long nowSeconds) {
     return (cellFlags & (TOMBSTONE | COMPLEX_DELETION)) == 0
-        && ((cellFlags & EXPIRING) == 0 || expiresAtSeconds > nowSeconds);
+        && ((cellFlags & EXPIRING) == 0 || Dates.seconds(date) > nowSeconds);
   }
 
   /** 0 when the cell does not expire. */
@@ -351,12 +354,17 @@ public final class RowReader extends ByteReader {
 
   /** 0 when the cell does not expire. */
   public long expiresAtSeconds() {
-    return expiresAtSeconds;
+    return isExpiring() ? Dates.seconds(date) : 0;
   }
 
   /** Wall time at which the tombstone or complex deletion was made. */
   public long localSeconds() {
-    return localSeconds;
+    return isExpiring() ? 0 : Dates.seconds(date);
+  }
+
+  /** The {@linkplain Dates date} of the cell's deletion or expiry; 0 when it has neither. */
+  public long date() {
+    return date;
   }
 
   public int pathOffset() {

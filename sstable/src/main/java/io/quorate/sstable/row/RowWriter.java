@@ -18,9 +18,9 @@ final class RowWriter {
   private boolean headWritten;
   private long livenessTimestampMicros;
   private int livenessTtlSeconds;
-  private long livenessExpiresAtSeconds;
+  private long livenessDate;
   private long deletionTimestampMicros;
-  private long deletionLocalSeconds;
+  private long deletionDate;
   private long originalKeyMicros;
   private final ByteWriter originalKey = new ByteWriter(0);
 
@@ -67,16 +67,15 @@ final class RowWriter {
   /** Writes the liveness, the deletion and the original key of a row. */
   void copyHead(RowReader row) {
     if (row.hasLiveness()) {
-      liveness(
-          row.livenessTimestampMicros(), row.livenessTtlSeconds(), row.livenessExpiresAtSeconds());
+      liveness(row.livenessTimestampMicros(), row.livenessTtlSeconds(), row.livenessDate());
     }
     if (row.hasDeletion()) {
-      deletion(row.deletionTimestampMicros(), row.deletionLocalSeconds());
+      deletion(row.deletionTimestampMicros(), row.deletionDate());
     }
     copyOriginalKey(row);
   }
 
-  void liveness(long timestampMicros, int ttlSeconds, long expiresAtSeconds) {
+  void liveness(long timestampMicros, int ttlSeconds, long expiryDate) {
     Invariant.check(!headWritten, "a row's liveness comes before its cells");
     Invariant.check(timestampMicros != RowReader.NO_TIMESTAMP, "a timestamp in range");
     Invariant.check(ttlSeconds >= 0, "a time to live in range", ttlSeconds, 0);
@@ -86,15 +85,15 @@ final class RowWriter {
             | (ttlSeconds > 0 ? RowReader.LIVENESS_EXPIRES : 0);
     livenessTimestampMicros = timestampMicros;
     livenessTtlSeconds = ttlSeconds;
-    livenessExpiresAtSeconds = expiresAtSeconds;
+    livenessDate = expiryDate;
   }
 
-  void deletion(long timestampMicros, long localSeconds) {
+  void deletion(long timestampMicros, long date) {
     Invariant.check(!headWritten, "a row's deletion comes before its cells");
     Invariant.check(timestampMicros != RowReader.NO_TIMESTAMP, "a timestamp in range");
     headFlags |= RowReader.DELETION;
     deletionTimestampMicros = timestampMicros;
-    deletionLocalSeconds = localSeconds;
+    deletionDate = date;
   }
 
   void originalKey(long timestampMicros, byte[] bytes, int offset, int length) {
@@ -118,7 +117,7 @@ final class RowWriter {
       byte @Nullable [] path,
       long timestampMicros,
       int ttlSeconds,
-      long expiresAtSeconds,
+      long expiryDate,
       byte[] value,
       int valueOffset,
       int valueLength) {
@@ -130,8 +129,7 @@ final class RowWriter {
         flags,
         timestampMicros,
         ttlSeconds,
-        expiresAtSeconds,
-        0,
+        expiryDate,
         pathBytes,
         0,
         pathBytes.length,
@@ -140,32 +138,19 @@ final class RowWriter {
         valueLength);
   }
 
-  void tombstone(int columnId, byte @Nullable [] path, long timestampMicros, long localSeconds) {
+  void tombstone(int columnId, byte @Nullable [] path, long timestampMicros, long date) {
     byte[] pathBytes = path == null ? NO_PATH : path;
     int flags = RowReader.TOMBSTONE | (path == null ? 0 : RowReader.PATH);
-    put(
-        columnId,
-        flags,
-        timestampMicros,
-        0,
-        0,
-        localSeconds,
-        pathBytes,
-        0,
-        pathBytes.length,
-        NO_PATH,
-        0,
-        0);
+    put(columnId, flags, timestampMicros, 0, date, pathBytes, 0, pathBytes.length, NO_PATH, 0, 0);
   }
 
-  void complexDeletion(int columnId, long timestampMicros, long localSeconds) {
+  void complexDeletion(int columnId, long timestampMicros, long date) {
     put(
         columnId,
         RowReader.COMPLEX_DELETION,
         timestampMicros,
         0,
-        0,
-        localSeconds,
+        date,
         NO_PATH,
         0,
         0,
@@ -186,8 +171,7 @@ final class RowWriter {
         cell.cellFlags() & ~RowReader.ROW_TIMESTAMP,
         cell.timestampMicros(),
         cell.ttlSeconds(),
-        cell.expiresAtSeconds(),
-        cell.localSeconds(),
+        cell.date(),
         cell.bytes,
         cell.pathOffset(),
         cell.pathLength(),
@@ -203,8 +187,7 @@ final class RowWriter {
         (cell.cellFlags() & RowReader.PATH) | RowReader.TOMBSTONE,
         cell.timestampMicros(),
         0,
-        0,
-        cell.expiresAtSeconds(),
+        cell.date(),
         cell.bytes,
         cell.pathOffset(),
         cell.pathLength(),
@@ -218,8 +201,7 @@ final class RowWriter {
       int flags,
       long timestampMicros,
       int ttlSeconds,
-      long expiresAtSeconds,
-      long localSeconds,
+      long date,
       byte[] path,
       int pathOffset,
       int pathLength,
@@ -248,11 +230,11 @@ final class RowWriter {
     }
     if ((flags & RowReader.EXPIRING) != 0) {
       out.putInt(ttlSeconds);
-      out.putUnsignedInt(expiresAtSeconds);
+      Dates.write(out, date);
       out.bytes[start] |= RowReader.HAS_EXPIRING;
     }
     if (deleted) {
-      out.putUnsignedInt(localSeconds);
+      Dates.write(out, date);
       out.bytes[start] |= RowReader.HAS_TOMBSTONES;
     }
     if ((flags & RowReader.PATH) != 0) {
@@ -301,11 +283,11 @@ final class RowWriter {
     }
     if ((headFlags & RowReader.LIVENESS_EXPIRES) != 0) {
       out.putInt(livenessTtlSeconds);
-      out.putUnsignedInt(livenessExpiresAtSeconds);
+      Dates.write(out, livenessDate);
     }
     if ((headFlags & RowReader.DELETION) != 0) {
       out.putLong(deletionTimestampMicros);
-      out.putUnsignedInt(deletionLocalSeconds);
+      Dates.write(out, deletionDate);
     }
     if ((headFlags & RowReader.ORIGINAL_KEY) != 0) {
       out.putLong(originalKeyMicros);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * key   := partition | 00 | end
- * value := timestampMicros i64 | localSeconds u32 | start
+ * value := timestampMicros i64 | Date | start
  * </pre>
  */
 public final class StoredRanges implements RangeTombstones {

@@ -11,6 +11,7 @@
  *       io.quorate.sstable.row.FragmentWriter} writes it, {@link
  *       io.quorate.sstable.row.FragmentReader} and {@link io.quorate.sstable.row.RowReader} read
  *       it. The formats are drawn at the two readers.
+ *   <li>{@link io.quorate.sstable.row.Dates}: the wall times of deletions and expiries.
  *   <li>{@link io.quorate.sstable.row.PartitionRows}: a fragment with its partition key.
  *   <li>{@link io.quorate.sstable.row.FragmentValidator}: checks fragments that come from the
  *       network or from a disk.

@@ -58,7 +58,7 @@ public final class RandomFragments {
 
   public void write(FragmentWriter out) {
     if (random.nextInt(8) == 0) {
-      out.partitionDeletion(timestamp(), seconds());
+      out.partitionDeletion(timestamp(), date());
     }
     List<RangeTombstone> ranges = new ArrayList<>();
     for (int i = random.nextInt(3) == 0 ? random.nextInt(4) : 0; i > 0; i--) {
@@ -93,7 +93,7 @@ public final class RandomFragments {
     int to = from + 1 + random.nextInt(keyCount);
     byte[] start = random.nextInt(6) == 0 ? RowKeys.LOWEST : rowKey(from);
     byte[] end = to >= keyCount ? RowKeys.HIGHEST : rowKey(to);
-    return new RangeTombstone(start, end, new Deletion(timestamp(), seconds()));
+    return new RangeTombstone(start, end, new Deletion(timestamp(), date()));
   }
 
   /** A range just after a row, where its pieces are stored. It covers the row in some cases. */
@@ -106,7 +106,7 @@ public final class RandomFragments {
       start[row.length] = (byte) from;
     }
     end[row.length] = (byte) (from + 1 + random.nextInt(3));
-    return new RangeTombstone(start, end, new Deletion(timestamp(), seconds()));
+    return new RangeTombstone(start, end, new Deletion(timestamp(), date()));
   }
 
   private void staticRow(FragmentWriter out) {
@@ -118,14 +118,14 @@ public final class RandomFragments {
   private void row(FragmentWriter out, int key) {
     out.beginRow(rowKey(key));
     switch (random.nextInt(4)) {
-      case 0 -> out.rowLiveness(timestamp(), 1 + random.nextInt(2), seconds());
+      case 0 -> out.rowLiveness(timestamp(), 1 + random.nextInt(2), date());
       case 1 -> {
         // An UPDATE writes no liveness.
       }
       default -> out.rowLiveness(timestamp());
     }
     if (random.nextInt(5) == 0) {
-      out.rowDeletion(timestamp(), seconds());
+      out.rowDeletion(timestamp(), date());
     }
     if (random.nextInt(5) == 0) {
       out.originalKey(timestamp(), new byte[] {(byte) random.nextInt(3)});
@@ -142,7 +142,7 @@ public final class RandomFragments {
     }
     for (int column = 3; column < 5; column++) {
       if (random.nextInt(4) == 0) {
-        out.complexDeletion(column, timestamp(), seconds());
+        out.complexDeletion(column, timestamp(), date());
       }
       int step = isLarge && random.nextInt(5) == 0 ? 4 : 100;
       for (int element = 0; element <= 200; element += step) {
@@ -155,9 +155,8 @@ public final class RandomFragments {
 
   private void cell(FragmentWriter out, int column, byte @Nullable [] path) {
     switch (random.nextInt(4)) {
-      case 0 -> out.tombstone(column, path, timestamp(), seconds());
-      case 1 ->
-          out.expiringCell(column, path, timestamp(), 1 + random.nextInt(2), seconds(), value());
+      case 0 -> out.tombstone(column, path, timestamp(), date());
+      case 1 -> out.expiringCell(column, path, timestamp(), 1 + random.nextInt(2), date(), value());
       default -> out.cell(column, path, timestamp(), value());
     }
   }
@@ -180,7 +179,8 @@ public final class RandomFragments {
     return random.nextInt(TIMESTAMPS) - 1L;
   }
 
-  private long seconds() {
-    return baseSeconds + 1 + random.nextInt(SECONDS);
+  private long date() {
+    int mark = Math.max(0, random.nextInt(6) - 3);
+    return Dates.of(baseSeconds + 1 + random.nextInt(SECONDS), mark);
   }
 }

@@ -34,8 +34,7 @@ public final class ReferencePartition {
     this.broken = broken;
   }
 
-  private record Version(
-      long timestamp, boolean tombstone, long expiresAt, int ttl, byte[] value) {}
+  private record Version(long timestamp, boolean tombstone, long expiry, int ttl, byte[] value) {}
 
   /** Cells by the key of their row, as text that sorts like the bytes. */
   private final TreeMap<String, TreeMap<String, List<Version>>> cells = new TreeMap<>();
@@ -76,7 +75,7 @@ public final class ReferencePartition {
               new Version(
                   row.livenessTimestampMicros(),
                   false,
-                  row.livenessExpiresAtSeconds(),
+                  row.livenessDate(),
                   row.livenessTtlSeconds(),
                   new byte[0]));
     }
@@ -108,7 +107,7 @@ public final class ReferencePartition {
               new Version(
                   row.timestampMicros(),
                   row.isTombstone(),
-                  row.expiresAtSeconds(),
+                  row.isExpiring() ? row.date() : 0,
                   row.ttlSeconds(),
                   Arrays.copyOfRange(
                       row.bytes(), row.valueOffset(), row.valueOffset() + row.valueLength())));
@@ -163,7 +162,7 @@ public final class ReferencePartition {
     StringBuilder row = new StringBuilder();
     Version live = winner(liveness.getOrDefault(key, List.of()), covering);
     long oldest = Long.MAX_VALUE;
-    if (live != null && (live.ttl == 0 || live.expiresAt > now)) {
+    if (live != null && (live.ttl == 0 || Dates.seconds(live.expiry) > now)) {
       row.append(" live@").append(live.timestamp).append('+').append(live.ttl);
       oldest = live.timestamp;
     }
@@ -173,7 +172,7 @@ public final class ReferencePartition {
       if (cell != null) {
         row.append(' ').append(place.getKey()).append('=');
         row.append(HexFormat.of().formatHex(cell.value)).append('@').append(cell.timestamp);
-        row.append('+').append(cell.ttl).append('/').append(cell.expiresAt);
+        row.append('+').append(cell.ttl).append('/').append(cell.expiry);
         oldest = Math.min(oldest, cell.timestamp);
       }
     }
@@ -204,7 +203,9 @@ public final class ReferencePartition {
       }
     }
     Version winner = winner(versions, covering);
-    if (winner == null || winner.tombstone || (winner.ttl > 0 && winner.expiresAt <= now)) {
+    if (winner == null
+        || winner.tombstone
+        || (winner.ttl > 0 && Dates.seconds(winner.expiry) <= now)) {
       return null;
     }
     return winner;
@@ -226,7 +227,9 @@ public final class ReferencePartition {
   private int compare(Version left, Version right) {
     int order = Long.compare(left.timestamp, right.timestamp);
     order = order != 0 ? order : Boolean.compare(left.tombstone, right.tombstone);
-    order = order != 0 ? order : Long.compare(left.expiresAt, right.expiresAt);
+    order =
+        order != 0 ? order : Long.compare(Dates.seconds(left.expiry), Dates.seconds(right.expiry));
+    order = order != 0 ? order : Integer.compare(Dates.mark(left.expiry), Dates.mark(right.expiry));
     order = order != 0 ? order : Integer.compare(right.ttl, left.ttl);
     int values = Arrays.compareUnsigned(left.value, right.value);
     return order != 0 ? order : broken == Broken.TIES ? -values : values;
