@@ -11,6 +11,7 @@ import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.LocalLogin;
+import io.quorate.tools.cli.QuorateCommand;
 import io.quorate.tools.cluster.CredentialOptions;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,21 +32,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate kubernetes}: the steps that the Helm chart runs in its pods. */
 @Command(name = "kubernetes", hidden = true, description = "Helper commands for the Helm chart.")
-final class KubernetesCommands {
+final class KubernetesCommands extends QuorateCommand {
   private static final String ZONE_LABEL = "topology.kubernetes.io/zone";
   private static final Path API_FILES = Path.of("/run/kubernetes-api");
   private static final int SEEDS = 3;
   private static final int ADMIN_PORT = 7080;
   private static final int ANSWER_MILLIS = 30_000;
   private static final int POLL_MILLIS = 2_000;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   /** The part of a Node object of Kubernetes that has its labels. */
   public record Machine(Metadata metadata) {
@@ -77,7 +74,7 @@ final class KubernetesCommands {
     String said = "";
     for (String news = restarts.step(api()); news != null; news = restarts.step(api())) {
       if (!news.equals(said)) {
-        spec.commandLine().getOut().println(news);
+        out().println(news);
         said = news;
       }
       Thread.sleep(POLL_MILLIS);
@@ -93,7 +90,7 @@ final class KubernetesCommands {
       throw new CommandFailed(
           machine + " has no label " + ZONE_LABEL + ": add it, or set rackFromZone to false");
     }
-    spec.commandLine().getOut().println(zone);
+    out().println(zone);
   }
 
   @Command(description = "Decommissions the nodes that a StatefulSet scale-down will remove.")
@@ -114,7 +111,7 @@ final class KubernetesCommands {
       if (!isKnown("kubernetes.default") || isKnown(hosts.apply(replicas))) {
         throw silent;
       }
-      spec.commandLine().getOut().println("no running pod is removed; " + silent.getMessage());
+      out().println("no running pod is removed; " + silent.getMessage());
       return 0;
     }
     List<String> members =
@@ -137,7 +134,7 @@ final class KubernetesCommands {
   /** A node that has left cannot start again, so a silent pod has nothing left to hand over. */
   static boolean hasLeftAndRuns(AdminClient pod) {
     try {
-      pod.ask(NodeAnswers.LIVE, Map.of());
+      pod.ask(NodeAnswers.LIVE);
     } catch (CommandFailed silent) {
       return false;
     }
@@ -150,7 +147,7 @@ final class KubernetesCommands {
     List<String> reasons = new ArrayList<>();
     for (AdminClient pod : pods) {
       try {
-        AdminClient.Answer answer = pod.ask(NodeAnswers.READY, Map.of());
+        AdminClient.Answer answer = pod.ask(NodeAnswers.READY);
         if (answer.isOk()) {
           return pod;
         }

@@ -86,7 +86,7 @@ final class PodRestarts {
             + "app.kubernetes.io/instance="
             + name;
     List<Pod> pods =
-        api.send(AdminRoute.get(path, Pods.class, "labelSelector"), Map.of("labelSelector", labels))
+        api.send(AdminRoute.get(path, Pods.class, "labelSelector").with("labelSelector", labels))
             .items();
     List<String> down = pods.stream().filter(pod -> !pod.isReady()).map(Pod::name).toList();
     int replicas = set.spec().replicas();

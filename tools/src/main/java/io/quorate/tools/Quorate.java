@@ -3,6 +3,7 @@ package io.quorate.tools;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.PrintableWriter;
+import io.quorate.tools.cli.QuorateCommand;
 import io.quorate.tools.cli.SeparateSubcommands;
 import io.quorate.tools.cli.TextWidth;
 import io.quorate.tools.cli.UserTerminal;
@@ -19,7 +20,6 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
@@ -30,7 +30,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
@@ -46,7 +45,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "Start with: quorate up; then: quorate shell, quorate nodetool status, quorate down.",
       "For details: quorate help COMMAND. Exit codes: 0 done, 1 failed, 2 bad usage."
     })
-public final class Quorate implements Callable<Integer> {
+public final class Quorate extends QuorateCommand {
   private static final List<Class<?>> COMMANDS =
       List.of(
           UpCommand.class,
@@ -67,8 +66,6 @@ public final class Quorate implements Callable<Integer> {
   private static final Logger DRIVER_LOG = Logger.getLogger("io.quorate.client");
 
   private static final Logger NODES_LOG = Logger.getLogger("io.quorate.client.nodes");
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   public static void main(String[] arguments) {
     main(List.of(), arguments);
@@ -195,12 +192,6 @@ public final class Quorate implements Callable<Integer> {
     }
   }
 
-  @Override
-  public Integer call() {
-    spec.commandLine().usage(PrintableWriter.unescaped(spec.commandLine().getErr()));
-    return CommandLine.ExitCode.USAGE;
-  }
-
   private static int failed(Exception failure, CommandLine command, ParseResult parsed) {
     String text = fitted(command, ErrorText.describe(failure));
     PrintableWriter.unescaped(command.getErr()).println(command.getColorScheme().errorText(text));
@@ -268,15 +259,13 @@ public final class Quorate implements Callable<Integer> {
   @Command(
       name = "status",
       description = "Shows which nodes are up. Short for 'nodetool status', with the same options.")
-  static final class StatusCommand implements Callable<Integer> {
+  static final class StatusCommand extends QuorateCommand {
     @CommandLine.Unmatched private List<String> arguments = new ArrayList<>();
-
-    @Spec private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() {
       Stream<String> words = Stream.concat(Stream.of("nodetool", "status"), arguments.stream());
-      return runFor(spec.commandLine(), words.toArray(String[]::new));
+      return runFor(commandLine(), words.toArray(String[]::new));
     }
   }
 
@@ -288,7 +277,7 @@ public final class Quorate implements Callable<Integer> {
       name = "node",
       description = "Runs one server in the foreground until SIGTERM.",
       customSynopsis = "quorate node --config FILE")
-  static final class NodeUsage implements Callable<Integer> {
+  static final class NodeUsage extends QuorateCommand {
     @CommandLine.Option(
         names = "--config",
         required = true,
@@ -316,7 +305,7 @@ public final class Quorate implements Callable<Integer> {
             + " starts four nodes on free loopback ports. The JVM ignores the cache once the"
             + " jars or the JDK change."
       })
-  static final class StartupCacheUsage implements Callable<Integer> {
+  static final class StartupCacheUsage extends QuorateCommand {
     @Override
     public Integer call() {
       throw new CommandFailed(

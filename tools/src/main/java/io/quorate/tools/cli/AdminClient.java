@@ -20,6 +20,7 @@ import java.security.cert.CertPathBuilderException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.UUID;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
@@ -69,12 +70,11 @@ public final class AdminClient {
    */
   public AdminClient at(Endpoint address, Status own, int otherReadMillis) {
     int offset =
-        own.nodes().stream()
-            .filter(node -> node.hostId().equals(own.hostId()))
+        own.self()
             .map(NodeStatus::address)
             .filter(self -> self.host().equals(address.host()))
-            .mapToInt(self -> address.port() - self.port())
-            .sum();
+            .map(self -> address.port() - self.port())
+            .orElse(0);
     return new AdminClient(
         address.host(), Math.clamp(port + offset, 1, 0xffff), otherReadMillis, credentials);
   }
@@ -113,16 +113,20 @@ public final class AdminClient {
 
   /** Sends a request, and returns its answer. */
   public <T> T send(AdminRoute<T> route) {
-    return send(route, Map.of());
+    return parse(text(route), route.answer());
   }
 
   public <T> T send(AdminRoute<T> route, Map<String, String> parameters) {
     return parse(text(route, parameters), route.answer());
   }
 
-  /** Sends a request, and returns the body of the response. */
   public String text(AdminRoute<?> route, Map<String, String> parameters) {
-    return ok(ask(route, parameters));
+    return ok(ask(route.method(), route.path(), parameters));
+  }
+
+  /** Sends a request, and returns the body of the response. */
+  public String text(AdminRoute<?> route) {
+    return ok(ask(route));
   }
 
   /** Parses a response body as JSON. */
@@ -132,8 +136,7 @@ public final class AdminClient {
     } catch (IOException e) {
       String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
       throw new CommandFailed(
-          "cannot read the answer of %s:%d (%s): is it a node of this version?"
-              .formatted(host, port, why),
+          "cannot read the answer of " + place() + " (" + why + "): is it a node of this version?",
           e);
     }
   }
@@ -142,7 +145,7 @@ public final class AdminClient {
   public String ok(Answer answer) {
     if (!answer.isOk()) {
       String reason = answer.body().lines().findFirst().orElse("HTTP status " + answer.status());
-      throw new CommandFailed(host + ":" + port + ": " + reason);
+      throw new CommandFailed(place() + ": " + reason);
     }
     return answer.body();
   }
@@ -152,14 +155,9 @@ public final class AdminClient {
    *
    * @throws CommandFailed when the node cannot be reached or does not answer in time
    */
-  public Answer ask(AdminRoute<?> route, Map<String, String> parameters) {
-    if (!route.parameters().containsAll(parameters.keySet())) { // the node would ignore it
-      throw new IllegalArgumentException(route + " does not take " + parameters.keySet());
-    }
-    return route.path().endsWith("*")
-        ? ask(
-            route.method(), route.path().replace("*", parameters.getOrDefault("id", "")), Map.of())
-        : ask(route.method(), route.path(), parameters);
+  public Answer ask(AdminRoute<?> route) {
+    String path = route.path().replace("*", route.arguments().getOrDefault("id", ""));
+    return ask(route.method(), path, path.equals(route.path()) ? route.arguments() : Map.of());
   }
 
   /** Like the other method, for any method and path. */
@@ -181,23 +179,22 @@ public final class AdminClient {
           port == 7199
               ? "; that is Cassandra's JMX port, so try without -p"
               : "; check that the node runs, and its address and admin port";
-      throw new CommandFailed(
-          "no node answers at " + host + ":" + port + " (" + reason(e) + ")" + hint, e);
+      throw new CommandFailed("no node answers at " + place() + " (" + reason(e) + ")" + hint, e);
     } catch (SocketTimeoutException e) {
       throw new CommandFailed(
           "the node at "
-              + host
-              + ":"
-              + port
+              + place()
               + " did not answer in time: it may be overloaded or hang, so check its log",
           e);
     } catch (SSLException e) {
-      throw new CommandFailed(
-          host + ":" + port + " cannot be reached with TLS: " + tlsReason(e), e);
+      throw new CommandFailed(place() + " cannot be reached with TLS: " + tlsReason(e), e);
     } catch (IOException e) {
-      throw new CommandFailed(
-          "the node at " + host + ":" + port + " did not answer: " + reason(e), e);
+      throw new CommandFailed("the node at " + place() + " did not answer: " + reason(e), e);
     }
+  }
+
+  private String place() {
+    return host + ":" + port;
   }
 
   private static String reason(IOException e) {
@@ -237,13 +234,9 @@ public final class AdminClient {
   private Answer askOnce(
       String method, String path, Map<String, String> parameters, @Nullable String json)
       throws IOException {
-    StringBuilder query = new StringBuilder();
-    parameters.forEach((name, value) ->
-        query
-            .append(query.isEmpty() ? '?' : '&')
-            .append(name)
-            .append('=')
-            .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
+    StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+    parameters.forEach(
+        (name, value) -> query.add(name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8)));
     String authority = host.indexOf(':') >= 0 ? "[" + host + "]" : host;
     String url =
         (tlsSockets == null ? "http://" : "https://") + authority + ":" + port + path + query;

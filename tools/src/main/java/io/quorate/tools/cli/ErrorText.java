@@ -2,6 +2,7 @@ package io.quorate.tools.cli;
 
 import io.quorate.client.ConnectionException;
 import io.quorate.client.ServerException;
+import io.quorate.environment.FileFailure;
 import io.quorate.environment.Printable;
 import io.quorate.migrate.files.BadFiles;
 import io.quorate.migrate.schema.MigrationRefused;
@@ -9,6 +10,7 @@ import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.protocol.types.InvalidValueException;
+import java.io.IOException;
 import java.util.Locale;
 
 /**
@@ -29,6 +31,7 @@ public final class ErrorText {
           case BadFiles bad -> String.valueOf(bad.getMessage());
           case ConnectionException unreached -> String.valueOf(unreached.getMessage());
           case InvalidValueException invalid -> String.valueOf(invalid.getMessage());
+          case IOException unusable -> FileFailure.describe(unusable);
           default -> "internal error: " + failure + " (set QUORATE_DEBUG=1 for a stack trace)";
         };
     return Printable.line(message.strip().replaceAll("\\s*\\R\\s*", "; "));

@@ -2,6 +2,7 @@
  * The failures, formats and connections that all commands share. This package has no command.
  *
  * <ul>
+ *   <li>{@link io.quorate.tools.cli.QuorateCommand}: the base class of the commands.
  *   <li>{@link io.quorate.tools.cli.CommandFailed}: a failure with a message for the user. {@code
  *       ErrorText} turns any exception into one line.
  *   <li>{@link io.quorate.tools.cli.AdminClient}: the client for a node's admin interface.

@@ -3,8 +3,8 @@ package io.quorate.tools.cluster;
 import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.CertifiedKey;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.QuorateCommand;
 import io.quorate.tools.cli.TextTable;
-import io.quorate.tools.cli.Usage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -14,12 +14,9 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate certificates}. */
 @Command(
@@ -30,7 +27,7 @@ import picocli.CommandLine.Spec;
       "An existing authority in the directory is reused, so rerun the command to add or"
           + " renew certificates."
     })
-public final class CertificatesCommand implements Callable<Integer> {
+public final class CertificatesCommand extends QuorateCommand {
   private static final int MAX_DAYS = 3_650;
   private static final Pattern HOSTS = Pattern.compile("[\\w*.:-]+(,[\\w*.:-]+)*");
   private static final Pattern IDENTITY = Pattern.compile("\\w[\\w.:/@-]*");
@@ -55,25 +52,20 @@ public final class CertificatesCommand implements Callable<Integer> {
   @Option(names = "--days", description = "validity period (default: ${DEFAULT-VALUE})")
   private int days = 365;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   @Override
   public Integer call() {
     if (nodes.isEmpty() && clients.isEmpty()) {
       nodes = List.of("127.0.0.1,localhost", "127.0.0.2", "127.0.0.3");
     }
-    Usage.require(spec, days >= 1 && days <= MAX_DAYS, "--days takes 1 to " + MAX_DAYS);
+    require(days >= 1 && days <= MAX_DAYS, "--days takes 1 to " + MAX_DAYS);
     for (String node : nodes) {
-      Usage.require(
-          spec,
-          HOSTS.matcher(node).matches(),
-          "--node takes addresses and names, not '" + node + "'");
+      require(
+          HOSTS.matcher(node).matches(), "--node takes addresses and names, not '" + node + "'");
     }
     for (String client : clients) {
-      Usage.require(
-          spec, IDENTITY.matcher(client).matches(), "--client takes a name, not '" + client + "'");
+      require(IDENTITY.matcher(client).matches(), "--client takes a name, not '" + client + "'");
     }
-    CommandFailed.run("", () -> issue(spec.commandLine().getOut()));
+    CommandFailed.run("", () -> issue(out()));
     return 0;
   }
 

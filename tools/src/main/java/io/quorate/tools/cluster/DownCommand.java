@@ -1,22 +1,19 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.tools.cli.CommandFailed;
-import io.quorate.tools.cli.Usage;
+import io.quorate.tools.cli.QuorateCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate down}. */
 @Command(name = "down", description = "Stops a cluster started with 'up'.")
-public final class DownCommand implements Callable<Integer> {
+public final class DownCommand extends QuorateCommand {
   private static final int MAX_KEPT_NAMES = 5;
 
   @Option(names = "--dir", description = "cluster directory (default: ${DEFAULT-VALUE})")
@@ -30,11 +27,9 @@ public final class DownCommand implements Callable<Integer> {
       description = "also delete the nodes and their data; backups and other files stay")
   private boolean deletes;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   @Override
   public Integer call() throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     LocalCluster cluster = new LocalCluster(dir, "", out);
     if (deletes) {
       delete(cluster, out);
@@ -51,7 +46,7 @@ public final class DownCommand implements Callable<Integer> {
   }
 
   private void delete(LocalCluster cluster, PrintWriter out) throws IOException {
-    Usage.require(spec, only == null, "--delete deletes all nodes: leave out --node");
+    require(only == null, "--delete deletes all nodes: leave out --node");
     cluster.requireCreatedByUp();
     try (FileChannel _ = cluster.lock()) {
       stop(cluster, cluster.nodesWithGaps(), out);

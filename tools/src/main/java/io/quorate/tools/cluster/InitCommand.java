@@ -7,8 +7,8 @@ import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.PrivateFiles;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.OutputOption;
+import io.quorate.tools.cli.QuorateCommand;
 import io.quorate.tools.cli.TextTable;
-import io.quorate.tools.cli.Usage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.Inet4Address;
@@ -22,17 +22,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code quorate init}. Only the owner can enter the new directory.
@@ -59,7 +56,7 @@ import picocli.CommandLine.Spec;
       "",
       "Example: quorate init shop 10.0.0.1 10.0.0.2 10.0.0.3 --backups s3://my-backups/shop"
     })
-public final class InitCommand implements Callable<Integer> {
+public final class InitCommand extends QuorateCommand {
   private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,62}");
   private static final Pattern SERVER =
       Pattern.compile("([^,=]+)((?:,\\w[\\w.:-]{0,252}){0,20})(?:=(" + NAME + "))?");
@@ -114,8 +111,6 @@ public final class InitCommand implements Callable<Integer> {
 
   @Mixin private OutputOption output = new OutputOption();
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   /** Looks up the addresses of a host. */
   interface Dns {
     InetAddress[] addresses(String host) throws UnknownHostException;
@@ -153,22 +148,16 @@ public final class InitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Usage.require(
-        spec, NAME.matcher(name).matches(), "NAME takes letters, digits, '.', '_' and '-'");
-    Usage.require(
-        spec,
-        !NetUtil.isValidIpV4Address(name),
-        "the first argument is the cluster name, not a server");
-    Usage.require(
-        spec,
+    require(NAME.matcher(name).matches(), "NAME takes letters, digits, '.', '_' and '-'");
+    require(
+        !NetUtil.isValidIpV4Address(name), "the first argument is the cluster name, not a server");
+    require(
         heap.matches("[1-9]\\d{0,5}[mMgG]|[1-9]\\d?%"),
         "--heap takes a size such as 4g or 512m, or a share such as 25%");
-    Usage.require(
-        spec,
+    require(
         backups.startsWith("s3://") || backups.startsWith("/"),
         "--backups takes s3://BUCKET/FOLDER, or the absolute path of a shared directory");
-    Usage.require(
-        spec,
+    require(
         credentialsFile == null || backups.startsWith("s3://"),
         "--s3-credentials-file needs --backups s3://BUCKET/FOLDER");
     Path directory = dir == null ? Path.of(name) : dir;
@@ -200,8 +189,7 @@ public final class InitCommand implements Callable<Integer> {
       Matcher parts = SERVER.matcher(text);
       String first = parts.matches() ? parts.group(1) : "";
       InetAddress parsed = NetUtil.createInetAddressFromIpAddressString(first);
-      Usage.require(
-          spec,
+      require(
           parsed == null ? HOST.matcher(first).matches() : !parsed.isAnyLocalAddress(),
           "'" + text + "' is not a server, such as db1, 10.0.0.1 or 10.0.0.1,db1=rack1");
       String host = parsed == null ? first : null;
@@ -212,8 +200,7 @@ public final class InitCommand implements Callable<Integer> {
               .toList();
       String rack =
           Objects.requireNonNullElse(parts.group(3), "rack" + (servers.size() % RACKS + 1));
-      Usage.require(
-          spec,
+      require(
           servers.put(address, new Server(address, names, rack, host)) == null,
           address + " is named twice");
     }
@@ -283,8 +270,7 @@ public final class InitCommand implements Callable<Integer> {
     keys.put("admin_tls", "required");
     keys.put("internode_tls", "required");
     for (String key : List.of("cluster_name", "rack", "listen_address")) {
-      Usage.require(
-          spec,
+      require(
           !overrides.containsKey(key),
           "--set cannot change " + key + ": it comes from the arguments");
     }
@@ -374,7 +360,7 @@ public final class InitCommand implements Callable<Integer> {
                     seeds.contains(server),
                     directory.resolve(server.directory()).toString()))
             .toList();
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (output.isJson()) {
       out.println(Json.write(new Written(directory.toString(), written)));
     } else {

@@ -399,7 +399,7 @@ public final class LocalCluster {
   private <T> @Nullable T ask(NodeDirectory node, AdminRoute<T> route) {
     if (!isDenied) {
       AdminClient admin = node.admin();
-      AdminClient.Answer answer = admin.ask(route, Map.of());
+      AdminClient.Answer answer = admin.ask(route);
       if (!answer.isDenied()) {
         return admin.parse(admin.ok(answer), route.answer());
       }

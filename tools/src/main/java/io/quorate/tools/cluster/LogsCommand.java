@@ -1,7 +1,7 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.tools.cli.CommandFailed;
-import io.quorate.tools.cli.Usage;
+import io.quorate.tools.cli.QuorateCommand;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -10,16 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate logs}. It finds the files, and {@code tail} reads them. */
 @Command(name = "logs", description = "Shows the logs of a cluster started with 'up'.")
-public final class LogsCommand implements Callable<Integer> {
+public final class LogsCommand extends QuorateCommand {
   @Option(names = "--dir", description = "cluster directory (default: ${DEFAULT-VALUE})")
   private Path dir = Contact.DEFAULT_DIRECTORY;
 
@@ -37,12 +34,10 @@ public final class LogsCommand implements Callable<Integer> {
       description = "also show new lines, until Ctrl-C")
   private boolean follows;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Usage.require(spec, lines >= 0, "--lines must not be negative");
-    PrintWriter out = spec.commandLine().getOut();
+    require(lines >= 0, "--lines must not be negative");
+    PrintWriter out = out();
     List<String> command = new ArrayList<>(List.of("tail", "-n", Integer.toString(lines)));
     command.addAll(follows ? List.of("-F", "--") : List.of("--"));
     command.addAll(files(LocalCluster.nodes(dir.toAbsolutePath().normalize())));

@@ -210,7 +210,7 @@ public final class NodeDirectory {
             config.addresses().listen(),
             config.addresses().adminPort(),
             (int) ADMIN_LIMIT.toMillis())
-        .ask(NodeAnswers.READY, Map.of("for", "clients"));
+        .ask(NodeAnswers.READY.with("for", "clients"));
   }
 
   /** Returns the files that the configuration names for a port; none if it is not this node's. */

@@ -7,6 +7,7 @@ import io.quorate.node.config.SecretSource;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.Launcher;
 import io.quorate.tools.cli.LocalLogin;
+import io.quorate.tools.cli.QuorateCommand;
 import io.quorate.tools.cli.TextTable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,16 +21,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate up}. */
 @Command(
@@ -42,7 +39,7 @@ import picocli.CommandLine.Spec;
           + " ports. For an existing cluster, restarts the stopped nodes with their data; a"
           + " higher --nodes adds nodes."
     })
-public final class UpCommand implements Callable<Integer> {
+public final class UpCommand extends QuorateCommand {
   private static final String DEFAULT_HEAP = "512m";
 
   /** The keys that differ between nodes, or from which the seeds are computed. */
@@ -132,8 +129,6 @@ public final class UpCommand implements Callable<Integer> {
       description = "how long to wait without progress (default: ${DEFAULT-VALUE})")
   private int timeoutSeconds = 60;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   private @Nullable ToIntFunction<String[]> commands;
 
   /** Sets the function that runs another command of {@code quorate}, and returns its exit code. */
@@ -150,7 +145,7 @@ public final class UpCommand implements Callable<Integer> {
     }
     ScriptFiles.of(scripts); // a wrong name must not leave a running cluster
     long begin = System.nanoTime();
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     LocalCluster cluster = new LocalCluster(dir, DEFAULT_HEAP, out);
     try (FileChannel _ = cluster.lock()) {
       return start(cluster, out, begin);
@@ -286,10 +281,6 @@ public final class UpCommand implements Callable<Integer> {
         .mapToObj(cluster::node)
         .filter(one -> !one.hasLeft())
         .toList();
-  }
-
-  private ParameterException misuse(String message) {
-    return new ParameterException(spec.commandLine(), message);
   }
 
   static String summary(List<NodeDirectory> nodes, Path directory, double seconds) {

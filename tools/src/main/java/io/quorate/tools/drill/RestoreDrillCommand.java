@@ -1,5 +1,6 @@
 package io.quorate.tools.drill;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Status;
@@ -7,6 +8,7 @@ import io.quorate.admin.api.Json;
 import io.quorate.admin.api.Json.Inline;
 import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.RestoreAnswers;
+import io.quorate.admin.api.RestoreAnswers.Backdated;
 import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
 import io.quorate.admin.api.SnapshotAnswers.BackupStatus;
@@ -27,9 +29,9 @@ import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.HostPort;
 import io.quorate.tools.cli.OutputOption;
+import io.quorate.tools.cli.QuorateCommand;
 import io.quorate.tools.cli.TextTable;
 import io.quorate.tools.cli.TimeSpan;
-import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.CredentialOptions;
 import io.quorate.tools.cluster.LocalCluster;
@@ -53,15 +55,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate drill restore}. */
 @Command(
@@ -74,7 +73,7 @@ import picocli.CommandLine.Spec;
           + " backup are missing. Changes no data in the running cluster, whose metrics"
           + " record the last successful drill."
     })
-public final class RestoreDrillCommand implements Callable<Integer> {
+public final class RestoreDrillCommand extends QuorateCommand {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration RETRY = Duration.ofHours(1);
   private static final int ANSWER_MILLIS = 600_000;
@@ -143,8 +142,6 @@ public final class RestoreDrillCommand implements Callable<Integer> {
 
   @Mixin private CredentialOptions login = new CredentialOptions();
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   /** The new node of the drill in progress. */
   private @Nullable LocalCluster scratch;
 
@@ -162,14 +159,14 @@ public final class RestoreDrillCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Usage.require(spec, host == null || hostOption == null, "name the host only once");
+    require(host == null || hostOption == null, "name the host only once");
     host = host == null ? hostOption : host;
     Runtime.getRuntime().addShutdownHook(new Thread(this::deleteScratch, "end the drill"));
     if (everySeconds == null) {
       return drill();
     }
     // A drill that fails does not end the series. It is not recorded, so an alert follows.
-    PrintWriter progress = spec.commandLine().getErr();
+    PrintWriter progress = err();
     while (true) {
       Duration pause = Duration.ofSeconds(everySeconds);
       try {
@@ -207,7 +204,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
     if (keyFile == null && keyCommand == null && live.send(NodeAnswers.ENCRYPTION).enabled()) {
       throw new CommandFailed("the backups are encrypted: give --key-file or --key-command");
     }
-    PrintWriter progress = spec.commandLine().getErr();
+    PrintWriter progress = err();
     progress.printf(
         "restoring %s of %s into a new node%n",
         backup.name(), Instant.ofEpochMilli(backup.createdMillis()));
@@ -258,7 +255,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
         return;
       }
       if (second == 0) {
-        spec.commandLine().getErr().println("waiting for the first backup");
+        err().println("waiting for the first backup");
       }
       Thread.sleep(Duration.ofSeconds(1));
     }
@@ -294,7 +291,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
 
   /** The new node gets all rows, whichever data centres the keyspaces name. */
   private static void createKeyspaces(AdminClient live, Backup backup, NodeDirectory node) {
-    FoundBackup found = live.send(SnapshotAnswers.FIND_BACKUP, Map.of("name", backup.name()));
+    FoundBackup found = live.send(SnapshotAnswers.FIND_BACKUP.with("name", backup.name()));
     try (Session session = connect(node)) {
       for (String keyspace : found.keyspaces()) {
         session.execute(
@@ -332,7 +329,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
                         : "there is no complete backup "
                             + wanted
                             + ": see 'nodetool backup list'"));
-    BackupManifest manifest = live.send(SnapshotAnswers.MANIFEST, Map.of("name", chosen.backup()));
+    BackupManifest manifest = live.send(SnapshotAnswers.MANIFEST.with("name", chosen.backup()));
     return new Backup(chosen.backup(), place(found), chosen.createdMillis(), manifest.tables());
   }
 
@@ -368,13 +365,8 @@ public final class RestoreDrillCommand implements Callable<Integer> {
 
   private Map<String, RowComparison.Counts> compare(
       AdminClient live, NodeDirectory restored, Backup backup, PrintWriter progress) {
-    String nativeAddress = "";
     Status status = live.send(ClusterAnswers.STATUS);
-    for (NodeStatus node : status.nodes()) {
-      if (node.hostId().equals(status.hostId())) {
-        nativeAddress = node.nativeAddress().toString();
-      }
-    }
+    String nativeAddress = status.self().map(node -> node.nativeAddress().toString()).orElse("");
     long backupMicros =
         TimeUnit.MILLISECONDS.toMicros(backup.createdMillis()) - BackdatedWrites.USUAL_DELAY_MICROS;
     isUndecided = false;
@@ -409,23 +401,18 @@ public final class RestoreDrillCommand implements Callable<Integer> {
   /** Any node may have coordinated a write. A node that does not answer may have had any. */
   private long leastBackdatedMicros(
       AdminClient live, Status status, Backup backup, String keyspace, String table) {
-    Map<String, String> question =
-        Map.of("keyspace", keyspace, "table", table, "since_millis", "" + backup.createdMillis());
+    AdminRoute<Backdated> question =
+        RestoreAnswers.BACKDATED
+            .with("keyspace", keyspace)
+            .with("table", table)
+            .with("since_millis", backup.createdMillis());
     long least = Long.MAX_VALUE;
-    for (NodeStatus node : status.nodes()) {
-      if (!node.role().equals("witness")) {
-        AdminClient admin = live.at(node, status, ANSWER_MILLIS);
-        try {
-          least =
-              Math.min(
-                  least,
-                  admin
-                      .requireNode(node.hostId())
-                      .send(RestoreAnswers.BACKDATED, question)
-                      .leastMicros());
-        } catch (CommandFailed unknown) {
-          least = Long.MIN_VALUE;
-        }
+    for (NodeStatus node : status.dataNodes()) {
+      try {
+        AdminClient admin = live.at(node, status, ANSWER_MILLIS).requireNode(node.hostId());
+        least = Math.min(least, admin.send(question).leastMicros());
+      } catch (CommandFailed unknown) {
+        least = Long.MIN_VALUE;
       }
     }
     isUndecided |= least == Long.MIN_VALUE;
@@ -442,7 +429,7 @@ public final class RestoreDrillCommand implements Callable<Integer> {
       throws IOException {
     long lost = counts.values().stream().mapToLong(RowComparison.Counts::lost).sum();
     long newer = counts.values().stream().mapToLong(RowComparison.Counts::newer).sum();
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (output.isJson()) {
       List<TableResult> tables = new ArrayList<>();
       counts.forEach((table, one) -> tables.add(new TableResult(table, one)));

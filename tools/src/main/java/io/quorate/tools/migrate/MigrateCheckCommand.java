@@ -16,6 +16,7 @@ import io.quorate.migrate.schema.TableDefinition;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.QuorateCommand;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,13 +26,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Shows the plan of a migration, with its size and time, and changes nothing. */
 @Command(
@@ -39,13 +37,12 @@ import picocli.CommandLine.Spec;
     description =
         "Shows what would move, be converted, or be left behind. Without --to, assumes an"
             + " empty Quorate cluster.")
-final class MigrateCheckCommand implements Callable<Integer> {
+final class MigrateCheckCommand extends QuorateCommand {
   private static final Duration ALL_SAMPLES = Duration.ofSeconds(5);
   private static final Duration ONE_SAMPLE = Duration.ofSeconds(1);
   private static final int TABLES_SHOWN = 10;
   private static final int NAMES_SHOWN = 20;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
   @ParentCommand private MigrateCommand parent = new MigrateCommand();
 
   /**
@@ -80,13 +77,13 @@ final class MigrateCheckCommand implements Callable<Integer> {
       report = check(options, source);
     }
 
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     (options.isJson ? List.of(Json.write(report)) : lines(report)).forEach(out::println);
     if (report.remarks().stream().anyMatch(remark -> remark.kind() == Kind.CONFLICT)) {
       throw new CommandFailed(
           "the migration would not begin: solve the problems that are listed above");
     }
-    PrintWriter advice = options.isJson ? spec.commandLine().getErr() : out;
+    PrintWriter advice = options.isJson ? err() : out;
     return new Conclusion(options, report.remarks(), advice::println).exitCode();
   }
 

@@ -4,6 +4,7 @@ import io.quorate.migrate.rows.Checkpoint;
 import io.quorate.migrate.rows.Findings.Count;
 import io.quorate.migrate.rows.TableCopy.Mode;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.QuorateCommand;
 import io.quorate.tools.migrate.Migration.MovedTable;
 import io.quorate.tools.migrate.Migration.PassResult;
 import java.io.IOException;
@@ -11,12 +12,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Copies a cluster, and repeats the copy until the target is equal or comes no closer. */
 @Command(
@@ -34,7 +32,7 @@ import picocli.CommandLine.Spec;
       "3:the source is still changing: pause its writers, and add --last",
       "4:something cannot move, differs or cannot be seen: see --accept"
     })
-public final class MigrateCommand implements Callable<Integer> {
+public final class MigrateCommand extends QuorateCommand {
   private static final int STILL_CHANGING = 3;
   private static final String STILL_HELD =
       "the target keeps its tombstones until the copy ends, or quorate migrate release";
@@ -42,7 +40,6 @@ public final class MigrateCommand implements Callable<Integer> {
   /** Another pass follows only if this one had at most this share of the last one's changes. */
   private static final double PROGRESS = 0.7;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin MigrateOptions options = new MigrateOptions();
 
   @Option(
@@ -74,7 +71,7 @@ public final class MigrateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     return Migration.run(
-        options, spec.commandLine(), options.files.areGiven() ? this::copyFiles : this::copyByCql);
+        options, commandLine(), options.files.areGiven() ? this::copyFiles : this::copyByCql);
   }
 
   private int copyByCql(Migration migration) throws IOException, InterruptedException {

@@ -5,21 +5,18 @@ import io.quorate.environment.FileFailure;
 import io.quorate.migrate.schema.ClusterSchema;
 import io.quorate.migrate.schema.TableClaims;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.QuorateCommand;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Ends a migration that is not to be finished. It needs only the target. */
 @Command(
     name = "release",
     description = "Abandons a migration, so that the target purges tombstones again.")
-final class MigrateReleaseCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+final class MigrateReleaseCommand extends QuorateCommand {
   @ParentCommand private MigrateCommand parent = new MigrateCommand();
 
   /** The result in JSON. */
@@ -36,8 +33,7 @@ final class MigrateReleaseCommand implements Callable<Integer> {
       TableClaims.remove(
           target.session(), schema.tables().stream().filter(options.chosen()::has).toList());
       int tables = SchemaMove.release(target, schema, options.chosen()::has);
-      spec.commandLine()
-          .getOut()
+      out()
           .println(
               options.isJson
                   ? Json.write(new Released(tables))

@@ -3,21 +3,18 @@ package io.quorate.tools.migrate;
 import io.quorate.migrate.rows.Checkpoint;
 import io.quorate.migrate.rows.TableCopy.Mode;
 import io.quorate.tools.cli.CommandFailed;
+import io.quorate.tools.cli.QuorateCommand;
 import io.quorate.tools.migrate.Migration.PassResult;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Compares all rows of two clusters. */
 @Command(
     name = "verify",
     description = "Compares the values, write times and TTLs of both clusters.")
-final class MigrateVerifyCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+final class MigrateVerifyCommand extends QuorateCommand {
   @ParentCommand private MigrateCommand parent = new MigrateCommand();
 
   @Option(names = "--fix", description = "make the target match the source, deleting extra rows")
@@ -30,7 +27,7 @@ final class MigrateVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    return Migration.run(parent.options, spec.commandLine(), this::verify);
+    return Migration.run(parent.options, commandLine(), this::verify);
   }
 
   private int verify(Migration migration) throws IOException, InterruptedException {

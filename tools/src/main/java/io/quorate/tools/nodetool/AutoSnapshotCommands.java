@@ -1,8 +1,11 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Status;
+import io.quorate.admin.api.RestoreAnswers;
+import io.quorate.admin.api.RestoreAnswers.RestoreStatus;
 import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.AutoSnapshot;
 import io.quorate.tools.cli.AdminClient;
@@ -15,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,7 +36,7 @@ final class AutoSnapshotCommands extends NodeToolCommand {
 
   @Command(description = "Shows the auto snapshots.")
   int list() {
-    nodetool().print(find(), this::describe);
+    print(find(), this::describe);
     return requireAllNodes("the list lacks");
   }
 
@@ -66,18 +68,16 @@ final class AutoSnapshotCommands extends NodeToolCommand {
     }
     AutoSnapshot chosen = choose(name);
     String subject = chosen.tables().contains(name) ? name : chosen.subject();
-    Map<String, String> parameters = RestoreCommand.scope(subject, table, newName);
-    parameters.put("name", chosen.snapshot());
-    parameters.put("auto_snapshot", "true");
-    parameters.put("replace", Boolean.toString(replaces));
-    parameters.put("merge", Boolean.toString(merges));
-    parameters.put("partial", Boolean.toString(partial));
-    parameters.put("yes", Boolean.toString(isConfirmed));
-    if (withoutRoles) {
-      parameters.put("roles", "false");
-    }
-    ClusterRestore restore = new ClusterRestore(nodetool().node(), nodetool().progress());
-    return nodetool().print(restore.restore(parameters), SnapshotReports::restored);
+    AdminRoute<RestoreStatus> request =
+        RestoreCommand.scope(RestoreAnswers.RESTORE, subject, table, newName)
+            .with("name", chosen.snapshot())
+            .with("auto_snapshot", true)
+            .with("replace", replaces)
+            .with("merge", merges)
+            .with("partial", partial)
+            .with("yes", isConfirmed)
+            .with("roles", withoutRoles ? false : null);
+    return print(new ClusterRestore(node(), err()).restore(request), SnapshotReports::restored);
   }
 
   /** The newest one may be the wrong one: a second TRUNCATE leaves an empty snapshot. */
@@ -114,38 +114,30 @@ final class AutoSnapshotCommands extends NodeToolCommand {
                 .formatted(one.snapshot(), name));
       }
     }
-    Map<String, String> parameters = name == null ? Map.of("all", "true") : Map.of("name", name);
     AutoSnapshot[] cleared =
-        askAll(node -> node.send(SnapshotAnswers.CLEAR_AUTO_SNAPSHOTS, parameters));
+        askAll(SnapshotAnswers.CLEAR_AUTO_SNAPSHOTS.with("name", name).with("all", all));
     if (cleared.length == 0 && !all && failures.isEmpty()) {
       throw new CommandFailed(
           "there is no auto snapshot of " + name + "; see 'nodetool autosnapshot list'");
     }
-    nodetool()
-        .print(
-            cleared,
-            them -> "cleared " + SnapshotReports.count(them.length, "auto snapshot") + "\n");
+    print(cleared, them -> "cleared " + SnapshotReports.count(them.length, "auto snapshot") + "\n");
     return requireAllNodes("rerun the command for");
   }
 
   private AutoSnapshot[] find() {
-    return askAll(node -> node.send(SnapshotAnswers.AUTO_SNAPSHOTS));
+    return askAll(SnapshotAnswers.AUTO_SNAPSHOTS);
   }
 
   /** Adds up the answers of all nodes, oldest snapshot first. */
-  private AutoSnapshot[] askAll(Function<AdminClient, AutoSnapshot[]> request) {
-    AdminClient contacted = nodetool().node();
+  private AutoSnapshot[] askAll(AdminRoute<AutoSnapshot[]> request) {
+    AdminClient contacted = node();
     Status status = contacted.send(ClusterAnswers.STATUS);
-    nodes = 0;
+    nodes = status.dataNodes().size();
     failures.clear();
     Map<String, AutoSnapshot> sums = new TreeMap<>();
-    for (NodeStatus node : status.nodes()) {
-      if (node.role().equals("witness")) {
-        continue;
-      }
-      nodes++;
+    for (NodeStatus node : status.dataNodes()) {
       try {
-        for (AutoSnapshot one : request.apply(contacted.at(node, status, ANSWER_MILLIS))) {
+        for (AutoSnapshot one : contacted.at(node, status, ANSWER_MILLIS).send(request)) {
           sums.merge(one.snapshot(), one, AutoSnapshotCommands::sum);
         }
       } catch (CommandFailed failure) {

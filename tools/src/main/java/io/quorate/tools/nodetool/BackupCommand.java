@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
 import io.quorate.admin.api.SnapshotAnswers.BackupStatus;
@@ -12,12 +13,9 @@ import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cli.TimeSpan;
 import java.io.PrintWriter;
 import java.time.LocalTime;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -62,11 +60,9 @@ final class BackupCommand extends NodeToolCommand {
   @Override
   public Integer call() {
     String wanted = name != null ? name : SnapshotCommands.nameOfNow();
-    Map<String, String> parameters = new HashMap<>(NodeTool.tables(keyspace, table));
-    parameters.put("name", wanted);
-    parameters.put("partial", Boolean.toString(partial));
-    AdminClient node = nodetool().node();
-    BackupStatus begun = node.send(SnapshotAnswers.BACKUP, parameters);
+    AdminRoute<BackupStatus> request = NodeTool.forTables(SnapshotAnswers.BACKUP, keyspace, table);
+    AdminClient node = node();
+    BackupStatus begun = node.send(request.with("name", wanted).with("partial", partial));
     BackupStatus status = awaitEnd(wanted, begun);
     FailedBackup failure = status.failure();
     boolean isNew = begun.running() == null || !Objects.equals(failure, begun.failure());
@@ -77,12 +73,12 @@ final class BackupCommand extends NodeToolCommand {
         .noneMatch(one -> one.backup().equals(wanted))) {
       throw new CommandFailed("backup " + wanted + " was cancelled");
     }
-    BackupManifest made = node.send(SnapshotAnswers.MANIFEST, Map.of("name", wanted));
-    return nodetool().print(made, manifest -> BackupReports.made(manifest, status.directory()));
+    BackupManifest made = node.send(SnapshotAnswers.MANIFEST.with("name", wanted));
+    return print(made, manifest -> BackupReports.made(manifest, status.directory()));
   }
 
   private BackupStatus awaitEnd(String backup, BackupStatus first) {
-    PrintWriter progress = commandLine().getErr();
+    PrintWriter progress = err();
     String shown = "";
     long shownNanos = System.nanoTime();
     BackupStatus status = first;
@@ -95,7 +91,7 @@ final class BackupCommand extends NodeToolCommand {
       }
       Pause.millis(PAUSE_MILLIS, "interrupted; the backup continues, see 'nodetool backup status'");
       try {
-        status = nodetool().node().send(SnapshotAnswers.BACKUP_STATUS);
+        status = node().send(SnapshotAnswers.BACKUP_STATUS);
       } catch (CommandFailed e) {
         throw new CommandFailed(
             e.getMessage() + "; the backup continues, see 'nodetool backup status' on another node",
@@ -107,7 +103,7 @@ final class BackupCommand extends NodeToolCommand {
 
   @Command(description = "Shows the schedule, the running backup, and the last failure.")
   int status() {
-    return nodetool().show(SnapshotAnswers.BACKUP_STATUS, BackupReports::status);
+    return show(SnapshotAnswers.BACKUP_STATUS, BackupReports::status);
   }
 
   @Command(description = "Lists the backups in the store.")
@@ -118,8 +114,7 @@ final class BackupCommand extends NodeToolCommand {
               defaultValue = "",
               description = NodeTool.EXPORT_DIRECTORY)
           String directory) {
-    return nodetool()
-        .show(SnapshotAnswers.BACKUPS, Map.of("directory", directory), BackupReports::list);
+    return show(SnapshotAnswers.BACKUPS.with("directory", directory), BackupReports::list);
   }
 
   @Command(
@@ -162,29 +157,20 @@ final class BackupCommand extends NodeToolCommand {
           @Nullable Integer keepMonths,
       @Option(names = "--off", description = "disable the schedule") boolean off,
       @Option(names = "--yes", description = CONFIRMS) boolean isConfirmed) {
-    Map<String, String> parameters = new HashMap<>();
-    addIfAbsent(parameters, "every_seconds", everySeconds);
-    addIfAbsent(parameters, "offset_seconds", at == null ? null : at.toSecondOfDay());
-    addIfAbsent(parameters, "keep", keep);
-    addIfAbsent(parameters, "keep_days", keepDays);
-    addIfAbsent(parameters, "keep_weeks", keepWeeks);
-    addIfAbsent(parameters, "keep_months", keepMonths);
-    if (off != parameters.isEmpty() || "0".equals(parameters.get("every_seconds"))) {
-      throw new CommandLine.ParameterException(
-          commandLine(), "give the options to change, such as --every 1h --keep 24, or only --off");
-    }
-    if (off) {
-      parameters.put("every_seconds", "0");
-    }
-    parameters.put("yes", Boolean.toString(isConfirmed));
-    return nodetool().show(SnapshotAnswers.SCHEDULE, parameters, BackupReports::status);
-  }
-
-  private static void addIfAbsent(
-      Map<String, String> parameters, String name, @Nullable Number value) {
-    if (value != null) {
-      parameters.putIfAbsent(name, value.toString());
-    }
+    AdminRoute<BackupStatus> request =
+        SnapshotAnswers.SCHEDULE
+            .with("every_seconds", everySeconds)
+            .with("offset_seconds", at == null ? null : at.toSecondOfDay())
+            .with("keep", keep)
+            .with("keep_days", keepDays)
+            .with("keep_weeks", keepWeeks)
+            .with("keep_months", keepMonths);
+    require(
+        off == request.arguments().isEmpty(),
+        "give the options to change, such as --every 1h --keep 24, or only --off");
+    return show(
+        (off ? request.with("every_seconds", 0) : request).with("yes", isConfirmed),
+        BackupReports::status);
   }
 
   @Command(description = "Verifies a backup's checksums.")
@@ -197,16 +183,14 @@ final class BackupCommand extends NodeToolCommand {
               description = NodeTool.EXPORT_DIRECTORY)
           String directory) {
     Task task;
-    try (BackupLease _ =
-        BackupLease.ifPossible(nodetool().node(), backup, directory, commandLine().getErr())) {
+    try (BackupLease _ = BackupLease.ifPossible(node(), backup, directory, err())) {
       task =
-          nodetool()
-              .awaitSuccess(
-                  SnapshotAnswers.VERIFY_BACKUP, Map.of("name", backup, "directory", directory));
+          awaitSuccess(
+              SnapshotAnswers.VERIFY_BACKUP.with("name", backup).with("directory", directory));
     }
     Verified result = TaskWatch.result(task, Verified.class);
-    nodetool().print(result, BackupReports::verified);
-    return result.problems().isEmpty() ? 0 : 1;
+    print(result, BackupReports::verified);
+    return exitCode(result.problems().isEmpty());
   }
 
   @Command(description = "Deletes a backup, keeping shared files.")
@@ -217,16 +201,14 @@ final class BackupCommand extends NodeToolCommand {
               description =
                   "delete even the last complete backup, or one that a restore is reading")
           boolean force) {
-    return nodetool()
-        .show(
-            SnapshotAnswers.DELETE_BACKUP,
-            Map.of("name", backup, "force", Boolean.toString(force)),
-            any -> "backup " + backup + " is deleted\n");
+    return act(
+        SnapshotAnswers.DELETE_BACKUP.with("name", backup).with("force", force),
+        "backup " + backup + " is deleted");
   }
 
   @Command(description = "Cancels the running backup.")
   int cancel() {
-    return nodetool().show(SnapshotAnswers.CANCEL_BACKUP, any -> "the backup is cancelled\n");
+    return act(SnapshotAnswers.CANCEL_BACKUP, "the backup is cancelled");
   }
 
   @Command(
@@ -237,10 +219,6 @@ final class BackupCommand extends NodeToolCommand {
             + " expires the old scheduled backups."
       })
   int takeOver(@Option(names = "--yes", description = CONFIRMS) boolean isConfirmed) {
-    return nodetool()
-        .show(
-            SnapshotAnswers.TAKE_OVER,
-            Map.of("yes", Boolean.toString(isConfirmed)),
-            BackupReports::status);
+    return show(SnapshotAnswers.TAKE_OVER.with("yes", isConfirmed), BackupReports::status);
   }
 }

@@ -5,12 +5,12 @@ import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.PrintWriter;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * Keeps a cluster from deleting a backup while this command reads it. A thread renews the lease
@@ -21,7 +21,7 @@ public final class BackupLease implements AutoCloseable {
   private static final String UNPROTECTED = "the backup is not protected from deletion: ";
 
   private final AdminClient node;
-  private final Map<String, String> parameters;
+  private final UnaryOperator<AdminRoute<?>> withLease;
   private final PrintWriter progress;
   private final ScheduledExecutorService renewals =
       Executors.newSingleThreadScheduledExecutor(
@@ -32,8 +32,9 @@ public final class BackupLease implements AutoCloseable {
    */
   private BackupLease(AdminClient node, String backup, String directory, PrintWriter progress) {
     this.node = node;
-    this.parameters =
-        Map.of("name", backup, "directory", directory, "reader", UUID.randomUUID().toString());
+    UUID reader = UUID.randomUUID();
+    this.withLease =
+        route -> route.with("name", backup).with("directory", directory).with("reader", reader);
     this.progress = progress;
   }
 
@@ -51,7 +52,7 @@ public final class BackupLease implements AutoCloseable {
   }
 
   private void take() {
-    node.send(SnapshotAnswers.LEASE, parameters);
+    node.send(withLease.apply(SnapshotAnswers.LEASE));
     ScheduledFuture<?> _ =
         renewals.scheduleWithFixedDelay(
             () -> send(SnapshotAnswers.LEASE, UNPROTECTED),
@@ -62,7 +63,7 @@ public final class BackupLease implements AutoCloseable {
 
   private void send(AdminRoute<?> route, String consequenceOfFailure) {
     try {
-      node.send(route, parameters);
+      node.send(withLease.apply(route));
     } catch (CommandFailed failure) {
       progress.println(consequenceOfFailure + failure.getMessage());
     }

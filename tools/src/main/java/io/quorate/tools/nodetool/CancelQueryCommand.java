@@ -4,7 +4,6 @@ import io.quorate.admin.api.ClusterAnswers.Combined;
 import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.RunningQuery;
 import io.quorate.tools.cli.CommandFailed;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -21,10 +20,7 @@ final class CancelQueryCommand extends NodeToolCommand {
 
   @Override
   public Integer call() {
-    Combined answer =
-        nodetool()
-            .node(NodeRows.ANSWER_MILLIS)
-            .send(NodeAnswers.CANCEL_QUERY.ofCluster(), Map.of("id", id));
+    Combined answer = askCluster(NodeAnswers.CANCEL_QUERY.with("id", id));
     NodeRows<RunningQuery> found = NodeRows.of(answer, RunningQuery.class);
     if (found.rows().isEmpty()) {
       throw new CommandFailed(
@@ -36,7 +32,6 @@ final class CancelQueryCommand extends NodeToolCommand {
     if (!found.rows().getFirst().row().cancellable()) {
       throw new CommandFailed("only reads can be cancelled; a write may have reached replicas");
     }
-    return nodetool()
-        .print(answer, _ -> "cancelled " + QueriesCommand.describe(found.rows().getFirst()));
+    return print(answer, _ -> "cancelled " + QueriesCommand.describe(found.rows().getFirst()));
   }
 }

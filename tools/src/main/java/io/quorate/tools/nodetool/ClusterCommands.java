@@ -1,12 +1,13 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.OwnershipAnswers;
+import io.quorate.admin.api.OwnershipAnswers.Plan;
 import io.quorate.tools.cli.Launcher;
-import java.util.LinkedHashMap;
+import io.quorate.tools.nodetool.NodeTool.Risks;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Parameters;
 final class ClusterCommands extends NodeToolCommand {
   @Command(description = "Shows the changes in progress.")
   int status() {
-    return nodetool().print(nodetool().watch().current(), OwnershipReports::status);
+    return print(nodetool().watch().current(), OwnershipReports::status);
   }
 
   @Command(description = "Cancels a change before reads switch to the new owners.")
@@ -27,11 +28,9 @@ final class ClusterCommands extends NodeToolCommand {
               paramLabel = "NUMBER|HOST_ID|ADDRESS|KEYSPACE",
               description = "the change, its node or keyspace; needed if there are several")
           @Nullable String change) {
-    return nodetool()
-        .act(
-            OwnershipAnswers.CANCEL_CHANGE,
-            change == null ? Map.of() : Map.of("change", change),
-            "cancelled; the nodes remove the fetched rows automatically");
+    return act(
+        OwnershipAnswers.CANCEL_CHANGE.with("change", change),
+        "cancelled; the nodes remove the fetched rows automatically");
   }
 
   @Command(description = "Stops waiting for a dead or stuck node.")
@@ -42,12 +41,9 @@ final class ClusterCommands extends NodeToolCommand {
               paramLabel = "NUMBER|HOST_ID|ADDRESS",
               description = "the change; needed if several wait for the node")
           @Nullable String change) {
-    Map<String, String> parameters = new LinkedHashMap<>();
-    parameters.put("node", dead);
-    if (change != null) {
-      parameters.put("change", change);
-    }
-    return nodetool().act(OwnershipAnswers.SKIP_NODE, parameters, "not waiting for " + dead);
+    return act(
+        OwnershipAnswers.SKIP_NODE.with("node", dead).with("change", change),
+        "not waiting for " + dead);
   }
 
   @Command(
@@ -55,55 +51,34 @@ final class ClusterCommands extends NodeToolCommand {
         "Previews a join, decommission, removenode, replace or move.",
         "A move applies to the contacted node (-h), as does a decommission without a" + " node."
       })
-  int plan(
-      @Parameters(index = "0", paramLabel = "KIND") String kind,
-      @Parameters(arity = "0..*", index = "1..*", paramLabel = "HOST_ID|ADDRESS")
-          @Nullable List<String> nodes,
-      @Mixin MoveOptions place,
-      @Option(names = "--force", description = "even if too few nodes remain for all replicas")
-          boolean force,
-      @Option(names = NodeTool.ACCEPT_DATA_LOSS, description = NodeTool.ACCEPTS_DATA_LOSS)
-          boolean acceptDataLoss) {
-    switch (kind) {
+  int plan(@Mixin Wanted change, @Mixin Risks risks) {
+    switch (change.kind) {
       case "join", "decommission" -> {}
-      case "removenode", "replace" -> requireNodes(nodes);
-      case "move" -> refuseNodes(kind, nodes);
+      case "removenode", "replace" -> requireNodes(change);
+      case "move" -> refuseNodes(change);
       default -> throw misuse("KIND is join, decommission, removenode, replace or move");
     }
-    Map<String, String> parameters = new LinkedHashMap<>();
-    parameters.put("kind", kind);
-    parameters.put("force", Boolean.toString(force));
-    parameters.put("accept_data_loss", Boolean.toString(acceptDataLoss));
-    if (nodes != null) {
-      parameters.put("node", String.join(",", nodes));
-    }
-    place.addTo(parameters);
-    return nodetool().show(OwnershipAnswers.PLAN, parameters, OwnershipReports::plan);
+    String nodes = change.nodes.isEmpty() ? null : String.join(",", change.nodes);
+    AdminRoute<Plan> request = OwnershipAnswers.PLAN.with("kind", change.kind).with("node", nodes);
+    return show(change.addPlaceTo(risks.addTo(request)), OwnershipReports::plan);
   }
 
   @Command(description = "Runs a decommission, removenode or move.")
   int commit(
-      @Parameters(index = "0", paramLabel = "KIND") String kind,
-      @Parameters(arity = "0..*", index = "1..*", paramLabel = "HOST_ID|ADDRESS")
-          @Nullable List<String> nodes,
-      @Mixin MoveOptions place,
-      @Option(names = "--force", description = "even if too few nodes remain for all replicas")
-          boolean force,
-      @Option(names = NodeTool.ACCEPT_DATA_LOSS, description = NodeTool.ACCEPTS_DATA_LOSS)
-          boolean acceptDataLoss,
+      @Mixin Wanted change,
+      @Mixin Risks risks,
       @Option(names = "--no-wait", description = "return without waiting for completion")
           boolean noWait) {
-    switch (kind) {
+    switch (change.kind) {
       case "decommission":
-        refuseNodes(kind, nodes);
-        return nodetool().decommission(force, noWait);
+        refuseNodes(change);
+        return nodetool().decommission(risks.force, noWait);
       case "removenode":
-        return nodetool().removenode(requireNodes(nodes), force, acceptDataLoss, noWait);
+        requireNodes(change);
+        return nodetool().removenode(change.nodes, risks, noWait);
       case "move":
-        refuseNodes(kind, nodes);
-        Map<String, String> parameters = new LinkedHashMap<>();
-        place.addTo(parameters);
-        return nodetool().begin(OwnershipAnswers.MOVE, parameters, noWait, "moved");
+        refuseNodes(change);
+        return nodetool().begin(change.addPlaceTo(OwnershipAnswers.MOVE), noWait, "moved");
       case "join":
         throw misuse(
             "a node joins when it is started, with a node of this cluster among its 'seeds'"
@@ -120,46 +95,37 @@ final class ClusterCommands extends NodeToolCommand {
     }
   }
 
-  private List<String> requireNodes(@Nullable List<String> nodes) {
-    if (nodes == null) {
-      throw misuse("name the dead nodes, by host ID or address");
-    }
-    return nodes;
+  private void requireNodes(Wanted change) {
+    require(!change.nodes.isEmpty(), "name the dead nodes, by host ID or address");
   }
 
   /**
    * Refuses node arguments of changes that concern the contacted node, since they could be taken
    * for another node.
    */
-  private void refuseNodes(String kind, @Nullable List<String> nodes) {
-    if (nodes != null) {
-      throw misuse(
-          "'"
-              + kind
-              + "' concerns the contacted node: use 'nodetool -h HOST' instead of "
-              + String.join(" ", nodes));
-    }
+  private void refuseNodes(Wanted change) {
+    require(
+        change.nodes.isEmpty(),
+        "'%s' concerns the contacted node: use 'nodetool -h HOST' instead of %s"
+            .formatted(change.kind, String.join(" ", change.nodes)));
   }
 
-  private CommandLine.ParameterException misuse(String message) {
-    return new CommandLine.ParameterException(commandLine(), message);
-  }
+  /** The change that the user names. */
+  static final class Wanted {
+    @Parameters(index = "0", paramLabel = "KIND")
+    private String kind = "";
 
-  /** Options of a move. */
-  static final class MoveOptions {
+    @Parameters(arity = "0..*", index = "1..*", paramLabel = "HOST_ID|ADDRESS")
+    private List<String> nodes = new ArrayList<>();
+
     @Option(names = "--rack", description = "move: the new rack")
     private @Nullable String rack;
 
     @Option(names = "--weight", description = "move: the new weight; an ordinary node has 1")
     private @Nullable Double weight;
 
-    void addTo(Map<String, String> parameters) {
-      if (rack != null) {
-        parameters.put("rack", rack);
-      }
-      if (weight != null) {
-        parameters.put("weight", Double.toString(weight));
-      }
+    <T> AdminRoute<T> addPlaceTo(AdminRoute<T> route) {
+      return route.with("rack", rack).with("weight", weight);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.RestoreAnswers;
 import io.quorate.admin.api.RestoreAnswers.RestoreStatus;
 import io.quorate.admin.api.RestoreAnswers.Restored;
@@ -11,7 +12,6 @@ import io.quorate.tools.cli.UserTerminal;
 import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 
 /** Begins a restore, and follows it. The nodes go on with it if this command ends. */
@@ -37,12 +37,17 @@ public final class ClusterRestore {
    * lease of the backup, so the folder may be read-only.
    */
   public Restored restore(String backup) {
-    return restore(Map.of("name", backup, "roles", "false", "settings", "false", "yes", "true"));
+    return restore(
+        RestoreAnswers.RESTORE
+            .with("name", backup)
+            .with("roles", false)
+            .with("settings", false)
+            .with("yes", true));
   }
 
-  /** Restores with the parameters of {@code POST /v1/restore}. */
-  Restored restore(Map<String, String> parameters) {
-    RestoreStatus status = node.send(RestoreAnswers.RESTORE, parameters);
+  /** Restores with a request for {@link RestoreAnswers#RESTORE}. */
+  Restored restore(AdminRoute<RestoreStatus> request) {
+    RestoreStatus status = node.send(request);
     long pauseMillis = FIRST_PAUSE_MILLIS;
     show(status);
     while (!status.awaited().isEmpty()) {

@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Repair;
@@ -12,12 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,23 +60,19 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
   }
 
   /**
-   * @param parameters of each request: empty, or the keyspace whose shares are wanted
+   * @param keyspace the keyspace whose shares are wanted; null for the shares of the tokens
    */
-  static ClusterStatus ask(AdminClient contacted, Map<String, String> parameters) {
-    Status own = contacted.send(ClusterAnswers.STATUS, parameters);
-    List<Answer> answers = new ArrayList<>();
-    String address = "";
-    List<NodeStatus> others = new ArrayList<>();
-    for (NodeStatus node : own.nodes()) {
-      if (node.hostId().equals(own.hostId())) {
-        address = node.address().toString();
-      } else {
-        others.add(node);
-      }
-    }
-    answers.add(new Answer(own.hostId(), address, own, null));
-    answers.addAll(
-        askAll(others, node -> contacted.at(node.address(), own, OTHERS_MILLIS), parameters));
+  static ClusterStatus ask(AdminClient contacted, @Nullable String keyspace) {
+    AdminRoute<Status> request = ClusterAnswers.STATUS.with("keyspace", keyspace);
+    Status own = contacted.send(request);
+    List<CompletableFuture<Answer>> asked =
+        own.nodes().stream()
+            .filter(node -> !node.hostId().equals(own.hostId()))
+            .map(node -> askLater(node, contacted.at(node, own, OTHERS_MILLIS), request))
+            .toList();
+    String address = own.self().map(self -> self.address().toString()).orElse("");
+    List<Answer> answers = new ArrayList<>(List.of(new Answer(own.hostId(), address, own, null)));
+    asked.forEach(answer -> answers.add(answer.join()));
     Status seen =
         answers.stream()
             .map(Answer::status)
@@ -99,35 +92,17 @@ record ClusterStatus(@Inline Status status, List<View> answers) {
         answers.stream().map(Answer::view).toList());
   }
 
-  private static List<Answer> askAll(
-      List<NodeStatus> nodes,
-      Function<NodeStatus, AdminClient> clients,
-      Map<String, String> parameters) {
-    List<Callable<Answer>> questions = new ArrayList<>();
-    nodes.forEach(node -> questions.add(() -> ask(node, clients.apply(node), parameters)));
-    List<Answer> answers = new ArrayList<>();
-    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    try {
-      List<Future<Answer>> given =
-          threads.invokeAll(questions, OTHERS_MILLIS, TimeUnit.MILLISECONDS);
-      for (int i = 0; i < nodes.size(); i++) {
-        answers.add(
-            given.get(i).state() == Future.State.SUCCESS
-                ? given.get(i).resultNow()
-                : none(nodes.get(i), "no answer within " + OTHERS_MILLIS / 1_000 + " s"));
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CommandFailed("interrupted", e);
-    } finally {
-      threads.shutdownNow();
-    }
-    return answers;
+  private static CompletableFuture<Answer> askLater(
+      NodeStatus node, AdminClient client, AdminRoute<Status> request) {
+    Answer late = none(node, "no answer within " + OTHERS_MILLIS / 1_000 + " s");
+    return CompletableFuture.supplyAsync(
+            () -> ask(node, client, request), Thread::startVirtualThread)
+        .completeOnTimeout(late, OTHERS_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private static Answer ask(NodeStatus node, AdminClient client, Map<String, String> parameters) {
+  private static Answer ask(NodeStatus node, AdminClient client, AdminRoute<Status> request) {
     try {
-      Status status = client.send(ClusterAnswers.STATUS, parameters);
+      Status status = client.send(request);
       return status.hostId().equals(node.hostId())
           ? new Answer(node.hostId(), node.address().toString(), status, null)
           : none(node, "another node answers at this address");

@@ -18,7 +18,6 @@ import io.quorate.tools.cli.TextTable;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -42,13 +41,9 @@ final class ConsistencyCommand extends NodeToolCommand {
 
   @Override
   public Integer call() {
-    Map<String, String> parameters =
-        table.isEmpty() ? Map.of() : Map.of("table", String.join(".", table));
-    Combined answer =
-        nodetool()
-            .node(NodeRows.ANSWER_MILLIS)
-            .send(ConsistencyAnswers.CONSISTENCY.ofCluster(), parameters);
-    return nodetool().print(answer, _ -> report(answer, !table.isEmpty()));
+    String name = table.isEmpty() ? null : String.join(".", table);
+    Combined answer = askCluster(ConsistencyAnswers.CONSISTENCY.with("table", name));
+    return print(answer, _ -> report(answer, !table.isEmpty()));
   }
 
   static String report(Combined answer, boolean isOfOneTable) {

@@ -76,7 +76,7 @@ final class DebugZipCommand extends NodeToolCommand {
           TableAnswers.PROXY_HISTOGRAMS);
 
   private static final List<String> PERIODS = List.of("10m", "1h", "1d");
-  private static final Map<String, String> ALL_EVENTS = Map.of("count", "1000");
+  private static final AdminRoute<?> ALL_EVENTS = HistoryAnswers.EVENTS.with("count", 1_000);
 
   /** The fields that may quote a key or a role. The metrics have the names of the problems. */
   private static final Set<String> FIELDS_WITH_KEYS =
@@ -95,7 +95,7 @@ final class DebugZipCommand extends NodeToolCommand {
 
   @Override
   public Integer call() {
-    AdminClient contacted = nodetool().node(ANSWER_MILLIS);
+    AdminClient contacted = nodetool().connect(ANSWER_MILLIS);
     Status status = contacted.send(ClusterAnswers.STATUS);
     int answered = 0;
     try (ZipOutputStream zip =
@@ -104,7 +104,7 @@ final class DebugZipCommand extends NodeToolCommand {
       for (AdminRoute<?> route : OF_CLUSTER) {
         add(zip, route.name() + ".json", () -> withoutKeys(contacted, route));
       }
-      add(zip, "events.json", () -> contacted.text(HistoryAnswers.EVENTS.ofCluster(), ALL_EVENTS));
+      add(zip, "events.json", () -> contacted.text(ALL_EVENTS.ofCluster()));
       for (NodeStatus node : status.nodes()) {
         answered += addNode(zip, node, contacted.at(node, status, ANSWER_MILLIS)) ? 1 : 0;
       }
@@ -116,10 +116,9 @@ final class DebugZipCommand extends NodeToolCommand {
     } catch (IOException e) {
       throw new CommandFailed("cannot write " + file + ": " + e, e);
     }
-    return nodetool()
-        .print(
-            new Collected(file.toString(), answered, status.nodes().size(), missing),
-            DebugZipCommand::report);
+    return print(
+        new Collected(file.toString(), answered, status.nodes().size(), missing),
+        DebugZipCommand::report);
   }
 
   /** Returns false if the node does not answer. It is asked only once then. */
@@ -144,10 +143,10 @@ final class DebugZipCommand extends NodeToolCommand {
       add(
           zip,
           directory + "history-" + period + ".json",
-          () -> client.text(HistoryAnswers.HISTORY, Map.of("period", period)));
+          () -> client.text(HistoryAnswers.HISTORY.with("period", period)));
     }
-    add(zip, directory + "events.json", () -> client.text(HistoryAnswers.EVENTS, ALL_EVENTS));
-    add(zip, directory + "metrics.txt", () -> client.text(NodeAnswers.METRICS, Map.of()));
+    add(zip, directory + "events.json", () -> client.text(ALL_EVENTS));
+    add(zip, directory + "metrics.txt", () -> client.text(NodeAnswers.METRICS));
     return true;
   }
 

@@ -6,8 +6,6 @@ import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.Affected;
 import io.quorate.environment.Endpoint;
 import io.quorate.tools.cli.CommandFailed;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,40 +44,32 @@ final class DisconnectCommand extends NodeToolCommand {
 
   @Override
   public Integer call() {
-    AdminRoute<?> route = unblocks ? NodeAnswers.UNBLOCK : NodeAnswers.DISCONNECT;
-    Combined answer = nodetool().node(NodeRows.ANSWER_MILLIS).send(route.ofCluster(), parameters());
+    Combined answer = askCluster(request());
     NodeRows<Affected> affected = NodeRows.of(answer, Affected.class);
-    nodetool().print(answer, _ -> affected.missing() + report(affected));
-    return affected.isComplete() ? 0 : 1;
+    print(answer, _ -> affected.missing() + report(affected));
+    return exitCode(affected.isComplete());
   }
 
-  private Map<String, String> parameters() {
-    Map<String, String> parameters = new TreeMap<>();
-    if (application != null) {
-      parameters.put("application", application);
-    }
-    if (role != null) {
-      parameters.put("role", role);
-    }
+  private AdminRoute<?> request() {
+    AdminRoute<?> request =
+        (unblocks ? NodeAnswers.UNBLOCK : NodeAnswers.DISCONNECT)
+            .with("application", application)
+            .with("role", role);
     if (address != null) {
       try {
         Endpoint client = Endpoint.parse(address, 0);
-        parameters.put("host", client.host());
-        parameters.put("port", Integer.toString(client.port()));
+        request = request.with("host", client.host()).with("port", client.port());
       } catch (IllegalArgumentException e) {
         throw new CommandFailed("--address: " + e.getMessage(), e);
       }
     }
-    if (parameters.isEmpty()) {
+    if (request.arguments().isEmpty()) {
       throw new CommandFailed("name the client with --application, --role or --address");
     }
-    if (blockMinutes != null) {
-      if (unblocks || blockMinutes < 1) {
-        throw new CommandFailed("--block takes at least 1 minute, and excludes --unblock");
-      }
-      parameters.put("block_seconds", Long.toString(60L * blockMinutes));
+    if (blockMinutes != null && (unblocks || blockMinutes < 1)) {
+      throw new CommandFailed("--block takes at least 1 minute, and excludes --unblock");
     }
-    return parameters;
+    return blockMinutes == null ? request : request.with("block_seconds", 60L * blockMinutes);
   }
 
   private String report(NodeRows<Affected> affected) {

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
 /** {@code nodetool doctor}. */
@@ -40,21 +39,19 @@ final class DoctorCommand extends NodeToolCommand {
 
   @Override
   public Integer call() {
-    Checkup all = nodetool().node().send(CheckupAnswers.CHECKUP);
+    Checkup all = node().send(CheckupAnswers.CHECKUP);
     if (all.checkedNodes() < all.nodes()) {
       // A node has a second to answer, and may need longer for its first checkup.
       Pause.millis(SECOND_TRY_MILLIS);
-      all = nodetool().node().send(CheckupAnswers.CHECKUP);
+      all = node().send(CheckupAnswers.CHECKUP);
     }
     int allCount = all.problems().size();
     List<SeenProblem> problems =
         all.problems().stream().filter(each -> !ignored.contains(each.problem())).toList();
-    nodetool()
-        .print(
-            new Checkup(
-                all.nodes(), all.checkedNodes(), all.checkedMachines(), problems, all.sizes()),
-            checkup -> report(checkup, allCount - problems.size()));
-    return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+    print(
+        new Checkup(all.nodes(), all.checkedNodes(), all.checkedMachines(), problems, all.sizes()),
+        checkup -> report(checkup, allCount - problems.size()));
+    return exitCode(problems.isEmpty());
   }
 
   private static String report(Checkup checkup, int ignoredCount) {

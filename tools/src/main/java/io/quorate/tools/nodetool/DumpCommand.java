@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.TableAnswers;
 import io.quorate.admin.api.TableAnswers.TableDefinition;
 import io.quorate.environment.Environment;
@@ -20,7 +21,6 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -73,7 +73,7 @@ final class DumpCommand extends NodeToolCommand {
       throw new CommandFailed("there is no file " + file + " on this machine");
     }
     loadZstandard();
-    PrintWriter out = commandLine().getOut();
+    PrintWriter out = out();
     SSTableJson json = new SSTableJson(isRaw ? null : table());
     try (RealEnvironment real = new RealEnvironment(1, failure -> {})) {
       OfflineScan.read(
@@ -102,8 +102,7 @@ final class DumpCommand extends NodeToolCommand {
     System.setProperty("ZstdTempFolder", System.getProperty("user.home"));
     String failure = CompressionSettings.loadZstandard();
     if (failure != null) {
-      commandLine()
-          .getErr()
+      err()
           .println(
               "warning: cannot load Zstandard: "
                   + failure
@@ -112,7 +111,8 @@ final class DumpCommand extends NodeToolCommand {
   }
 
   private TableMetadata table() {
-    Map<String, String> parameters = NodeTool.tables(tableName, null);
+    AdminRoute<TableDefinition> request =
+        NodeTool.forTables(TableAnswers.DEFINITION, tableName, null);
     if (tableName == null) {
       Matcher id =
           TABLE_ID.matcher(
@@ -122,9 +122,9 @@ final class DumpCommand extends NodeToolCommand {
         throw new CommandFailed(
             "the directory of " + file + " names no table: give --table or --raw");
       }
-      parameters.put("id", id.group());
+      request = request.with("id", id.group());
     }
-    TableDefinition answer = nodetool().node().send(TableAnswers.DEFINITION, parameters);
+    TableDefinition answer = node().send(request);
     return MetadataCodec.decodeSchema(Base64.getDecoder().decode(answer.schema())).stream()
         .flatMap(keyspace -> keyspace.tables().values().stream())
         .findFirst()

@@ -4,11 +4,9 @@ import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.EncryptionStatus;
 import io.quorate.admin.api.NodeAnswers.KeyState;
 import io.quorate.admin.api.NodeAnswers.KeyUse;
-import io.quorate.admin.api.TaskAnswers.Task;
 import io.quorate.node.keys.Encryption;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -19,18 +17,17 @@ final class EncryptionCommands extends NodeToolCommand {
 
   @Command(description = "Shows the keys and the files that use them.")
   int status() {
-    return nodetool().show(NodeAnswers.ENCRYPTION, EncryptionCommands::report);
+    return show(NodeAnswers.ENCRYPTION, EncryptionCommands::report);
   }
 
   @Command(description = "Reloads the keys and switches all files to the newest.")
   int rotate() {
-    Task task = nodetool().awaitSuccess(NodeAnswers.ROTATE_KEY, Map.of());
-    return nodetool().print(task, done -> done.outcome() + "\n");
+    return print(awaitSuccess(NodeAnswers.ROTATE_KEY), done -> done.outcome() + "\n");
   }
 
   @Command(description = "Encrypts the remaining plaintext SSTables.")
   int rewrite() {
-    return nodetool().work(NodeAnswers.ENCRYPT, "encrypted", List.of(new HashMap<>()));
+    return work(List.of(NodeAnswers.ENCRYPT), "encrypted");
   }
 
   private static String report(EncryptionStatus status) {

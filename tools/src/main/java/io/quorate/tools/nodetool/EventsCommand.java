@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.ClusterAnswers.MissingNode;
 import io.quorate.admin.api.HistoryAnswers;
 import io.quorate.admin.api.HistoryAnswers.Event;
@@ -9,7 +10,6 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -35,11 +35,9 @@ final class EventsCommand extends NodeToolCommand {
 
   @Override
   public Integer call() {
-    return nodetool()
-        .show(
-            HistoryAnswers.EVENTS.ofCluster().as(Events.class),
-            Map.of("kind", kind, "text", text, "count", Integer.toString(count)),
-            EventsCommand::report);
+    AdminRoute<?> request =
+        HistoryAnswers.EVENTS.with("kind", kind).with("text", text).with("count", count);
+    return show(request.ofCluster().as(Events.class), EventsCommand::report);
   }
 
   private static String report(Events events) {

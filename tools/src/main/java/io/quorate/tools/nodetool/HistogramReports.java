@@ -53,7 +53,7 @@ final class HistogramReports {
     return "proxy histograms\n" + table(columns, 19);
   }
 
-  static String tables(TableDistributions[] tables) {
+  static String tables(List<TableDistributions> tables) {
     StringBuilder out = new StringBuilder();
     for (TableDistributions table : tables) {
       if (table.partitionBytes().count() == 0) {

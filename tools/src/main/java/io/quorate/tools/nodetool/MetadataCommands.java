@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 final class MetadataCommands extends NodeToolCommand {
   @Command(description = "Shows each node's view of the ring.")
   int status() {
-    return nodetool().show(RingAnswers.SURVEY, MetadataReports::status);
+    return show(RingAnswers.SURVEY, MetadataReports::status);
   }
 
   @Command(
@@ -25,12 +25,12 @@ final class MetadataCommands extends NodeToolCommand {
       @Option(names = "--yes", description = "proceed; the lost voters can never rejoin")
           boolean isCertain) {
     if (isCertain) {
-      return nodetool().show(RingAnswers.RECOVER, MetadataReports::recovered);
+      return show(RingAnswers.RECOVER, MetadataReports::recovered);
     }
-    Survey status = nodetool().node().send(RingAnswers.SURVEY);
+    Survey status = node().send(RingAnswers.SURVEY);
     if (!status.majorityLost()) {
       throw new CommandFailed("there is nothing to recover: " + status.because());
     }
-    return nodetool().print(status, MetadataReports::wouldRecover);
+    return print(status, MetadataReports::wouldRecover);
   }
 }

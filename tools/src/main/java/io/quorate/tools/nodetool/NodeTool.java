@@ -11,31 +11,24 @@ import io.quorate.admin.api.OwnershipAnswers.Begun;
 import io.quorate.admin.api.RingAnswers;
 import io.quorate.admin.api.TableAnswers;
 import io.quorate.admin.api.TaskAnswers.StartedTasks;
-import io.quorate.admin.api.TaskAnswers.Task;
 import io.quorate.admin.api.TransactionAnswers;
 import io.quorate.environment.Endpoint;
 import io.quorate.node.config.AccessConfig;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.ClientCredentials;
-import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.PrintableWriter;
-import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.CredentialOptions;
 import io.quorate.tools.cluster.ProfileOption;
-import java.io.PrintWriter;
 import java.lang.reflect.AnnotatedElement;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Dump;
@@ -62,7 +55,7 @@ import picocli.CommandLine.Spec;
       "and options of Cassandra's nodetool explain what to use instead."
     },
     addMethodSubcommands = false)
-public final class NodeTool implements Callable<Integer> {
+public final class NodeTool extends NodeToolCommand {
   /** Label of an argument that names a keyspace, or a table if no further argument does. */
   static final String TABLES = "KEYSPACE[.TABLE]";
 
@@ -112,30 +105,21 @@ public final class NodeTool implements Callable<Integer> {
 
   @Mixin private CredentialOptions login = new CredentialOptions();
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   /** Null until the first request, so that the password is asked for once. */
   private @Nullable ClientCredentials credentials;
 
   /** True if JSON answers are converted to YAML. */
   private boolean printsYaml;
 
-  /** A mixin that connects a command in a static method to its {@link NodeTool}. */
+  /** The mixin of a command that is a static method. */
   @Command
-  static class Invocation {
+  static class Invocation extends NodeToolCommand {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();
 
-    final NodeTool nodetool() {
-      return (NodeTool) command.parent().userObject();
-    }
-
-    final AdminClient node() {
-      return nodetool().node();
-    }
-
-    final void require(boolean isValid, String message) {
-      Usage.require(command, isValid, message);
+    @Override
+    protected final CommandLine commandLine() {
+      return command.commandLine();
     }
   }
 
@@ -151,12 +135,12 @@ public final class NodeTool implements Callable<Integer> {
         description = "json or yaml, with Quorate's field names")
     private @Nullable Syntax format;
 
-    NodeTool appliedTo(NodeTool nodetool) {
+    NodeToolCommand appliedTo(NodeToolCommand command) {
       if (format != null) {
-        nodetool.output = Output.JSON;
-        nodetool.printsYaml = format == Syntax.YAML;
+        command.nodetool().output = Output.JSON;
+        command.nodetool().printsYaml = format == Syntax.YAML;
       }
-      return nodetool;
+      return command;
     }
   }
 
@@ -214,17 +198,7 @@ public final class NodeTool implements Callable<Integer> {
     return commands;
   }
 
-  @Override
-  public Integer call() {
-    spec.commandLine().usage(PrintableWriter.unescaped(spec.commandLine().getErr()));
-    return CommandLine.ExitCode.USAGE;
-  }
-
-  AdminClient node() {
-    return node(ANSWER_MILLIS);
-  }
-
-  AdminClient node(int answerMillis) {
+  AdminClient connect(int answerMillis) {
     resolveAddress();
     String address = Objects.requireNonNull(host);
     int adminPort = Objects.requireNonNull(port);
@@ -246,7 +220,7 @@ public final class NodeTool implements Callable<Integer> {
   /** Fills in the parts of the address that were not given. */
   private void resolveAddress() {
     if (leadingHost != null) {
-      Usage.require(spec, host == null, "-h and -H both name the host: give only one");
+      require(host == null, "-h and -H both name the host: give only one");
       host = leadingHost;
       leadingHost = null;
     }
@@ -271,29 +245,10 @@ public final class NodeTool implements Callable<Integer> {
     return output == Output.JSON;
   }
 
-  /** Sends a request, and prints the answer as JSON or as a report. */
-  <T> int show(AdminRoute<T> route, Function<? super T, String> report) {
-    return show(route, Map.of(), report);
-  }
-
-  <T> int show(
-      AdminRoute<T> route, Map<String, String> parameters, Function<? super T, String> report) {
-    String body = node().text(route, parameters);
-    return print(printsJson() ? body : report.apply(node().parse(body, route.answer())));
-  }
-
-  int act(AdminRoute<Object> route, Map<String, String> parameters, String done) {
-    return show(route, parameters, _ -> done + "\n");
-  }
-
-  <T> int print(T answer, Function<T, String> report) {
-    return print(printsJson() ? Json.write(answer) + "\n" : report.apply(answer));
-  }
-
-  private int print(String text) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.print(printsYaml ? yaml(text) : text);
-    out.flush();
+  /** Prints the text of a report or of an answer. */
+  int write(String text) {
+    out().print(printsYaml ? yaml(text) : text);
+    out().flush();
     return CommandLine.ExitCode.OK;
   }
 
@@ -305,81 +260,29 @@ public final class NodeTool implements Callable<Integer> {
         .dumpToString(tree);
   }
 
-  /** Starts tasks on tables and waits until they are over. Fails if one of them failed. */
-  int work(AdminRoute<StartedTasks> route, String done, List<Map<String, String>> requests) {
-    List<Long> ids = new ArrayList<>();
-    int tables = 0;
-    for (Map<String, String> parameters : requests) {
-      parameters.put("wait", "false");
-      StartedTasks begun = node().send(route, parameters);
-      ids.addAll(begun.tasks());
-      tables += Objects.requireNonNullElse(begun.tables(), begun.tasks().size());
-    }
-    List<Task> tasks = awaitEnd(ids);
-    if (printsJson()) {
-      return showTasks(tasks);
-    }
-    tasks.stream()
-        .filter(task -> task.outcome() != null)
-        .forEach(task -> print(task.work().what() + ": " + task.outcome() + "\n"));
-    long failed = tasks.stream().filter(task -> !task.isDone()).count();
-    if (failed > 0) {
-      throw new CommandFailed(
-          failed + " of " + tasks.size() + " tasks did not succeed; see 'nodetool tasks list'");
-    }
-    return print(done + " " + SnapshotReports.count(tables, "table") + "\n");
-  }
-
-  List<Task> awaitEnd(List<Long> ids) {
-    return new TaskWatch(node(), spec.commandLine().getErr()).awaitEnd(ids);
-  }
-
-  /** Starts one task and waits until it is over. Fails if the task failed. */
-  Task awaitSuccess(AdminRoute<StartedTasks> route, Map<String, String> parameters) {
-    Task task = awaitEnd(node().send(route, parameters).tasks()).getFirst();
-    if (!task.isDone()) {
-      throw new CommandFailed(Objects.toString(task.outcome(), task.work().state()));
-    }
-    return task;
-  }
-
-  /** Prints tasks. Returns an error code if one of them failed. */
-  int showTasks(List<Task> tasks) {
-    print(tasks, Reports::tasks);
-    return tasks.stream().allMatch(Task::isDone)
-        ? CommandLine.ExitCode.OK
-        : CommandLine.ExitCode.SOFTWARE;
-  }
-
   /**
-   * Returns the request parameters for tables.
+   * Returns a request for some tables.
    *
    * @param first {@code KEYSPACE} or {@code KEYSPACE.TABLE}; null for all tables
    * @param table null if the first argument names it, and for all tables of the keyspace
    */
-  static Map<String, String> tables(@Nullable String first, @Nullable String table) {
-    Map<String, String> parameters = new LinkedHashMap<>();
-    if (first == null) {
-      return parameters;
+  static <T> AdminRoute<T> forTables(
+      AdminRoute<T> route, @Nullable String first, @Nullable String table) {
+    if (first == null || table != null || !first.contains(".")) {
+      return route.with("keyspace", first).with("table", first == null ? null : table);
     }
-    int dot = table == null ? first.indexOf('.') : -1;
-    parameters.put("keyspace", dot < 0 ? first : first.substring(0, dot));
-    if (dot >= 0) {
-      parameters.put("table", first.substring(dot + 1));
-    } else if (table != null) {
-      parameters.put("table", table);
-    }
-    return parameters;
+    String[] parts = first.split("\\.", 2);
+    return route.with("keyspace", parts[0]).with("table", parts[1]);
   }
 
-  /** Returns the request parameters for the keyspace of {@code KEYSPACE[.TABLE]}, or for none. */
-  private static Map<String, String> keyspace(@Nullable String name) {
-    return name == null ? Map.of() : Map.of("keyspace", name.split("\\.", 2)[0]);
+  /** Returns the keyspace of {@code KEYSPACE[.TABLE]}. */
+  private static @Nullable String keyspace(@Nullable String name) {
+    return name == null ? null : name.split("\\.", 2)[0];
   }
 
   @Command(description = "Shows help for a command.")
   int help(@Parameters(arity = "0..*", paramLabel = "COMMAND") @Nullable List<String> words) {
-    CommandLine line = spec.commandLine();
+    CommandLine line = commandLine();
     for (String word : words == null ? List.<String>of() : words) {
       CommandLine below = line.getSubcommands().get(word);
       if (below == null) {
@@ -387,7 +290,7 @@ public final class NodeTool implements Callable<Integer> {
       }
       line = below;
     }
-    line.usage(PrintableWriter.unescaped(spec.commandLine().getOut()));
+    line.usage(PrintableWriter.unescaped(out()));
     return CommandLine.ExitCode.OK;
   }
 
@@ -399,25 +302,21 @@ public final class NodeTool implements Callable<Integer> {
               description = "show effective ownership of this keyspace, counting replicas")
           @Nullable String keyspace,
       @Mixin ResolveOption names) {
-    return showCluster(keyspace, cluster -> StatusReport.of(cluster, names::shown));
-  }
-
-  /** Shows the state of the cluster, as all nodes see it. */
-  int showCluster(@Nullable String keyspace, Function<ClusterStatus, String> report) {
-    AdminClient node = node(ClusterStatus.ANSWER_MILLIS);
-    return print(ClusterStatus.ask(node, keyspace(keyspace)), report);
+    return showCluster(keyspace(keyspace), cluster -> StatusReport.of(cluster, names::shown));
   }
 
   @Command(description = "Shows the token ring.")
   int ring(
       @Parameters(arity = "0..1", paramLabel = "KEYSPACE") @Nullable String keyspace,
       @Mixin ResolveOption names) {
-    return show(ClusterAnswers.RING, keyspace(keyspace), ring -> Reports.ring(ring, names::shown));
+    return show(
+        ClusterAnswers.RING.with("keyspace", keyspace(keyspace)),
+        ring -> Reports.ring(ring, names::shown));
   }
 
   @Command(description = "Shows a keyspace's token ranges and replicas.")
   int describering(@Parameters(paramLabel = "KEYSPACE") String keyspace) {
-    return show(ClusterAnswers.RING, Map.of("keyspace", keyspace), Reports::ranges);
+    return show(ClusterAnswers.RING.with("keyspace", keyspace), Reports::ranges);
   }
 
   private record InfoWithTokens(@Json.Inline InfoAnswer info, List<String> tokens) {}
@@ -444,8 +343,7 @@ public final class NodeTool implements Callable<Integer> {
 
   @Command(description = "Shows garbage collections since startup.")
   int gcstats() {
-    return print(
-        ServiceReports.collectors(node().text(NodeAnswers.METRICS, Map.of())), ServiceReports::gc);
+    return print(ServiceReports.collectors(node().text(NodeAnswers.METRICS)), ServiceReports::gc);
   }
 
   @Command(description = "Shows coordinator latencies since startup.")
@@ -478,12 +376,12 @@ public final class NodeTool implements Callable<Integer> {
 
   @Command(description = "Closes the client port.")
   int disablebinary() {
-    return act(NodeAnswers.REFUSE_CLIENTS, Map.of(), "the port for clients is closed");
+    return act(NodeAnswers.REFUSE_CLIENTS, "the port for clients is closed");
   }
 
   @Command(description = "Reopens the client port.")
   int enablebinary() {
-    return act(NodeAnswers.ACCEPT_CLIENTS, Map.of(), "the port for clients is open");
+    return act(NodeAnswers.ACCEPT_CLIENTS, "the port for clients is open");
   }
 
   @Command(description = "Shows whether the client port is open.")
@@ -501,8 +399,7 @@ public final class NodeTool implements Callable<Integer> {
   int truncatehints(
       @Parameters(arity = "0..1", paramLabel = "HOST_ID|ADDRESS") @Nullable String target) {
     return show(
-        NodeAnswers.TRUNCATE_HINTS,
-        target == null ? Map.of() : Map.of("node", target),
+        NodeAnswers.TRUNCATE_HINTS.with("node", target),
         answer -> "deleted " + SnapshotReports.count(answer.deleted(), "hint") + "\n");
   }
 
@@ -519,8 +416,8 @@ public final class NodeTool implements Callable<Integer> {
   @Command(description = "Shows whether gossip is running.")
   int statusgossip() {
     // Draining stops gossip, and every later state follows a drain.
-    boolean runs = Set.of("JOINING", "NORMAL").contains(node().send(NodeAnswers.INFO).state());
-    return print(Map.of("running", runs), _ -> runs ? "running\n" : "not running\n");
+    return printRunning(
+        Set.of("JOINING", "NORMAL").contains(node().send(NodeAnswers.INFO).state()));
   }
 
   @Command(description = "Shows each node's suspicion level (phi).")
@@ -546,12 +443,12 @@ public final class NodeTool implements Callable<Integer> {
         "Hints are still stored. A restart resumes delivery."
       })
   int pausehandoff() {
-    return act(NodeAnswers.HINT_DELIVERY, Map.of("paused", "true"), "hint delivery is paused");
+    return act(NodeAnswers.HINT_DELIVERY.with("paused", true), "hint delivery is paused");
   }
 
   @Command(description = "Resumes hint delivery.")
   int resumehandoff() {
-    return act(NodeAnswers.HINT_DELIVERY, Map.of("paused", "false"), "hint delivery is running");
+    return act(NodeAnswers.HINT_DELIVERY.with("paused", false), "hint delivery is running");
   }
 
   @Command(description = "Same as 'repair status'.")
@@ -561,12 +458,12 @@ public final class NodeTool implements Callable<Integer> {
 
   @Command(description = "Stops serving requests and flushes.")
   int drain() {
-    return act(NodeAnswers.DRAIN, Map.of(), "drained");
+    return act(NodeAnswers.DRAIN, "drained");
   }
 
   @Command(description = "Drains a node and ends its process.")
   int stopdaemon() {
-    return act(NodeAnswers.STOP, Map.of(), "drained; the process is exiting");
+    return act(NodeAnswers.STOP, "drained; the process is exiting");
   }
 
   @Command(description = "Shows streaming progress.")
@@ -584,8 +481,7 @@ public final class NodeTool implements Callable<Integer> {
           boolean noWait) {
     TransitionWatch watch = watch();
     if (noWait || !watch.hasLeft()) {
-      Begun begun =
-          watch.begin(OwnershipAnswers.DECOMMISSION, Map.of("force", Boolean.toString(force)));
+      Begun begun = watch.begin(OwnershipAnswers.DECOMMISSION.with("force", force));
       if (noWait) {
         return print(begun, _ -> STARTED);
       }
@@ -607,13 +503,12 @@ public final class NodeTool implements Callable<Integer> {
               paramLabel = "KEYSPACE",
               description = "only this keyspace")
           @Nullable String option) {
-    Usage.require(spec, argument == null || option == null, "name the keyspace only once");
-    String keyspace = argument == null ? option : argument;
-    Map<String, String> parameters = new LinkedHashMap<>(Map.of("source", source));
-    if (keyspace != null) {
-      parameters.put("keyspace", keyspace);
-    }
-    return showTasks(awaitEnd(node().send(OwnershipAnswers.REBUILD, parameters).tasks()));
+    require(argument == null || option == null, "name the keyspace only once");
+    AdminRoute<StartedTasks> request =
+        OwnershipAnswers.REBUILD
+            .with("source", source)
+            .with("keyspace", argument == null ? option : argument);
+    return showTasks(awaitEnd(node().send(request).tasks()));
   }
 
   @Command(
@@ -624,47 +519,49 @@ public final class NodeTool implements Callable<Integer> {
       })
   int removenode(
       @Parameters(arity = "1..*", paramLabel = "HOST_ID|ADDRESS") List<String> gone,
-      @Option(names = "--force", description = "even if too few nodes remain for all replicas")
-          boolean force,
-      @Option(names = ACCEPT_DATA_LOSS, description = ACCEPTS_DATA_LOSS) boolean acceptDataLoss,
+      @Mixin Risks risks,
       @Option(names = "--no-wait", description = "return without waiting for completion")
           boolean noWait) {
     if (gone.equals(List.of("status"))) {
       return print(watch().current(), OwnershipReports::status);
     }
-    Usage.require(
-        spec,
+    require(
         !gone.contains("force"),
         "Quorate has no 'removenode force': a removal always restores the replicas. If it is"
             + " waiting for another dead node, use 'cluster skip'");
-    Map<String, String> parameters = new LinkedHashMap<>();
-    parameters.put("node", String.join(",", gone));
-    parameters.put("force", Boolean.toString(force));
-    parameters.put("accept_data_loss", Boolean.toString(acceptDataLoss));
     return begin(
-        OwnershipAnswers.REMOVE_NODES, parameters, noWait, "removed " + String.join(", ", gone));
+        risks.addTo(OwnershipAnswers.REMOVE_NODES).with("node", String.join(",", gone)),
+        noWait,
+        "removed " + String.join(", ", gone));
   }
 
-  static final String ACCEPT_DATA_LOSS = "--accept-data-loss";
-  static final String ACCEPTS_DATA_LOSS =
-      "removenode: even if so many replicas are dead that writes acknowledged at QUORUM"
-          + ", or parts of transactions, may be lost";
+  /** The risks that the user accepts for a change of ownership. */
+  static final class Risks {
+    @Option(names = "--force", description = "even if too few nodes remain for all replicas")
+    boolean force;
+
+    @Option(
+        names = "--accept-data-loss",
+        description =
+            "removenode: even if so many replicas are dead that writes acknowledged at QUORUM"
+                + ", or parts of transactions, may be lost")
+    private boolean acceptsDataLoss;
+
+    <T> AdminRoute<T> addTo(AdminRoute<T> route) {
+      return route.with("force", force).with("accept_data_loss", acceptsDataLoss);
+    }
+  }
 
   private static final String STARTED = "started: 'nodetool cluster status' shows the progress\n";
 
   /** Starts a change of ownership, and waits for its end unless {@code noWait} is set. */
-  int begin(AdminRoute<Begun> route, Map<String, String> parameters, boolean noWait, String done) {
-    Begun begun = watch().begin(route, parameters);
+  int begin(AdminRoute<Begun> route, boolean noWait, String done) {
+    Begun begun = watch().begin(route);
     return noWait ? print(begun, _ -> STARTED) : print(watch().awaitEnd(begun), _ -> done + "\n");
   }
 
-  /** Returns the writer for lines about the progress of a command. */
-  PrintWriter progress() {
-    return spec.commandLine().getErr();
-  }
-
   TransitionWatch watch() {
-    return new TransitionWatch(node(), spec.commandLine().getErr());
+    return new TransitionWatch(node(), err());
   }
 
   /** {@code nodetool raft}: the metadata ring. */
@@ -673,16 +570,14 @@ public final class NodeTool implements Callable<Integer> {
 
     @Command(description = "Shows the leader, term, log and members.")
     int status() {
-      return nodetool().show(RingAnswers.RAFT, MetadataReports::raft);
+      return show(RingAnswers.RAFT, MetadataReports::raft);
     }
 
     @Command(description = "Makes the contacted leader hand over to a voter.")
     int transfer(@Parameters(paramLabel = "HOST:PORT") String to) {
-      return nodetool()
-          .show(
-              RingAnswers.TRANSFER,
-              Map.of("to", to),
-              answer -> "transferring leadership to " + answer.transferringTo() + "\n");
+      return show(
+          RingAnswers.TRANSFER.with("to", to),
+          answer -> "transferring leadership to " + answer.transferringTo() + "\n");
     }
   }
 }

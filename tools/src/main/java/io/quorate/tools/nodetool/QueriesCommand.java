@@ -5,7 +5,6 @@ import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.RunningQuery;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
-import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,11 +22,8 @@ final class QueriesCommand extends NodeToolCommand {
     if (count < 1) {
       throw new CommandFailed("-k must be at least 1");
     }
-    Combined answer =
-        nodetool()
-            .node(NodeRows.ANSWER_MILLIS)
-            .send(NodeAnswers.QUERIES.ofCluster(), Map.of("count", Integer.toString(count)));
-    return nodetool().print(answer, _ -> report(NodeRows.of(answer, RunningQuery.class)));
+    Combined answer = askCluster(NodeAnswers.QUERIES.with("count", count));
+    return print(answer, _ -> report(NodeRows.of(answer, RunningQuery.class)));
   }
 
   private static String report(NodeRows<RunningQuery> running) {

@@ -1,12 +1,12 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.TaskAnswers;
+import io.quorate.admin.api.TaskAnswers.StartedTasks;
 import io.quorate.tools.nodetool.TableCommands.TableArguments;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,44 +64,24 @@ final class RepairCommand extends NodeToolCommand {
 
   @Override
   public Integer call() {
-    Map<String, String> limits = limits();
-    List<Map<String, String>> requests = chosen.requests();
-    for (Map<String, String> parameters : requests) {
-      parameters.put("primary", Boolean.toString(onlyFirstReplica));
-      parameters.putAll(limits);
-    }
-    return nodetool()
-        .work(
-            limits.isEmpty() ? TaskAnswers.REPAIR : TaskAnswers.REPAIR_PART, "repaired", requests);
-  }
-
-  /** Returns the parameters that restrict the repair to some tokens or replicas. */
-  private Map<String, String> limits() {
-    chosen.require((startToken == null) == (endToken == null), "give both -st and -et");
-    chosen.require(!isLocal || datacenters.isEmpty(), "give either -local or -dc");
-    Map<String, String> limits = new LinkedHashMap<>();
-    if (startToken != null && endToken != null) {
-      limits.put("start_token", startToken.toString());
-      limits.put("end_token", endToken.toString());
-    }
-    if (isLocal) {
-      limits.put("datacenters", chosen.node().send(NodeAnswers.INFO).datacenter());
-    } else if (!datacenters.isEmpty()) {
-      limits.put("datacenters", String.join(",", datacenters));
-    }
-    if (!hosts.isEmpty()) {
-      limits.put("nodes", String.join(",", hosts));
-    }
-    if (skipsDown) {
-      limits.put("skip_down", "true");
-    }
-    return limits;
+    require((startToken == null) == (endToken == null), "give both -st and -et");
+    require(!isLocal || datacenters.isEmpty(), "give either -local or -dc");
+    List<String> places =
+        isLocal ? List.of(node().send(NodeAnswers.INFO).datacenter()) : datacenters;
+    AdminRoute<StartedTasks> part =
+        TaskAnswers.REPAIR_PART
+            .with("start_token", startToken)
+            .with("end_token", endToken)
+            .with("datacenters", places.isEmpty() ? null : String.join(",", places))
+            .with("nodes", hosts.isEmpty() ? null : String.join(",", hosts))
+            .with("skip_down", skipsDown ? true : null);
+    AdminRoute<StartedTasks> route = part.arguments().isEmpty() ? TaskAnswers.REPAIR : part;
+    return work(chosen.requests(route.with("primary", onlyFirstReplica)), "repaired");
   }
 
   @Command(description = "Shows how far replicas are in sync.")
   int status() {
-    chosen.require(
-        chosen.names().isEmpty(), "to repair a table named status, write KEYSPACE.status");
-    return nodetool().showCluster(null, RepairReport::of);
+    require(chosen.names().isEmpty(), "to repair a table named status, write KEYSPACE.status");
+    return showCluster(null, RepairReport::of);
   }
 }

@@ -311,8 +311,8 @@ final class Reports {
         : String.format(Locale.ROOT, "%.2f", (double) size.diskBytes() / uncompressed);
   }
 
-  static String largest(Largest[] answer) {
-    if (answer.length == 0) {
+  static String largest(List<Largest> answer) {
+    if (answer.isEmpty()) {
       return "the SSTables of this node have no large partition, row or collection\n";
     }
     Map<String, TextTable> sections = new LinkedHashMap<>();

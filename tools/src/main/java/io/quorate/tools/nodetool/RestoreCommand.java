@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Status;
@@ -10,9 +11,7 @@ import io.quorate.admin.api.RestoreAnswers.RestoreStatus;
 import io.quorate.admin.api.RestoreAnswers.Restored;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
-import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -109,18 +108,15 @@ final class RestoreCommand extends NodeToolCommand {
 
   @Override
   public Integer call() {
-    AdminClient node = nodetool().node();
+    AdminClient node = node();
     if (showsStatus || cancels) {
       if (!words.isEmpty() || time != null || (showsStatus && cancels)) {
         throw new CommandFailed(
             "--status and --cancel take no backup, no time and no other option");
       }
-      return nodetool()
-          .print(
-              cancels
-                  ? node.send(RestoreAnswers.CANCEL_RESTORE)
-                  : node.send(RestoreAnswers.RESTORE_STATUS),
-              RestoreCommand::describeStatus);
+      return print(
+          node.send(cancels ? RestoreAnswers.CANCEL_RESTORE : RestoreAnswers.RESTORE_STATUS),
+          RestoreCommand::describeStatus);
     }
     if (replaces && (merges || onlyThisNode)) {
       throw new CommandFailed(
@@ -130,52 +126,41 @@ final class RestoreCommand extends NodeToolCommand {
       throw new CommandFailed(
           "--as excludes --roles: permissions are restored for the old names only");
     }
-    Map<String, String> state = state();
-    PrintWriter progress = nodetool().progress();
     if (showsTimes) {
-      archiveLastWrites(node, progress);
-      RestorableTimes times = node.send(RestoreAnswers.RESTORE_TIMES, state);
-      return nodetool().print(times, RestoreCommand::describe);
+      AdminRoute<RestorableTimes> request = ofState(RestoreAnswers.RESTORE_TIMES);
+      archiveLastWrites(node);
+      return print(node.send(request), RestoreCommand::describe);
     }
-    Restored restored = new ClusterRestore(node, progress).restore(withOptions(state));
-    return nodetool().print(restored, SnapshotReports::restored);
+    AdminRoute<RestoreStatus> request =
+        ofState(RestoreAnswers.RESTORE)
+            .with("merge", merges)
+            .with("replace", replaces)
+            .with("partial", partial)
+            .with("yes", isConfirmed)
+            .with("this_node", onlyThisNode)
+            .with("roles", roles)
+            .with("settings", settings);
+    return print(new ClusterRestore(node, err()).restore(request), SnapshotReports::restored);
   }
 
   /** Has the nodes upload their logs, so that the restorable times reach up to now. */
-  private void archiveLastWrites(AdminClient asked, PrintWriter progress) {
+  private void archiveLastWrites(AdminClient asked) {
     Status status = asked.send(ClusterAnswers.STATUS);
-    for (NodeStatus node : status.nodes()) {
-      boolean isAsked = node.hostId().equals(status.hostId());
-      if (node.role().equals("witness") || (onlyThisNode && !isAsked)) {
+    for (NodeStatus node : status.dataNodes()) {
+      if (onlyThisNode && !node.hostId().equals(status.hostId())) {
         continue;
       }
       try {
         asked.at(node, status, NodeTool.ANSWER_MILLIS).send(RestoreAnswers.ARCHIVE);
       } catch (CommandFailed failure) {
-        progress.println(
-            node.address() + " has not archived its last writes: " + failure.getMessage());
+        err()
+            .println(node.address() + " has not archived its last writes: " + failure.getMessage());
       }
     }
   }
 
-  private Map<String, String> withOptions(Map<String, String> state) {
-    Map<String, String> parameters = new LinkedHashMap<>(state);
-    parameters.put("merge", Boolean.toString(merges));
-    parameters.put("replace", Boolean.toString(replaces));
-    parameters.put("partial", Boolean.toString(partial));
-    parameters.put("yes", Boolean.toString(isConfirmed));
-    parameters.put("this_node", Boolean.toString(onlyThisNode));
-    if (roles != null) {
-      parameters.put("roles", roles.toString());
-    }
-    if (settings != null) {
-      parameters.put("settings", settings.toString());
-    }
-    return parameters;
-  }
-
-  /** Returns the request parameters that name the restored state. */
-  private Map<String, String> state() {
+  /** Adds the parameters that name the restored state. */
+  private <T> AdminRoute<T> ofState(AdminRoute<T> route) {
     List<String> names = new ArrayList<>(words);
     boolean findsBackup = time != null || showsTimes || backup != null;
     if (findsBackup ? names.size() > 2 : names.isEmpty()) {
@@ -183,28 +168,30 @@ final class RestoreCommand extends NodeToolCommand {
           "name either a backup, or a time with --to; see 'nodetool restore --help'");
     }
     String name = findsBackup ? backup : names.removeFirst();
-    Map<String, String> state =
-        scope(
-            names.isEmpty() ? null : names.get(0), names.size() < 2 ? null : names.get(1), newName);
-    state.put("name", name);
-    state.put("to", time);
-    state.put("directory", directory);
-    state.values().removeIf(Objects::isNull);
-    return state;
+    return scope(
+            route,
+            names.isEmpty() ? null : names.get(0),
+            names.size() < 2 ? null : names.get(1),
+            newName)
+        .with("name", name)
+        .with("to", time)
+        .with("directory", directory);
   }
 
-  /** Returns the request parameters that select tables, and give them other names. */
-  static Map<String, String> scope(
-      @Nullable String keyspace, @Nullable String table, @Nullable String newName) {
-    Map<String, String> state = new LinkedHashMap<>(NodeTool.tables(keyspace, table));
-    if (newName != null) {
-      Map<String, String> given = NodeTool.tables(newName, null);
-      boolean isTableAlone = state.containsKey("table") && !given.containsKey("table");
-      state.put("as_keyspace", (isTableAlone ? state : given).get("keyspace"));
-      state.put("as_table", given.get(isTableAlone ? "keyspace" : "table"));
-    }
-    state.values().removeIf(Objects::isNull);
-    return state;
+  /** Adds the parameters that select tables, and give them other names. */
+  static <T> AdminRoute<T> scope(
+      AdminRoute<T> route,
+      @Nullable String keyspace,
+      @Nullable String table,
+      @Nullable String newName) {
+    AdminRoute<T> request = NodeTool.forTables(route, keyspace, table);
+    Map<String, String> old = request.arguments();
+    Map<String, String> given = NodeTool.forTables(route, newName, null).arguments();
+    boolean isTableAlone =
+        newName != null && old.containsKey("table") && !given.containsKey("table");
+    return request
+        .with("as_keyspace", (isTableAlone ? old : given).get("keyspace"))
+        .with("as_table", given.get(isTableAlone ? "keyspace" : "table"));
   }
 
   private static String describeStatus(RestoreStatus status) {

@@ -1,6 +1,7 @@
 package io.quorate.tools.nodetool;
 
 import io.quorate.admin.api.NodeAnswers;
+import io.quorate.admin.api.NodeAnswers.ChangedSetting;
 import io.quorate.cql.system.SettingsTable.Setting;
 import io.quorate.node.config.LogLevels;
 import io.quorate.tools.cli.CommandFailed;
@@ -36,19 +37,30 @@ final class SettingShortcuts {
   private SettingShortcuts() {}
 
   private static int set(Invocation call, String key, Object value) {
-    return call.nodetool()
-        .print(
-            SettingsCommands.post(call.node(), key, value.toString(), true),
-            SettingsCommands::changed);
+    return call.print(setLocally(call, key, value), SettingsCommands::changed);
+  }
+
+  private static ChangedSetting setLocally(Invocation call, String key, @Nullable Object value) {
+    return call.node().send(SettingsCommands.request(key, value).with("local", true));
+  }
+
+  /** Returns the present value of a setting on the node. */
+  private static String value(Invocation call, String key) {
+    return Stream.of(call.node().send(NodeAnswers.SETTINGS))
+        .filter(each -> each.name().equals(key))
+        .map(Setting::value)
+        .findAny()
+        .orElseThrow(() ->
+            new CommandFailed("the node has no setting " + key + "; see 'nodetool settings list'"));
   }
 
   private static long number(Invocation call, String key) {
-    return Long.parseLong(SettingsCommands.value(call.node(), key));
+    return Long.parseLong(value(call, key));
   }
 
   private static int show(Invocation call, String key, LongFunction<String> line) {
     long value = number(call, key);
-    return call.nodetool().print(Map.of(key, value), _ -> line.apply(value) + "\n");
+    return call.print(Map.of(key, value), _ -> line.apply(value) + "\n");
   }
 
   /** Sets a rate in whole MiB/s. A small limit must not be rounded to 0, which means none. */
@@ -105,10 +117,7 @@ final class SettingShortcuts {
   @Command(description = "Shows whether compaction is enabled.")
   static int statusautocompaction(@Mixin TableArguments chosen) {
     chosen.tables(chosen.names()); // the setting covers all tables, but a typo is still an error
-    boolean runs = Boolean.parseBoolean(SettingsCommands.value(chosen.node(), "auto_compaction"));
-    return chosen
-        .nodetool()
-        .print(Map.of("running", runs), _ -> runs ? "running\n" : "not running\n");
+    return chosen.printRunning(Boolean.parseBoolean(value(chosen, "auto_compaction")));
   }
 
   @Command(description = "Shows the streaming rate limit.")
@@ -174,7 +183,7 @@ final class SettingShortcuts {
   @Command(description = {"Resumes storing hints.", "Restores the configured hint window."})
   static int enablehandoff(@Mixin Invocation call) {
     if (number(call, HINT_WINDOW) == 0) {
-      SettingsCommands.post(call.node(), HINT_WINDOW, null, true);
+      setLocally(call, HINT_WINDOW, null);
       if (number(call, HINT_WINDOW) == 0) {
         throw new CommandFailed("the configured hint window is 0; use 'setmaxhintwindow'");
       }
@@ -223,7 +232,7 @@ final class SettingShortcuts {
             .filter(each -> name == null || each.name().equals(name))
             .toList();
     call.require(!shown.isEmpty(), "there is no guardrail '" + name + "'; omit it to list all");
-    return call.nodetool().print(shown, SettingsCommands::table);
+    return call.print(shown, SettingsCommands::table);
   }
 
   @Command(description = "Sets a guardrail.")
@@ -239,8 +248,7 @@ final class SettingShortcuts {
 
   @Command(description = "Shows the log levels.")
   static int getlogginglevels(@Mixin Invocation call) {
-    return call.nodetool()
-        .show(NodeAnswers.LOG_LEVELS.as(Map.class), ServiceReports::loggingLevels);
+    return call.show(NodeAnswers.LOG_LEVELS.as(Map.class), ServiceReports::loggingLevels);
   }
 
   @Command(
@@ -267,24 +275,22 @@ final class SettingShortcuts {
       call.require(
           !logger.startsWith("org.apache.cassandra"),
           "Quorate's loggers are under io.quorate, such as io.quorate.gossip");
-      SortedMap<String, String> wanted =
-          new TreeMap<>(LogLevels.parse(SettingsCommands.value(call.node(), "log_levels")));
+      SortedMap<String, String> wanted = new TreeMap<>(LogLevels.parse(value(call, "log_levels")));
       wanted.keySet().removeIf(name -> name.equals(logger) || name.endsWith("." + logger));
       if (level != null) {
         wanted.put(logger, level);
       }
       levels = LogLevels.format(wanted);
     }
-    SettingsCommands.post(call.node(), "log_levels", levels, true);
+    setLocally(call, "log_levels", levels);
     return getlogginglevels(call);
   }
 
   @Command(description = "Shows the fraction of requests traced.")
   static int gettraceprobability(@Mixin Invocation call) {
-    double share = Double.parseDouble(SettingsCommands.value(call.node(), "trace_probability"));
-    return call.nodetool()
-        .print(
-            Map.of("trace_probability", share), _ -> "Current trace probability: " + share + "\n");
+    double share = Double.parseDouble(value(call, "trace_probability"));
+    return call.print(
+        Map.of("trace_probability", share), _ -> "Current trace probability: " + share + "\n");
   }
 
   @Command(
@@ -296,7 +302,7 @@ final class SettingShortcuts {
       @Parameters(paramLabel = "PROBABILITY", description = "from 0 to 1, such as 0.001")
           String probability,
       @Mixin Invocation call) {
-    SettingsCommands.post(call.node(), "trace_probability", probability, true);
+    setLocally(call, "trace_probability", probability);
     return gettraceprobability(call);
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.tools.nodetool;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
 import io.quorate.admin.api.ClusterAnswers.Status;
@@ -11,17 +12,13 @@ import io.quorate.tools.cli.AtOnce;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.TextTable;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code nodetool settings}: the keys of {@code quorate.yaml} that can change at run time. */
@@ -55,10 +52,10 @@ final class SettingsCommands extends NodeToolCommand {
       @Option(names = "--changed", description = "only settings changed at run time")
           boolean onlyChanged) {
     List<Setting> shown =
-        Stream.of(nodetool().node().send(NodeAnswers.SETTINGS))
+        Stream.of(node().send(NodeAnswers.SETTINGS))
             .filter(each -> !onlyChanged || each.cluster() != null || each.origin().equals("local"))
             .toList();
-    return nodetool().print(shown, SettingsCommands::table);
+    return print(shown, SettingsCommands::table);
   }
 
   @Command(description = "Overrides quorate.yaml for the whole cluster.")
@@ -76,87 +73,44 @@ final class SettingsCommands extends NodeToolCommand {
   }
 
   private int change(String key, @Nullable String value, Scope scope) {
-    if (scope.isForAllNodes && !scope.isLocal) {
-      throw new ParameterException(
-          commandLine(), "--all-nodes needs --local; without both, all nodes follow the change");
+    require(
+        scope.isLocal || !scope.isForAllNodes,
+        "--all-nodes needs --local; without both, all nodes follow the change");
+    AdminRoute<ChangedSetting> request =
+        request(key, value).with("local", scope.isLocal).with("yes", scope.isConfirmed);
+    // An invalid value ends the command here, with one message.
+    ChangedSetting own = node().send(request);
+    if (!scope.isForAllNodes) {
+      return print(own, SettingsCommands::changed);
     }
-    return scope.isForAllNodes
-        ? changeAtEachNode(key, value, scope.isConfirmed)
-        : nodetool()
-            .print(
-                post(nodetool().node(), key, value, scope.isLocal, scope.isConfirmed),
-                SettingsCommands::changed);
+    AdminClient contacted = node();
+    Status status = contacted.send(ClusterAnswers.STATUS);
+    Function<NodeStatus, AtNode> change =
+        node ->
+            node.hostId().equals(status.hostId())
+                ? new AtNode(node.address().brief(), own.setting(), null)
+                : changeAt(contacted.at(node, status, OTHERS_MILLIS), node, request);
+    List<AtNode> results =
+        AtOnce.map(status.nodes(), change).stream()
+            .sorted(Comparator.comparing(AtNode::address))
+            .toList();
+    print(results, SettingsCommands::atNodes);
+    return exitCode(results.stream().allMatch(each -> each.failure() == null));
   }
 
   /**
    * @param value null to reset the setting
    */
-  static ChangedSetting post(
-      AdminClient node, String key, @Nullable String value, boolean isLocal) {
-    return post(node, key, value, isLocal, false);
-  }
-
-  private static ChangedSetting post(
-      AdminClient node, String key, @Nullable String value, boolean isLocal, boolean isConfirmed) {
-    Map<String, String> parameters = new LinkedHashMap<>();
-    parameters.put("name", key);
-    if (value != null) {
-      parameters.put("value", value);
-    }
-    parameters.put("local", Boolean.toString(isLocal));
-    if (isConfirmed) {
-      parameters.put("yes", "true");
-    }
-    return node.send(value == null ? NodeAnswers.RESET : NodeAnswers.SET, parameters);
-  }
-
-  /** Returns the present value of a setting on a node. */
-  static String value(AdminClient node, String key) {
-    return Stream.of(node.send(NodeAnswers.SETTINGS))
-        .filter(each -> each.name().equals(key))
-        .map(Setting::value)
-        .findAny()
-        .orElseThrow(() ->
-            new CommandFailed("the node has no setting " + key + "; see 'nodetool settings list'"));
-  }
-
-  private int changeAtEachNode(String key, @Nullable String value, boolean isConfirmed) {
-    AdminClient contacted = nodetool().node();
-    // An invalid value ends the command here, with one message.
-    Setting own = post(contacted, key, value, true, isConfirmed).setting();
-    Status status = contacted.send(ClusterAnswers.STATUS);
-    Function<NodeStatus, AtNode> change =
-        node ->
-            node.hostId().equals(status.hostId())
-                ? new AtNode(node.address().brief(), own, null)
-                : changeAt(
-                    contacted.at(node.address(), status, OTHERS_MILLIS),
-                    node,
-                    key,
-                    value,
-                    isConfirmed);
-    List<AtNode> results =
-        AtOnce.map(status.nodes(), change).stream()
-            .sorted(Comparator.comparing(AtNode::address))
-            .toList();
-    nodetool().print(results, SettingsCommands::atNodes);
-    return results.stream().allMatch(each -> each.failure() == null)
-        ? CommandLine.ExitCode.OK
-        : CommandLine.ExitCode.SOFTWARE;
+  static AdminRoute<ChangedSetting> request(String key, @Nullable Object value) {
+    return (value == null ? NodeAnswers.RESET : NodeAnswers.SET.with("value", value))
+        .with("name", key);
   }
 
   private static AtNode changeAt(
-      AdminClient client,
-      NodeStatus node,
-      String key,
-      @Nullable String value,
-      boolean isConfirmed) {
+      AdminClient client, NodeStatus node, AdminRoute<ChangedSetting> request) {
     String host = node.address().brief();
     try {
-      return new AtNode(
-          host,
-          post(client.requireNode(node.hostId()), key, value, true, isConfirmed).setting(),
-          null);
+      return new AtNode(host, client.requireNode(node.hostId()).send(request).setting(), null);
     } catch (CommandFailed failure) {
       return new AtNode(host, null, failure.getMessage());
     }

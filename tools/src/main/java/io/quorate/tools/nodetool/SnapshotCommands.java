@@ -4,9 +4,11 @@ import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.SnapshotAnswers;
 import io.quorate.admin.api.SnapshotAnswers.Cleared;
 import io.quorate.admin.api.SnapshotAnswers.Contents;
+import io.quorate.admin.api.SnapshotAnswers.Created;
 import io.quorate.admin.api.SnapshotAnswers.ListedSnapshot;
 import io.quorate.admin.api.SnapshotAnswers.Verified;
 import io.quorate.admin.api.TaskAnswers.StartedTasks;
+import io.quorate.admin.api.TaskAnswers.Task;
 import io.quorate.backup.BackupId;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.TimeSpan;
@@ -16,10 +18,8 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -84,17 +84,17 @@ final class SnapshotCommands {
     chosen.require(list == null || names.isEmpty(), "with -kt, name no other keyspaces or tables");
     chosen.require(table == null || names.size() == 1, "--table needs exactly one keyspace");
     String all = list == null ? String.join(",", names) : list;
-    Map<String, String> parameters =
+    AdminRoute<Created> request =
+        SnapshotAnswers.SNAPSHOT
+            .with("name", tag != null ? tag : nameOfNow())
+            .with("series", series)
+            .with("keep", keep)
+            .with("ttl_seconds", ttlSeconds);
+    return chosen.show(
         all.contains(",") && table == null
-            ? new LinkedHashMap<>(Map.of("keyspace", all))
-            : NodeTool.tables(list == null && names.isEmpty() ? null : all, table);
-    parameters.put("name", tag != null ? tag : nameOfNow());
-    if (series != null) {
-      parameters.put("series", series);
-    }
-    parameters.put("keep", Integer.toString(keep));
-    parameters.put("ttl_seconds", Long.toString(ttlSeconds));
-    return chosen.nodetool().show(SnapshotAnswers.SNAPSHOT, parameters, SnapshotReports::made);
+            ? request.with("keyspace", all)
+            : NodeTool.forTables(request, list == null && names.isEmpty() ? null : all, table),
+        SnapshotReports::made);
   }
 
   /** Returns the default name of a snapshot or a backup. */
@@ -117,8 +117,7 @@ final class SnapshotCommands {
                     || it.intact() == null
                     || it.intact().contents().expiresMillis() == 0)
             .toList();
-    return call.nodetool()
-        .print(shown, all -> SnapshotReports.list(all.toArray(ListedSnapshot[]::new)));
+    return call.print(shown, all -> SnapshotReports.list(all.toArray(ListedSnapshot[]::new)));
   }
 
   private static Stream<ListedSnapshot> snapshots(Invocation call) {
@@ -159,7 +158,7 @@ final class SnapshotCommands {
     call.require(limit == null || all, "an age limit needs --all");
     if (tag == null && !all) {
       call.require(words.size() == 1, "name one snapshot, or give --all");
-      return call.nodetool().print(clear(call, words.getFirst()), SnapshotCommands::cleared);
+      return call.print(clear(call, words.getFirst()), SnapshotCommands::cleared);
     }
     // The list is complete before the first deletion, because the last filter may refuse.
     List<String> names =
@@ -171,7 +170,7 @@ final class SnapshotCommands {
             .toList();
     List<Cleared> gone = names.stream().map(name -> clear(call, name)).toList();
     String report = gone.stream().map(SnapshotCommands::cleared).collect(Collectors.joining());
-    return call.nodetool().print(gone, _ -> gone.isEmpty() ? "no snapshot matches\n" : report);
+    return call.print(gone, _ -> gone.isEmpty() ? "no snapshot matches\n" : report);
   }
 
   private static Contents contents(ListedSnapshot snapshot) {
@@ -203,7 +202,7 @@ final class SnapshotCommands {
   }
 
   private static Cleared clear(Invocation call, String name) {
-    return call.node().send(SnapshotAnswers.CLEAR_SNAPSHOT, Map.of("name", name));
+    return call.node().send(SnapshotAnswers.CLEAR_SNAPSHOT.with("name", name));
   }
 
   private static String cleared(Cleared answer) {
@@ -212,26 +211,16 @@ final class SnapshotCommands {
 
   @Command(description = "Verifies a snapshot's checksums.")
   static int verifysnapshot(@Parameters(paramLabel = "NAME") String name, @Mixin Invocation call) {
-    Verified verified =
-        work(
-            call,
-            SnapshotAnswers.VERIFY_SNAPSHOT,
-            new LinkedHashMap<>(Map.of("name", name)),
-            SnapshotReports::verified);
-    return verified.problems().isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+    AdminRoute<Verified> request = SnapshotAnswers.VERIFY_SNAPSHOT.with("name", name);
+    return NodeToolCommand.exitCode(
+        work(call, request, SnapshotReports::verified).problems().isEmpty());
   }
 
   /** Starts a task on a snapshot, waits until it is over, and prints its result. */
-  private static <T> T work(
-      Invocation call,
-      AdminRoute<T> route,
-      Map<String, String> parameters,
-      Function<T, String> report) {
-    parameters.put("wait", "false");
-    T result =
-        TaskWatch.result(
-            call.nodetool().awaitSuccess(route.as(StartedTasks.class), parameters), route.answer());
-    call.nodetool().print(result, report);
+  private static <T> T work(Invocation call, AdminRoute<T> route, Function<T, String> report) {
+    Task task = call.awaitSuccess(route.with("wait", false).as(StartedTasks.class));
+    T result = TaskWatch.result(task, route.answer());
+    call.print(result, report);
     return result;
   }
 
@@ -240,7 +229,7 @@ final class SnapshotCommands {
         "Copies a snapshot to a directory on the node.",
         "For the whole cluster, use 'backup'."
       })
-  static int export(
+  static void export(
       @Parameters(index = "0", paramLabel = "SNAPSHOT") String name,
       @Parameters(index = "1", paramLabel = "DIR", description = NodeTool.EXPORT_DIRECTORY)
           String directory,
@@ -250,14 +239,10 @@ final class SnapshotCommands {
               description = "an earlier snapshot in DIR, whose files are not copied again")
           @Nullable String since,
       @Mixin Invocation call) {
-    Map<String, String> parameters = new LinkedHashMap<>();
-    parameters.put("name", name);
-    parameters.put("directory", directory);
-    if (since != null) {
-      parameters.put("since", since);
-    }
-    work(call, SnapshotAnswers.EXPORT, parameters, SnapshotReports::exported);
-    return CommandLine.ExitCode.OK;
+    work(
+        call,
+        SnapshotAnswers.EXPORT.with("name", name).with("directory", directory).with("since", since),
+        SnapshotReports::exported);
   }
 
   @Command(
@@ -266,7 +251,7 @@ final class SnapshotCommands {
         "Loads a node's rows from an exported snapshot.",
         "For the whole cluster, use 'restore'."
       })
-  static int importSnapshot(
+  static void importSnapshot(
       @Parameters(index = "0", paramLabel = "DIR", description = NodeTool.EXPORT_DIRECTORY)
           String directory,
       @Parameters(index = "1", paramLabel = "SNAPSHOT") String name,
@@ -280,12 +265,14 @@ final class SnapshotCommands {
         keyspace == null || !keyspace.contains("/"),
         "Quorate's import takes DIR SNAPSHOT; to load Cassandra's SSTables,"
             + " use 'quorate migrate --files'");
-    Map<String, String> parameters = NodeTool.tables(keyspace, table);
-    parameters.put("name", name);
-    parameters.put("directory", directory);
-    parameters.put("merge", Boolean.toString(merges));
-    parameters.put("yes", Boolean.toString(isConfirmed));
-    work(call, SnapshotAnswers.IMPORT, parameters, SnapshotReports::imported);
-    return CommandLine.ExitCode.OK;
+
+    work(
+        call,
+        NodeTool.forTables(SnapshotAnswers.IMPORT, keyspace, table)
+            .with("name", name)
+            .with("directory", directory)
+            .with("merge", merges)
+            .with("yes", isConfirmed),
+        SnapshotReports::imported);
   }
 }

@@ -59,14 +59,14 @@ final class StatementsCommand extends NodeToolCommand {
     if (count < 1) {
       throw new CommandFailed("-k must be at least 1");
     }
-    StatementList all = nodetool().node(ANSWER_MILLIS).send(OverviewAnswers.STATEMENTS);
+    StatementList all = nodetool().connect(ANSWER_MILLIS).send(OverviewAnswers.STATEMENTS);
     List<StatementLoad> shown =
         all.statements().stream()
             .sorted(Comparator.comparingDouble(order::of).reversed())
             .limit(count)
             .toList();
-    return nodetool()
-        .print(new StatementList(shown, all.nodes(), all.missingNodes()), _ -> report(all, shown));
+    return print(
+        new StatementList(shown, all.nodes(), all.missingNodes()), _ -> report(all, shown));
   }
 
   private static String report(StatementList all, List<StatementLoad> shown) {

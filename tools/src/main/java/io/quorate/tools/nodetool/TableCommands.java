@@ -5,8 +5,6 @@ import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.TableAnswers;
 import io.quorate.admin.api.TableAnswers.Flushed;
-import io.quorate.admin.api.TableAnswers.Largest;
-import io.quorate.admin.api.TableAnswers.TableDistributions;
 import io.quorate.admin.api.TableAnswers.TableInfo;
 import io.quorate.admin.api.TableAnswers.TopPartition;
 import io.quorate.admin.api.TableAnswers.TopPartitions;
@@ -21,7 +19,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -56,15 +53,13 @@ final class TableCommands {
 
   @Command(description = "Writes memtables to disk.")
   static int flush(@Mixin TableArguments chosen) {
-    int tables = 0;
-    for (Map<String, String> request : chosen.requests()) {
-      tables += chosen.node().send(TableAnswers.FLUSH, request).tables();
-    }
-    return chosen
-        .nodetool()
-        .print(
-            new Flushed(tables),
-            all -> "flushed " + SnapshotReports.count(all.tables(), "table") + "\n");
+    int tables =
+        chosen.requests(TableAnswers.FLUSH).stream()
+            .mapToInt(request -> chosen.node().send(request).tables())
+            .sum();
+    return chosen.print(
+        new Flushed(tables),
+        all -> "flushed " + SnapshotReports.count(all.tables(), "table") + "\n");
   }
 
   @Command(description = "Removes deleted data, by a major compaction.")
@@ -74,7 +69,7 @@ final class TableCommands {
 
   @Command(description = "Runs a major compaction.")
   static int compact(@Mixin TableArguments chosen) {
-    return chosen.nodetool().work(TaskAnswers.COMPACT, "compacted", chosen.requests());
+    return chosen.work(chosen.requests(TaskAnswers.COMPACT), "compacted");
   }
 
   @Command(
@@ -83,12 +78,12 @@ final class TableCommands {
         "Nodes also do this automatically."
       })
   static int cleanup(@Mixin TableArguments chosen) {
-    return chosen.nodetool().work(TaskAnswers.CLEANUP, "cleaned", chosen.requests());
+    return chosen.work(chosen.requests(TaskAnswers.CLEANUP), "cleaned");
   }
 
   @Command(description = "Checks every block and quarantines damaged files.")
   static int verify(@Mixin TableArguments chosen) {
-    return chosen.nodetool().work(TaskAnswers.VERIFY, "verified", chosen.requests());
+    return chosen.work(chosen.requests(TaskAnswers.VERIFY), "verified");
   }
 
   @Command(
@@ -97,7 +92,7 @@ final class TableCommands {
         "Unlike Cassandra, takes no snapshot first."
       })
   static int scrub(@Mixin TableArguments chosen) {
-    return chosen.nodetool().work(TaskAnswers.SCRUB, "scrubbed", chosen.requests());
+    return chosen.work(chosen.requests(TaskAnswers.SCRUB), "scrubbed");
   }
 
   @Command(
@@ -106,9 +101,7 @@ final class TableCommands {
         "The node serves their tokens again, without these rows or with older values."
       })
   static int acceptloss(@Mixin TableArguments chosen) {
-    return chosen
-        .nodetool()
-        .work(TaskAnswers.ACCEPT_LOSS, "accepted the losses of", chosen.requests());
+    return chosen.work(chosen.requests(TaskAnswers.ACCEPT_LOSS), "accepted the losses of");
   }
 
   @Command(
@@ -120,24 +113,19 @@ final class TableCommands {
               description = "rewrite every SSTable")
           boolean all,
       @Mixin TableArguments chosen) {
-    return chosen
-        .nodetool()
-        .work(
-            all ? TaskAnswers.UPGRADE_ALL_SSTABLES : TaskAnswers.UPGRADE_SSTABLES,
-            "upgraded",
-            chosen.requests());
+    return chosen.work(
+        chosen.requests(all ? TaskAnswers.UPGRADE_ALL_SSTABLES : TaskAnswers.UPGRADE_SSTABLES),
+        "upgraded");
   }
 
   @Command(description = "Shows running and pending compactions.")
   static int compactionstats(@Mixin Invocation call) {
-    return call.nodetool().show(TaskAnswers.COMPACTIONS, Reports::compactionStats);
+    return call.show(TaskAnswers.COMPACTIONS, Reports::compactionStats);
   }
 
   @Command(description = "Lists recent compactions.")
   static int compactionhistory(@Mixin FormatOption format, @Mixin Invocation call) {
-    return format
-        .appliedTo(call.nodetool())
-        .show(TaskAnswers.COMPACTION_HISTORY, ServiceReports::compactions);
+    return format.appliedTo(call).show(TaskAnswers.COMPACTION_HISTORY, ServiceReports::compactions);
   }
 
   @Command(description = "Cancels running tasks of one type.")
@@ -159,19 +147,13 @@ final class TableCommands {
         id != null || !kinds.isEmpty(),
         "give -id, or one of the types " + String.join(", ", new TreeSet<>(STOPPABLE.keySet())));
     List<Long> ids =
-        id != null
-            ? List.of(id)
-            : Stream.of(call.node().send(TaskAnswers.TASKS))
-                .filter(task -> !task.isOver() && kinds.contains(task.work().kind()))
-                .map(Task::id)
-                .toList();
+        id != null ? List.of(id) : call.openTasks(task -> kinds.contains(task.work().kind()));
     List<Task> tasks =
         ids.stream()
-            .map(each -> call.node().send(TaskAnswers.CANCEL_TASK, Map.of("id", each.toString())))
+            .map(each -> call.node().send(TaskAnswers.CANCEL_TASK.with("id", each)))
             .toList();
     String report = tasks.stream().map(TaskCommands::cancelled).collect(Collectors.joining());
-    return call.nodetool()
-        .print(tasks, _ -> tasks.isEmpty() ? "no such task is running\n" : report);
+    return call.print(tasks, _ -> tasks.isEmpty() ? "no such task is running\n" : report);
   }
 
   @Command(description = "Shows table sizes, SSTables, tombstones and latencies.")
@@ -203,7 +185,7 @@ final class TableCommands {
       tables = tables.sorted(TableOrder.by(key)).limit(top == null ? Long.MAX_VALUE : top);
     }
     return format
-        .appliedTo(chosen.nodetool())
+        .appliedTo(chosen)
         .print(tables.toList(), all -> Reports.tableStats(all.toArray(TableInfo[]::new)));
   }
 
@@ -216,7 +198,7 @@ final class TableCommands {
     }
     StringBuilder report = new StringBuilder();
     paths.forEach((table, path) -> report.append(table + "\n  " + path + "\n"));
-    return format.appliedTo(chosen.nodetool()).print(paths, _ -> report.toString());
+    return format.appliedTo(chosen).print(paths, _ -> report.toString());
   }
 
   @Command(
@@ -254,16 +236,16 @@ final class TableCommands {
         Set.of("READS", "WRITES").containsAll(kinds),
         "nodes sample only READS and WRITES; see also 'statements', 'largest' and 'transactions'");
     boolean isBoth = Set.copyOf(kinds).size() == 2;
-    Map<String, String> parameters =
-        NodeTool.tables(
-            words.isEmpty() ? null : words.getFirst(), words.size() == 2 ? words.getLast() : null);
-    parameters.put("count", Integer.toString(isBoth ? count : Integer.MAX_VALUE));
+    AdminRoute<TopPartitions> request =
+        NodeTool.forTables(
+            TableAnswers.TOP_PARTITIONS.with("count", isBoth ? count : Integer.MAX_VALUE),
+            words.isEmpty() ? null : words.getFirst(),
+            words.size() == 2 ? words.getLast() : null);
     Pause.millis(millis);
-    TopPartitions answer = call.node().send(TableAnswers.TOP_PARTITIONS, parameters);
+    TopPartitions answer = call.node().send(request);
     ToDoubleFunction<TopPartition> share =
         kinds.contains("READS") ? TopPartition::shareOfReads : TopPartition::shareOfWrites;
-    return call.nodetool()
-        .print(isBoth ? answer : ranked(answer, share, count), TopReport::partitions);
+    return call.print(isBoth ? answer : ranked(answer, share, count), TopReport::partitions);
   }
 
   private static TopPartitions ranked(
@@ -287,13 +269,8 @@ final class TableCommands {
               defaultValue = "5")
           int count,
       @Mixin TableArguments chosen) {
-    List<Map<String, String>> requests = chosen.requests();
-    requests.forEach(each -> each.put("count", Integer.toString(count)));
-    return chosen
-        .nodetool()
-        .print(
-            chosen.fetch(TableAnswers.LARGEST, requests),
-            all -> Reports.largest(all.toArray(Largest[]::new)));
+    return chosen.print(
+        chosen.fetch(chosen.requests(TableAnswers.LARGEST.with("count", count))), Reports::largest);
   }
 
   @Command(
@@ -302,16 +279,13 @@ final class TableCommands {
         "The latencies cover the time since the node started."
       })
   static int tablehistograms(@Mixin TableArguments chosen) {
-    return chosen
-        .nodetool()
-        .print(
-            chosen.fetch(TableAnswers.TABLE_HISTOGRAMS, chosen.requests()),
-            all -> HistogramReports.tables(all.toArray(TableDistributions[]::new)));
+    return chosen.print(
+        chosen.fetch(chosen.requests(TableAnswers.TABLE_HISTOGRAMS)), HistogramReports::tables);
   }
 
   @Command(description = "Lists a partition's replicas.")
   static int getendpoints(@Mixin PartitionArguments chosen) {
-    return chosen.nodetool().show(TableAnswers.ENDPOINTS, chosen.parameters(), Reports::endpoints);
+    return chosen.show(chosen.request(TableAnswers.ENDPOINTS, "key"), Reports::endpoints);
   }
 
   @Command(description = "Lists the SSTables that contain a partition.")
@@ -321,13 +295,9 @@ final class TableCommands {
               description = "KEY is the encoded key in hexadecimal")
           boolean isHex,
       @Mixin PartitionArguments chosen) {
-    Map<String, String> parameters = chosen.parameters();
-    if (isHex) {
-      parameters.put("hex_key", Objects.requireNonNull(parameters.remove("key")));
-    }
-    return chosen
-        .nodetool()
-        .show(TableAnswers.SSTABLES, parameters, answer -> Reports.lines("", answer.sstables()));
+    return chosen.show(
+        chosen.request(TableAnswers.SSTABLES, isHex ? "hex_key" : "key"),
+        answer -> Reports.lines("", answer.sstables()));
   }
 
   /** The arguments {@code KEYSPACE TABLE KEY} or {@code KEYSPACE.TABLE KEY}. */
@@ -338,13 +308,11 @@ final class TableCommands {
         description = "separate the parts of a composite key with ':'")
     private List<String> words = new ArrayList<>();
 
-    Map<String, String> parameters() {
+    <T> AdminRoute<T> request(AdminRoute<T> route, String parameterOfKey) {
       boolean isDotted = words.size() == 2 && words.getFirst().contains(".");
       require(isDotted || words.size() == 3, "name a table and a key: KEYSPACE TABLE KEY");
-      Map<String, String> parameters =
-          NodeTool.tables(words.get(0), isDotted ? null : words.get(1));
-      parameters.put("key", words.getLast());
-      return parameters;
+      return NodeTool.forTables(route, words.get(0), isDotted ? null : words.get(1))
+          .with(parameterOfKey, words.getLast());
     }
   }
 
@@ -384,34 +352,34 @@ final class TableCommands {
     }
 
     /**
-     * Returns the parameters of one request per selection, to which the caller may add. Checks the
-     * names first, so that a typo in the last one does not leave the command half done.
+     * Returns one request per selection. Checks the names first, so that a typo in the last one
+     * does not leave the command half done.
      */
-    List<Map<String, String>> requests() {
+    <T> List<AdminRoute<T>> requests(AdminRoute<T> route) {
       if (names().size() > 1) {
         tables(names());
       }
-      return requests(names());
+      return requests(route, names());
     }
 
-    private static List<Map<String, String>> requests(List<String> names) {
+    private static <T> List<AdminRoute<T>> requests(AdminRoute<T> route, List<String> names) {
       return names.isEmpty()
-          ? List.of(NodeTool.tables(null, null))
+          ? List.of(route)
           : names.stream()
               .distinct()
               .filter(name -> names.stream().noneMatch(other -> name.startsWith(other + ".")))
-              .map(name -> NodeTool.tables(name, null))
+              .map(name -> NodeTool.forTables(route, name, null))
               .toList();
     }
 
     /** Fetches the named tables. Fails if one does not exist. */
     List<TableInfo> tables(List<String> names) {
-      return fetch(TableAnswers.TABLES, requests(names));
+      return fetch(requests(TableAnswers.TABLES, names));
     }
 
     /** Sends each request, and concatenates the answers. */
-    <T> List<T> fetch(AdminRoute<T[]> route, List<Map<String, String>> requests) {
-      return requests.stream().flatMap(each -> Arrays.stream(node().send(route, each))).toList();
+    <T> List<T> fetch(List<AdminRoute<T[]>> requests) {
+      return requests.stream().flatMap(each -> Arrays.stream(node().send(each))).toList();
     }
   }
 }

@@ -2,10 +2,7 @@ package io.quorate.tools.nodetool;
 
 import io.quorate.admin.api.TaskAnswers;
 import io.quorate.admin.api.TaskAnswers.Task;
-import io.quorate.tools.cli.AdminClient;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -15,26 +12,17 @@ import picocli.CommandLine.Parameters;
 final class TaskCommands extends NodeToolCommand {
   @Command(description = "Lists running and recent tasks.")
   int list() {
-    return nodetool().show(TaskAnswers.TASKS, tasks -> Reports.tasks(List.of(tasks)));
+    return show(TaskAnswers.TASKS, tasks -> Reports.tasks(List.of(tasks)));
   }
 
   @Command(description = "Waits for one task or all.")
   int watch(@Parameters(arity = "0..1", paramLabel = "ID") @Nullable Long id) {
-    AdminClient node = nodetool().node();
-    List<Long> ids =
-        id != null
-            ? List.of(id)
-            : Arrays.stream(node.send(TaskAnswers.TASKS))
-                .filter(task -> !task.isOver())
-                .map(Task::id)
-                .toList();
-    return nodetool().showTasks(nodetool().awaitEnd(ids));
+    return showTasks(awaitEnd(id != null ? List.of(id) : openTasks(_ -> true)));
   }
 
   @Command(description = "Cancels a task, discarding unfinished work.")
   int cancel(@Parameters(paramLabel = "ID") long id) {
-    return nodetool()
-        .show(TaskAnswers.CANCEL_TASK, Map.of("id", Long.toString(id)), TaskCommands::cancelled);
+    return show(TaskAnswers.CANCEL_TASK.with("id", id), TaskCommands::cancelled);
   }
 
   /** Formats the answer to a cancellation. The task may still complete or fail. */

@@ -11,7 +11,6 @@ import io.quorate.tools.cli.UserTerminal;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Waits for tasks of nodes to end. Shows their progress on a terminal. Used by one thread. */
 final class TaskWatch {
@@ -52,7 +51,7 @@ final class TaskWatch {
   }
 
   private Task task(long id) {
-    return node.send(TaskAnswers.TASK, Map.of("id", Long.toString(id)));
+    return node.send(TaskAnswers.TASK.with("id", id));
   }
 
   /** Returns the result of a task that is done. */

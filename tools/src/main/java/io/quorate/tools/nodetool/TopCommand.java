@@ -35,9 +35,9 @@ final class TopCommand extends NodeToolCommand {
   @Override
   public Integer call() throws IOException {
     if (once || nodetool().printsJson() || !UserTerminal.isPresent()) {
-      return nodetool().show(OverviewAnswers.OVERVIEW, TopReport::of);
+      return show(OverviewAnswers.OVERVIEW, TopReport::of);
     }
-    AdminClient node = nodetool().node(ANSWER_MILLIS);
+    AdminClient node = nodetool().connect(ANSWER_MILLIS);
     TopReport.of(
         node.send(OverviewAnswers.OVERVIEW)); // an error is printed before the screen is cleared
     try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {

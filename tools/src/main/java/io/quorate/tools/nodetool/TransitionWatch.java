@@ -19,9 +19,7 @@ import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.Pause;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -143,11 +141,9 @@ final class TransitionWatch {
   }
 
   /** Starts a change of nodes, after the changes of the replication that are in its way. */
-  Begun begin(AdminRoute<Begun> route, Map<String, String> parameters) {
-    Map<String, String> patient = new LinkedHashMap<>(parameters);
-    patient.put("may_wait", "true");
+  Begun begin(AdminRoute<Begun> route) {
     while (true) {
-      Begun answer = node.send(route, patient);
+      Begun answer = node.send(route.with("may_wait", true));
       if (answer.warnings() != null) {
         answer.warnings().forEach(warning -> progress.println("warning: " + warning));
       }

@@ -14,14 +14,14 @@ final class UpgradeCommands extends NodeToolCommand {
 
   @Override
   public Integer call() {
-    return nodetool().show(ClusterAnswers.UPGRADE, UpgradeCommands::report);
+    return show(ClusterAnswers.UPGRADE, UpgradeCommands::report);
   }
 
   @Command(
       name = "finalize",
       description = "Enables the new version's features; prevents rollback.")
   int finalizeUpgrade() {
-    return nodetool().show(ClusterAnswers.FINALIZE, UpgradeCommands::report);
+    return show(ClusterAnswers.FINALIZE, UpgradeCommands::report);
   }
 
   static String report(Upgrade upgrade) {

@@ -1,5 +1,6 @@
 package io.quorate.tools.shell;
 
+import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.GossipState;
 import io.quorate.admin.api.ClusterAnswers.InitProgress;
@@ -12,8 +13,8 @@ import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.Launcher;
 import io.quorate.tools.cli.Pause;
+import io.quorate.tools.cli.QuorateCommand;
 import io.quorate.tools.cli.Screen;
-import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.CredentialOptions;
 import io.quorate.tools.cluster.InstalledNode;
@@ -27,10 +28,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,10 +37,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code quorate init-scripts}. Before each file, the command records its name in the metadata
@@ -55,7 +52,7 @@ import picocli.CommandLine.Spec;
       "Runs CQL scripts once for a new cluster, or continues them after a failure.",
       "The Docker image and 'up --init' run this for you."
     })
-public final class InitScriptsCommand implements Callable<Integer> {
+public final class InitScriptsCommand extends QuorateCommand {
   private static final Path IMAGE_SCRIPTS = Path.of("/docker-entrypoint-initdb.d");
   private static final Path IMAGE_CONFIG = Path.of("/var/lib/quorate/quorate.yaml");
 
@@ -96,8 +93,6 @@ public final class InitScriptsCommand implements Callable<Integer> {
 
   @Mixin private CredentialOptions login = new CredentialOptions();
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   @Override
   public Integer call() {
     if (!paths.isEmpty()) {
@@ -109,8 +104,7 @@ public final class InitScriptsCommand implements Callable<Integer> {
               false)
           .run();
     }
-    Usage.require(
-        spec,
+    require(
         dir == null && !profile.isChosen(null) && IMAGE_CONFIG.toFile().exists(),
         "name the scripts");
     InstalledNode node = InstalledNode.read(IMAGE_CONFIG);
@@ -127,7 +121,7 @@ public final class InitScriptsCommand implements Callable<Integer> {
   }
 
   private void say(String line) {
-    spec.commandLine().getOut().println(line);
+    out().println(line);
   }
 
   /** Returns the two ways on from scripts that have stopped. */
@@ -175,7 +169,7 @@ public final class InitScriptsCommand implements Callable<Integer> {
               .onlyContactPoints()
               .connectTimeout(REQUEST_LIMIT)
               .requestTimeout(REQUEST_LIMIT);
-      progress = admin.send(ClusterAnswers.INIT_PROGRESS, Map.of("due", Boolean.toString(isDue)));
+      progress = admin.send(ClusterAnswers.INIT_PROGRESS.with("due", isDue));
     }
 
     int run() {
@@ -185,8 +179,7 @@ public final class InitScriptsCommand implements Callable<Integer> {
       if (progress.state() != InitState.DUE && from == null) {
         return unfinished();
       }
-      Usage.require(
-          spec,
+      require(
           progress.state() != InitState.DUE || from == null,
           "the init scripts have not begun: leave out --from");
       List<Path> files = ScriptFiles.of(paths.isEmpty() ? List.of(IMAGE_SCRIPTS) : paths);
@@ -197,7 +190,7 @@ public final class InitScriptsCommand implements Callable<Integer> {
         Matcher place = PLACE.matcher(from);
         String first = place.matches() ? place.group(1) : "";
         files = files.stream().dropWhile(file -> !ScriptFiles.name(file).equals(first)).toList();
-        Usage.require(spec, !files.isEmpty(), "--from: no script has the name '" + first + "'");
+        require(!files.isEmpty(), "--from: no script has the name '" + first + "'");
         line = Integer.parseInt(Objects.requireNonNullElse(place.group(2), "1"));
         requireLine(files.getFirst(), line);
       } else {
@@ -237,8 +230,8 @@ public final class InitScriptsCommand implements Callable<Integer> {
 
     /** Runs a file in a session of its own. Returns false after it has reported a failure. */
     private boolean execute(Path file, int line) {
-      PrintWriter err = spec.commandLine().getErr();
-      Screen screen = Screen.ofScript(spec.commandLine().getOut(), err, false);
+      PrintWriter err = err();
+      Screen screen = Screen.ofScript(out(), err, false);
       int failedLine = line;
       try (Interpreter interpreter =
           new Interpreter(sessions.copy(), null, ResultFormat.TABLE, screen)) {
@@ -296,7 +289,7 @@ public final class InitScriptsCommand implements Callable<Integer> {
      * @param place null if there is nothing to continue
      */
     private int failed(String why, @Nullable String place) {
-      PrintWriter err = spec.commandLine().getErr();
+      PrintWriter err = err();
       err.println(why);
       if (place != null) {
         err.println(advice(place));
@@ -335,21 +328,17 @@ public final class InitScriptsCommand implements Callable<Integer> {
 
     /** Records a step. Returns false if the progress has changed since this command has read it. */
     private boolean record(InitState state, String place) {
-      Map<String, String> step =
-          Map.of(
-              "epoch",
-              Long.toString(progress.epoch()),
-              "state",
-              state.name(),
-              "run",
-              id,
-              "place",
-              place);
+      AdminRoute<InitProgress> step =
+          ClusterAnswers.RECORD_INIT_STEP
+              .with("epoch", progress.epoch())
+              .with("state", state)
+              .with("run", id)
+              .with("place", place);
       long deadline = System.nanoTime() + WAIT_LIMIT.toNanos();
-      AdminClient.Answer answer = admin.ask(ClusterAnswers.RECORD_INIT_STEP, step);
+      AdminClient.Answer answer = admin.ask(step);
       while (answer.status() == 503 && System.nanoTime() - deadline < 0) {
         Pause.millis(POLL_MILLIS); // the metadata ring has no leader
-        answer = admin.ask(ClusterAnswers.RECORD_INIT_STEP, step);
+        answer = admin.ask(step);
       }
       if (answer.status() == 409) {
         progress = admin.send(ClusterAnswers.INIT_PROGRESS);

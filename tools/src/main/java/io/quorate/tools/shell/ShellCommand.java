@@ -9,8 +9,8 @@ import io.quorate.tools.cli.Colour;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.HostPort;
+import io.quorate.tools.cli.QuorateCommand;
 import io.quorate.tools.cli.Screen;
-import io.quorate.tools.cli.Usage;
 import io.quorate.tools.cli.UserTerminal;
 import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.CredentialOptions;
@@ -23,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jline.reader.CompletingParsedLine;
@@ -43,11 +42,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.Spec;
 
 /** {@code quorate shell}. */
 @Command(
@@ -59,7 +56,7 @@ import picocli.CommandLine.Spec;
       "An interactive shell moves to another node if its node fails."
           + " A script stays on one node and stops at the first error."
     })
-public final class ShellCommand implements Callable<Integer> {
+public final class ShellCommand extends QuorateCommand {
 
   /** The width of a terminal that does not tell it. */
   private static final int DEFAULT_COLUMNS = 80;
@@ -163,8 +160,6 @@ public final class ShellCommand implements Callable<Integer> {
   @SuppressWarnings("UnusedVariable") // picocli prints the version
   private boolean printsVersion;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   @Override
   public Integer call() throws IOException {
     if (password != null) {
@@ -173,11 +168,11 @@ public final class ShellCommand implements Callable<Integer> {
     if (credentialsFile != null) {
       login.readCqlshCredentials(credentialsFile);
     }
-    Usage.require(spec, timeoutSeconds > 0 && connectSeconds > 0, "a timeout must be positive");
-    Usage.require(spec, !forcesColours || !forbidsColours, "give either --color or --no-color");
+    require(timeoutSeconds > 0 && connectSeconds > 0, "a timeout must be positive");
+    require(!forcesColours || !forbidsColours, "give either --color or --no-color");
     String namedPort = profile.cqlshVariable("CQLSH_PORT", dir);
     if (port == null && namedPort != null) {
-      Usage.require(spec, namedPort.matches("\\d{1,5}"), "CQLSH_PORT must be a number");
+      require(namedPort.matches("\\d{1,5}"), "CQLSH_PORT must be a number");
       port = Integer.valueOf(namedPort);
     }
     if (node == null) {
@@ -203,9 +198,7 @@ public final class ShellCommand implements Callable<Integer> {
     if (typed) {
       type(builder, address);
     } else {
-      Screen screen =
-          Screen.ofScript(
-              spec.commandLine().getOut(), spec.commandLine().getErr(), UserTerminal.isPresent());
+      Screen screen = Screen.ofScript(out(), err(), UserTerminal.isPresent());
       try (Interpreter interpreter =
           new Interpreter(
               builder.contactPoint(address),
@@ -220,7 +213,7 @@ public final class ShellCommand implements Callable<Integer> {
           interpreter.runInput();
         }
       } catch (SyntaxFailure e) {
-        spec.commandLine().getErr().println(e.getMessage());
+        err().println(e.getMessage());
         return ExitCode.SOFTWARE;
       }
     }
@@ -273,7 +266,7 @@ public final class ShellCommand implements Callable<Integer> {
     try {
       interpreter.runFile(rc.toString());
     } finally {
-      ParseResult given = spec.commandLine().getParseResult();
+      ParseResult given = commandLine().getParseResult();
       if (given.hasMatchedOption("--consistency")) {
         interpreter.runAll("CONSISTENCY " + consistency);
       }

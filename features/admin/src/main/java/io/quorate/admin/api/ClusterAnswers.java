@@ -7,6 +7,7 @@ import io.quorate.environment.Endpoint;
 import io.quorate.raft.PeerId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,17 @@ public interface ClusterAnswers {
       @Nullable PeerId metadataLeader,
       List<NodeStatus> nodes,
       Repair repair,
-      List<String> problems) {}
+      List<String> problems) {
+    /** Returns the nodes that store rows. */
+    public List<NodeStatus> dataNodes() {
+      return nodes.stream().filter(node -> !node.role().equals("witness")).toList();
+    }
+
+    /** Returns the answering node, unless it is no member of the cluster. */
+    public Optional<NodeStatus> self() {
+      return nodes.stream().filter(node -> node.hostId().equals(hostId)).findFirst();
+    }
+  }
 
   /**
    * A sick node has a trouble: {@code SLOW_DISK}, {@code REFUSING_DISK}, {@code STALLED_DISK},

@@ -16,7 +16,7 @@ public interface RestoreAnswers {
   /** Begins a restore, unless the same one is running. */
   AdminRoute<RestoreStatus> RESTORE =
       ofState(post("/v1/restore", RestoreStatus.class))
-          .with(
+          .taking(
               "merge",
               "replace",
               "partial",
@@ -37,7 +37,7 @@ public interface RestoreAnswers {
 
   /** Adds the parameters that name a state: a backup, a later time, a scope, and its new names. */
   static <T> AdminRoute<T> ofState(AdminRoute<T> route) {
-    return route.with("name", "directory", "to", "keyspace", "table", "as_keyspace", "as_table");
+    return route.taking("name", "directory", "to", "keyspace", "table", "as_keyspace", "as_table");
   }
 
   /**

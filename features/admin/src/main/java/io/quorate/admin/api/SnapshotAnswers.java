@@ -37,7 +37,7 @@ public interface SnapshotAnswers {
   /** With {@code epoch}, the node first catches up with the metadata ring. */
   AdminRoute<Imported> IMPORT =
       RestoreAnswers.ofState(post("/v1/snapshots/import", Imported.class))
-          .with("epoch", "only_verify", "skip_damaged", "merge", "yes", "wait");
+          .taking("epoch", "only_verify", "skip_damaged", "merge", "yes", "wait");
 
   AdminRoute<AutoSnapshot[]> AUTO_SNAPSHOTS = get("/v1/auto-snapshots", AutoSnapshot[].class);
 

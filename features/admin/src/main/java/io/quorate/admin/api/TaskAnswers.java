@@ -41,7 +41,7 @@ public interface TaskAnswers {
 
   /** Returns a route that starts tasks. With {@code wait=false}, it answers before they end. */
   private static AdminRoute<StartedTasks> onTables(String path, String... more) {
-    return post(path, StartedTasks.class, "keyspace", "table", "wait").with(more);
+    return post(path, StartedTasks.class, "keyspace", "table", "wait").taking(more);
   }
 
   /** The answer to a request that starts tasks: their IDs. */
