@@ -1,11 +1,10 @@
 package io.quorate.admin.canary;
 
 import io.quorate.environment.Clock;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** The results of this node's canaries. Safe for concurrent use. */
@@ -37,23 +36,17 @@ public final class CanaryReport {
   public record Loss(Result result, List<String> replicas, long atNanos) {}
 
   private final Clock clock;
-  private final Map<Result, LongAdder> counts = new EnumMap<>(Result.class);
+  private final Map<Result, Long> counts = new ConcurrentHashMap<>();
   private volatile @Nullable Loss loss;
   private volatile int lateInARow;
 
   CanaryReport(Clock clock) {
     this.clock = clock;
-    for (Result result : Result.values()) {
-      counts.put(result, new LongAdder());
-    }
   }
 
   /** Records a result. Called by one thread. */
   void add(Result result) {
-    LongAdder count = counts.get(result);
-    if (count != null) {
-      count.increment();
-    }
+    counts.merge(result, 1L, Long::sum);
     lateInARow = result == Result.LATE ? Math.min(lateInARow + 1, LATE_IN_A_ROW) : 0;
   }
 
@@ -64,8 +57,7 @@ public final class CanaryReport {
 
   /** Returns the number of rows with a result since the start. */
   public long count(Result result) {
-    LongAdder count = counts.get(result);
-    return count == null ? 0 : count.sum();
+    return counts.getOrDefault(result, 0L);
   }
 
   /** Returns whether the last row was late, and the one before it was not. */

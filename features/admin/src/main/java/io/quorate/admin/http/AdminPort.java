@@ -61,14 +61,12 @@ public final class AdminPort {
         new AdminServer(
             environment.shards().count(), node.config().addresses().adminHostNames(), access);
     new StatusApi(parts, problems, machine == null ? () -> 0 : machine::lostLogLines).addTo(server);
-    server.add(
-        NodeAnswers.DRAIN,
-        (request, reply) -> drain.accept(() -> reply.accept(AdminServer.Reply.EMPTY)));
+    server.add(NodeAnswers.DRAIN, (request, reply) -> drain.accept(reply::done));
     server.add(
         NodeAnswers.STOP,
         (request, reply) ->
             drain.accept(() -> {
-              reply.accept(AdminServer.Reply.EMPTY);
+              reply.done();
               environment.shards().get(0).schedule(REPLY_NANOS, node.life()::requestExit);
             }));
     ClusterRoutes cluster = new ClusterRoutes(node, problems.thread(), server, questions);

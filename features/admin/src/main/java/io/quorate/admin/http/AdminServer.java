@@ -112,7 +112,23 @@ public final class AdminServer {
 
   /** Handles the requests to one path. Called on a shard; replies once, from any thread. */
   public interface Route {
-    void handle(Request request, Consumer<Reply> reply);
+    void handle(Request request, Responder reply);
+  }
+
+  /** Takes the reply to one request. */
+  public interface Responder extends Consumer<Reply> {
+    default void json(Object value) {
+      accept(Reply.json(value));
+    }
+
+    default void error(int status, String message) {
+      accept(Reply.error(status, message));
+    }
+
+    /** Replies to a command that has no result. */
+    default void done() {
+      accept(Reply.EMPTY);
+    }
   }
 
   /**
@@ -121,7 +137,7 @@ public final class AdminServer {
    * body, which may contain a password. Called on the shard of the connection; replies once.
    */
   interface RoleRoute {
-    void handle(Caller caller, String json, Consumer<Reply> reply);
+    void handle(Caller caller, String json, Responder reply);
   }
 
   /**
@@ -199,7 +215,7 @@ public final class AdminServer {
 
   /** Returns a route that replies with a value as JSON. */
   public static Route json(Function<Request, ?> answer) {
-    return (request, reply) -> reply.accept(Reply.json(answer.apply(request)));
+    return (request, reply) -> reply.json(answer.apply(request));
   }
 
   /**
@@ -297,17 +313,14 @@ public final class AdminServer {
    *     during the login. Then nothing is executed, because the client may send the request again
    */
   private void handle(
-      FullHttpRequest request,
-      Connection connection,
-      BooleanSupplier begin,
-      Consumer<Reply> reply) {
+      FullHttpRequest request, Connection connection, BooleanSupplier begin, Responder reply) {
     if (!request.decoderResult().isSuccess()) {
-      reply.accept(Reply.error(400, "not an HTTP request"));
+      reply.error(400, "not an HTTP request");
       return;
     }
     Optional<String> refusal = guard.refusal(request);
     if (refusal.isPresent()) {
-      reply.accept(Reply.error(403, refusal.get()));
+      reply.error(403, refusal.get());
       return;
     }
     HttpMethod method = request.method();
@@ -338,9 +351,9 @@ public final class AdminServer {
             }
             route(method, uri, caller.requester(), reply);
           } else if (!reads && !isJson) {
-            reply.accept(Reply.error(415, "the Content-Type of " + uri + " is application/json"));
+            reply.error(415, "the Content-Type of " + uri + " is application/json");
           } else if (!isUtf8) {
-            reply.accept(Reply.error(400, "the body is not valid UTF-8"));
+            reply.error(400, "the body is not valid UTF-8");
           } else {
             ofAnyRole.handle(caller, json, reply);
           }
@@ -349,13 +362,12 @@ public final class AdminServer {
     access.check(connection, request.headers(), needed, action, Callback.of(permitted, reply));
   }
 
-  private void route(HttpMethod method, String uri, Requester by, Consumer<Reply> reply) {
+  private void route(HttpMethod method, String uri, Requester by, Responder reply) {
     // A URL with an invalid %-escape throws only when a parameter is read.
     LaterSteps.attempt(reply, () -> route(method, new QueryStringDecoder(uri), by, reply));
   }
 
-  private void route(
-      HttpMethod method, QueryStringDecoder query, Requester by, Consumer<Reply> reply) {
+  private void route(HttpMethod method, QueryStringDecoder query, Requester by, Responder reply) {
     Route route = routes.get(method + " " + query.path());
     if (route == null) {
       int parent = query.path().lastIndexOf('/') + 1;

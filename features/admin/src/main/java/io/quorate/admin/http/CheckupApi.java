@@ -2,7 +2,6 @@ package io.quorate.admin.http;
 
 import io.quorate.admin.api.CheckupAnswers;
 import io.quorate.admin.api.CheckupAnswers.NodeCheckup;
-import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.monitor.Checklist;
 import io.quorate.admin.monitor.MachineCheck.Inspection;
 import io.quorate.admin.monitor.ProblemWatch;
@@ -28,15 +27,13 @@ record CheckupApi(
         (request, reply) -> {
           if (waiting.incrementAndGet() > MAX_WAITING) {
             waiting.decrementAndGet();
-            reply.accept(
-                Reply.error(
-                    503,
-                    "earlier checks of its disks have not ended: a disk of the node may hang"));
+            reply.error(
+                503, "earlier checks of its disks have not ended: a disk of the node may hang");
             return;
           }
           thread.execute(() -> {
             try {
-              reply.accept(Reply.json(checkNode()));
+              reply.json(checkNode());
             } finally {
               waiting.decrementAndGet();
             }

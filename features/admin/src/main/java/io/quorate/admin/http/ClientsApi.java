@@ -4,10 +4,9 @@ import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.Affected;
 import io.quorate.admin.api.NodeAnswers.ClientList;
 import io.quorate.admin.api.NodeAnswers.RunningQuery;
-import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.admin.http.ClusterRoutes.Action;
-import io.quorate.environment.Shard;
 import io.quorate.metadata.roles.Access;
 import io.quorate.node.clients.ClientBlocks;
 import io.quorate.node.clients.ClientBlocks.BlockedClients;
@@ -20,23 +19,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The CQL clients of this node, and the port that they connect to. */
-final class ClientsApi {
+record ClientsApi(NodeCore node, Clients clients) {
   private static final Logger log = LoggerFactory.getLogger(ClientsApi.class);
-
-  private final Shard firstShard;
-  private final NodeCore node;
-  private final Clients clients;
-
-  ClientsApi(NodeCore node, Clients clients) {
-    this.firstShard = node.shard();
-    this.node = node;
-    this.clients = clients;
-  }
 
   void addTo(AdminServer server, ClusterRoutes cluster) {
     cluster.get(
@@ -48,7 +36,7 @@ final class ClientsApi {
         (request, reply) ->
             clients.running(
                 request.count(Integer.MAX_VALUE),
-                running -> reply.accept(Reply.json(describe(running, request)))),
+                running -> reply.json(describe(running, request))),
         TopRows.<RunningQuery[], RunningQuery>by(List::of, RunningQuery::runningMicros));
     cluster.get(
         NodeAnswers.BLOCKED_CLIENTS,
@@ -59,10 +47,9 @@ final class ClientsApi {
     cluster.post(NodeAnswers.UNBLOCK, this::unblock);
     // The node starts and drains on the first shard too, so its state cannot change meanwhile.
     server.add(
-        NodeAnswers.REFUSE_CLIENTS, (request, reply) -> firstShard.execute(() -> refuse(reply)));
+        NodeAnswers.REFUSE_CLIENTS, (request, reply) -> node.shard().execute(() -> refuse(reply)));
     server.add(
-        NodeAnswers.ACCEPT_CLIENTS,
-        (request, reply) -> firstShard.execute(() -> reply.accept(accept())));
+        NodeAnswers.ACCEPT_CLIENTS, (request, reply) -> node.shard().execute(() -> accept(reply)));
   }
 
   private List<RunningQuery> describe(List<RunningRequest> running, Request request) {
@@ -117,39 +104,35 @@ final class ClientsApi {
         host == null ? null : InetAddress.ofLiteral(host).getHostAddress());
   }
 
-  private void refuse(Consumer<Reply> reply) {
+  private void refuse(Responder reply) {
     if (node.life().isNormal()) {
-      clients.drain(() -> reply.accept(Reply.EMPTY));
+      clients.drain(reply::done);
     } else { // it may be about to open the port
-      reply.accept(
-          Reply.error(
-              409, "this node is " + node.life().state() + "; try again when it is NORMAL"));
+      reply.error(409, "this node is " + node.life().state() + "; try again when it is NORMAL");
     }
   }
 
-  private Reply accept() {
+  private void accept(Responder reply) {
     if (node.config().isWitness()) {
-      return Reply.error(409, "this node is a witness, which serves no clients");
-    }
-    if (!node.life().isNormal()) {
-      return Reply.error(
+      reply.error(409, "this node is a witness, which serves no clients");
+    } else if (!node.life().isNormal()) {
+      reply.error(
           409, "this node is " + node.life().state() + "; it serves clients after a restart");
-    }
-    try {
-      clients.listen();
-      return Reply.EMPTY;
-    } catch (IOException e) {
-      return Reply.error(409, String.valueOf(e.getMessage()));
+    } else {
+      try {
+        clients.listen();
+        reply.done();
+      } catch (IOException e) {
+        reply.error(409, String.valueOf(e.getMessage()));
+      }
     }
   }
 
-  private void list(Request request, Consumer<Reply> reply) {
+  private void list(Request request, Responder reply) {
     int count = request.count(Integer.MAX_VALUE);
     clients.describe(open ->
-        reply.accept(
-            Reply.json(
-                new ClientList(
-                    clients.isListening(), busiest(open, count), clients.blocks().all()))));
+        reply.json(
+            new ClientList(clients.isListening(), busiest(open, count), clients.blocks().all())));
   }
 
   private static List<ConnectedClient> busiest(List<ConnectedClient> all, int count) {

@@ -7,6 +7,7 @@ import io.quorate.admin.api.ClusterAnswers.OnNode;
 import io.quorate.admin.api.Json;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.admin.http.AdminServer.Route;
 import io.quorate.admin.monitor.CollectedAnswers;
 import io.quorate.coordinator.internode.ReplicaRefusal;
@@ -113,9 +114,7 @@ public record ClusterRoutes(
    * @param command checks the parameters, and returns the action of one node
    */
   <R extends Record> void post(AdminRoute<R[]> route, Function<Request, Action<R>> command) {
-    questions.add(
-        route.name(),
-        (request, reply) -> command.apply(request).run(rows -> reply.accept(Reply.json(rows))));
+    questions.add(route.name(), (request, reply) -> command.apply(request).run(reply::json));
     server.add(
         route.ofCluster(),
         (request, reply) -> {
@@ -215,7 +214,7 @@ public record ClusterRoutes(
       this.type = type;
     }
 
-    void join(String key, Round<T> unlessShared, Consumer<Reply> reply) {
+    void join(String key, Round<T> unlessShared, Responder reply) {
       if (node.clock().nanos() - lastRequestNanos > FORGET_NANOS) {
         silentRounds.clear();
       }
@@ -225,7 +224,7 @@ public record ClusterRoutes(
       if (round != null) {
         round.whenOver(reply);
       } else if (rounds.size() >= MAX_ROUNDS_OF_A_ROUTE) {
-        reply.accept(Reply.error(429, "too many different requests for the cluster; try again"));
+        reply.error(429, "too many different requests for the cluster; try again");
       } else {
         rounds.put(key, unlessShared);
         unlessShared.start(reply);
@@ -272,7 +271,7 @@ public record ClusterRoutes(
       this.unasked = new ArrayDeque<>(nodes);
     }
 
-    void start(Consumer<Reply> reply) {
+    void start(Responder reply) {
       whenOver(reply);
       askMore();
     }
@@ -286,7 +285,7 @@ public record ClusterRoutes(
           && node.clock().nanos() - beganNanos >= FRESH_NANOS + nodes * FRESH_NANOS_A_NODE;
     }
 
-    void whenOver(Consumer<Reply> reply) {
+    void whenOver(Responder reply) {
       if (result == null) {
         waiting.add(reply);
       } else {

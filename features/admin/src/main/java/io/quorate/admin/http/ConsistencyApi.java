@@ -4,7 +4,6 @@ import io.quorate.admin.api.ConsistencyAnswers;
 import io.quorate.admin.consistency.ClusterConsistency;
 import io.quorate.admin.consistency.NodeConsistency;
 import io.quorate.admin.consistency.ReportedLevels;
-import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
 import io.quorate.admin.http.ClusterRoutes.Merge;
 import io.quorate.metadata.schema.TableMetadata;
@@ -21,7 +20,7 @@ record ConsistencyApi(NodeCore node, NodeConsistency own, Executor thread) {
         ConsistencyAnswers.CONSISTENCY.as(ReportedLevels.class),
         (request, reply) -> {
           UUID only = table(request);
-          thread.execute(() -> reply.accept(Reply.json(own.report(only))));
+          thread.execute(() -> reply.json(own.report(only)));
         },
         (request, _) -> merge(request));
   }

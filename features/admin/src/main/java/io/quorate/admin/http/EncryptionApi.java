@@ -6,6 +6,7 @@ import io.quorate.admin.api.NodeAnswers.KeyState;
 import io.quorate.admin.api.NodeAnswers.KeyUse;
 import io.quorate.admin.api.TaskAnswers.StartedTasks;
 import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.environment.Callback;
 import io.quorate.environment.FileFailure;
 import io.quorate.environment.encrypted.MasterKeys;
@@ -28,7 +29,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Encryption at rest. The POST requests answer at once, with the IDs of their tasks. */
@@ -57,13 +57,9 @@ final class EncryptionApi {
 
   static void addTo(AdminServer server, NodeCore node, @Nullable Encryption encryption) {
     if (encryption == null) {
-      AdminServer.Route off =
-          (request, reply) ->
-              reply.accept(
-                  Reply.error(
-                      400,
-                      "encryption is off: set encryption_key_file or encryption_key_command in"
-                          + " quorate.yaml, and restart the node"));
+      String advice =
+          "set encryption_key_file or encryption_key_command in quorate.yaml, and restart the node";
+      AdminServer.Route off = (request, reply) -> reply.error(400, "encryption is off: " + advice);
       server.answer(NodeAnswers.ENCRYPTION, request -> new EncryptionStatus(false, null));
       server.add(NodeAnswers.ROTATE_KEY, off);
       server.add(NodeAnswers.ENCRYPT, off);
@@ -75,9 +71,9 @@ final class EncryptionApi {
     server.answer(NodeAnswers.ENCRYPT, request -> api.rewrite());
   }
 
-  private void status(Consumer<Reply> reply) {
+  private void status(Responder reply) {
     if (isCounting.getAndSet(true)) {
-      reply.accept(Reply.error(503, "another request counts the files; try again"));
+      reply.error(503, "another request counts the files; try again");
       return;
     }
     counts.execute(() -> {

@@ -3,6 +3,7 @@ package io.quorate.admin.http;
 import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.environment.Shard;
 import io.quorate.environment.TlsMode;
 import io.quorate.node.NodeParts;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +53,7 @@ final class HealthApi {
         : Reply.error(503, "not " + word + ": " + objection);
   }
 
-  private void ready(Request request, Consumer<Reply> reply) {
+  private void ready(Request request, Responder reply) {
     String user = request.parameter("for");
     if (user != null && !user.equals("clients")) {
       throw new IllegalArgumentException("'for' must be 'clients'");

@@ -9,8 +9,8 @@ import io.quorate.admin.history.EventUnion;
 import io.quorate.admin.history.MetricSum;
 import io.quorate.admin.history.NodeHistory;
 import io.quorate.admin.history.Period;
-import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.admin.http.ClusterRoutes.Merge;
 import io.quorate.admin.monitor.HistoryRecorder;
 import io.quorate.coordinator.clock.ClusterClock;
@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 
 /** The metrics and the events of the past. Both routes also exist below {@code /v1/cluster}. */
 record HistoryApi(Clock clock, ClusterClock clusterClock, NodeHistory history, Executor thread) {
@@ -37,15 +36,15 @@ record HistoryApi(Clock clock, ClusterClock clusterClock, NodeHistory history, E
     cluster.get(HistoryAnswers.EVENTS, this::events, (request, _) -> union(filter(request)));
   }
 
-  private void metrics(Request request, Consumer<Reply> reply) {
+  private void metrics(Request request, Responder reply) {
     Period period = Period.parse(period(request));
     long untilMillis = untilMillis(request);
-    thread.execute(() -> reply.accept(Reply.json(history.metrics(period, untilMillis))));
+    thread.execute(() -> reply.json(history.metrics(period, untilMillis)));
   }
 
-  private void events(Request request, Consumer<Reply> reply) {
+  private void events(Request request, Responder reply) {
     EventFilter filter = filter(request);
-    thread.execute(() -> reply.accept(Reply.json(history.events(filter))));
+    thread.execute(() -> reply.json(history.events(filter)));
   }
 
   private static String period(Request request) {

@@ -5,6 +5,7 @@ import io.quorate.admin.api.ClusterAnswers.InitProgress;
 import io.quorate.admin.api.ClusterAnswers.InitState;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Printable;
 import io.quorate.metadata.ClusterMetadata;
@@ -14,7 +15,6 @@ import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.settings.ClusterSettings;
 import io.quorate.node.core.NodeCore;
 import java.util.UUID;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +53,7 @@ record InitScriptsApi(NodeCore node) {
     return Reply.text(progress.state().isFinal() ? 200 : unfinished, progress.description() + "\n");
   }
 
-  private void show(Request request, Consumer<Reply> reply) {
+  private void show(Request request, Responder reply) {
     Reply notReady = notReady();
     reply.accept(notReady == null ? Reply.json(progress(request.isTrue("due"))) : notReady);
   }
@@ -88,7 +88,7 @@ record InitScriptsApi(NodeCore node) {
     return new InitProgress(state, 0, false, "", "the init scripts " + predicate);
   }
 
-  private void record(Request request, Consumer<Reply> reply) {
+  private void record(Request request, Responder reply) {
     String state = request.required("state");
     if (!state.matches("RUNNING|STOPPED|DONE")) {
       throw new IllegalArgumentException("'state' must be RUNNING, STOPPED or DONE");
@@ -107,8 +107,7 @@ record InitScriptsApi(NodeCore node) {
             MetadataChange.requested(request.requester(), change),
             node.ringDeadlineNanos(),
             Callback.of(
-                _ -> reply.accept(outcome(text)),
-                failure -> reply.accept(Reply.error(503, failure.message()))));
+                _ -> reply.accept(outcome(text)), failure -> reply.error(503, failure.message())));
   }
 
   /** The ring refuses a repeated change, so only the present text tells whether it has worked. */

@@ -1,10 +1,11 @@
 package io.quorate.admin.http;
 
 import io.quorate.admin.http.AdminServer.Reply;
-import io.quorate.environment.Shard;
 import io.quorate.node.core.NodeCore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The steps of a request that run after its route has returned. Like a route, a step may refuse the
@@ -27,25 +28,39 @@ public final class LaterSteps {
 
   /** Runs a step on this shard when the node's present metadata are on its disk. */
   public static void durable(NodeCore node, Consumer<Reply> reply, Runnable step) {
+    Reply late =
+        Reply.error(
+            503,
+            "this node cannot store its metadata: its disk is full or slow."
+                + " Check the disk, or use another node");
+    long limitNanos = node.ringDeadlineNanos() - node.clock().nanos();
+    Consumer<Boolean> outcome =
+        within(
+            node,
+            limitNanos,
+            isStored -> attempt(reply, isStored ? step : () -> reply.accept(late)),
+            () -> false);
+    node.ring().whenDurable(() -> outcome.accept(true));
+  }
+
+  /**
+   * Returns a receiver that passes on only its first value. If none arrives in time, a substitute
+   * is passed on, on this shard.
+   */
+  static <T extends @Nullable Object> Consumer<T> within(
+      NodeCore node, long limitNanos, Consumer<T> receiver, Supplier<T> substitute) {
     AtomicBoolean isOpen = new AtomicBoolean(true);
-    Runnable giveUp =
-        () -> {
+    Consumer<T> first =
+        value -> {
           if (isOpen.getAndSet(false)) {
-            reply.accept(
-                Reply.error(
-                    503,
-                    "this node cannot store its metadata: its disk is full or slow."
-                        + " Check the disk, or use another node"));
+            receiver.accept(value);
           }
         };
-    Shard shard = node.environment().shards().currentOrFirst();
-    shard.schedule(node.ringDeadlineNanos() - node.clock().nanos(), giveUp);
-    node.ring()
-        .whenDurable(() -> {
-          if (isOpen.getAndSet(false)) {
-            attempt(reply, step);
-          }
-        });
+    node.environment()
+        .shards()
+        .currentOrFirst()
+        .schedule(limitNanos, () -> first.accept(substitute.get()));
+    return first;
   }
 
   public static void attempt(Consumer<Reply> reply, Runnable step) {

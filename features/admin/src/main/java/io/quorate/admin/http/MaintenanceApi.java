@@ -8,6 +8,7 @@ import io.quorate.admin.api.TaskAnswers.Task;
 import io.quorate.admin.api.TaskAnswers.Work;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.admin.monitor.OwnMetrics;
 import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Callback;
@@ -20,9 +21,7 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.ownership.Cleanup;
 import io.quorate.node.ownership.Rebuild;
-import io.quorate.node.repair.DamagedRows;
 import io.quorate.node.repair.RepairParts;
-import io.quorate.node.repair.TableRepairs;
 import io.quorate.node.state.Tasks;
 import io.quorate.sstable.compaction.CompactionOptions;
 import io.quorate.sstable.compaction.Maintenance;
@@ -36,22 +35,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Compaction and other tasks on SSTables. */
-final class MaintenanceApi {
-  private final NodeCore node;
-  private final Rebuild rebuild;
-  private final TableRepairs repairs;
-  private final DamagedRows damage;
-
-  MaintenanceApi(NodeCore node, Rebuild rebuild, RepairParts repair) {
-    this.node = node;
-    this.rebuild = rebuild;
-    this.repairs = repair.tables();
-    this.damage = repair.damage();
-  }
+record MaintenanceApi(NodeCore node, Rebuild rebuild, RepairParts repair) {
 
   void addTo(AdminServer server, ClusterRoutes cluster) {
     server.add(TaskAnswers.TASKS, AdminServer.json(request -> tasks()));
@@ -75,7 +62,7 @@ final class MaintenanceApi {
     server.add(
         TaskAnswers.UPGRADE_SSTABLES,
         each((table, ended) -> maintenance().upgrade(table.id(), Callback.ended(ended))));
-    server.add(TaskAnswers.ACCEPT_LOSS, each(damage::acceptLoss));
+    server.add(TaskAnswers.ACCEPT_LOSS, each(repair.damage()::acceptLoss));
     server.add(TaskAnswers.CLEANUP, this::cleanup);
     server.add(
         TaskAnswers.UPGRADE_ALL_SSTABLES,
@@ -85,7 +72,7 @@ final class MaintenanceApi {
   }
 
   /** Needs current and durable metadata, for the reasons that {@link Cleanup} gives. */
-  private void cleanup(Request request, Consumer<Reply> reply) {
+  private void cleanup(Request request, Responder reply) {
     LaterSteps.caughtUp(
         node,
         reply,
@@ -104,7 +91,7 @@ final class MaintenanceApi {
         });
   }
 
-  private void repair(Request request, Consumer<Reply> reply) {
+  private void repair(Request request, Responder reply) {
     boolean onlyFirstReplica = request.isTrue("primary");
     List<TokenRange> tokens = repairedTokens(request);
     Set<UUID> excluded = excludedReplicas(request);
@@ -115,10 +102,12 @@ final class MaintenanceApi {
     }
     Action action =
         (table, ended) ->
-            repairs.add(
-                new TableRepair.Scope(
-                    table.id(), tokens, onlyFirstReplica, TableRepair.Kind.COMPLETE, excluded),
-                ended);
+            repair
+                .tables()
+                .add(
+                    new TableRepair.Scope(
+                        table.id(), tokens, onlyFirstReplica, TableRepair.Kind.COMPLETE, excluded),
+                    ended);
     each(action).handle(request, reply);
   }
 
@@ -299,7 +288,7 @@ final class MaintenanceApi {
         ids.addAll(node.tasks().ids(List.of(work)));
       }
       if (!waits) {
-        reply.accept(Reply.json(new StartedTasks(tables.size(), ids)));
+        reply.json(new StartedTasks(tables.size(), ids));
       }
       oneEnded.run();
     };

@@ -11,6 +11,7 @@ import io.quorate.admin.api.RingAnswers.Survey;
 import io.quorate.admin.api.RingAnswers.Transfer;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Procedure;
 import io.quorate.metadata.ring.NodeInfo;
@@ -33,7 +34,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The metadata ring. */
@@ -61,8 +61,7 @@ final class MetadataRingApi {
     server.add(RingAnswers.TRANSFER, this::transfer);
     server.add(
         RingAnswers.SURVEY,
-        (request, reply) ->
-            recovery.collect(findings -> reply.accept(Reply.json(describe(findings)))));
+        (request, reply) -> recovery.collect(findings -> reply.json(describe(findings))));
     server.add(RingAnswers.RECOVER, this::recover);
   }
 
@@ -238,14 +237,14 @@ final class MetadataRingApi {
    * was cut off. The new ring would bring it back, and stop the other voters. So the operator also
    * has to prove access to this machine.
    */
-  private void recover(Request request, Consumer<Reply> reply) {
+  private void recover(Request request, Responder reply) {
     Procedure steps = Procedure.steps();
     if (!request.requester().equals(Requester.NODE)) {
       steps = steps.on(thread, this::useUpConsent);
     }
     steps
         .run(() -> recover(reply))
-        .ifFailed(why -> reply.accept(Reply.error(409, "nothing was done: " + why)))
+        .ifFailed(why -> reply.error(409, "nothing was done: " + why))
         .start(node.environment().shards().currentOrFirst());
   }
 
@@ -264,25 +263,24 @@ final class MetadataRingApi {
     files.syncDirectory(directory);
   }
 
-  private void recover(Consumer<Reply> reply) {
-    recovery.recover(outcome ->
-        reply.accept(
-            switch (outcome) {
-              case MetadataRecovery.Refused refused ->
-                  Reply.error(409, "nothing was done: " + refused.why());
-              case MetadataRecovery.Unknown unknown ->
-                  Reply.error(
-                      503,
-                      "the outcome is unknown: "
-                          + label(unknown.founder())
-                          + " has not confirmed the new ring; run 'nodetool metadata status'");
-              case MetadataRecovery.Started started ->
-                  Reply.json(
-                      new Recovered(describe(started.findings()), sorted(started.followers())));
-            }));
+  private void recover(Responder reply) {
+    recovery.recover(outcome -> {
+      switch (outcome) {
+        case MetadataRecovery.Refused refused ->
+            reply.error(409, "nothing was done: " + refused.why());
+        case MetadataRecovery.Unknown unknown ->
+            reply.error(
+                503,
+                "the outcome is unknown: "
+                    + label(unknown.founder())
+                    + " has not confirmed the new ring; run 'nodetool metadata status'");
+        case MetadataRecovery.Started started ->
+            reply.json(new Recovered(describe(started.findings()), sorted(started.followers())));
+      }
+    });
   }
 
-  private void transfer(Request request, Consumer<Reply> reply) {
+  private void transfer(Request request, Responder reply) {
     String to = request.parameter("to");
     RaftStatus status = node.raftNames().labelledStatus();
     PeerId peer = to == null ? null : new PeerId(to);
@@ -290,9 +288,7 @@ final class MetadataRingApi {
       throw new IllegalArgumentException("'to' must be one of " + status.voters());
     }
     if (!status.self().equals(status.leader())) {
-      reply.accept(
-          Reply.error(
-              409, "this node is not the leader of the metadata ring; ask " + status.leader()));
+      reply.error(409, "this node is not the leader of the metadata ring; ask " + status.leader());
       return;
     }
     RaftNode raft = node.ring().raft();
@@ -300,6 +296,6 @@ final class MetadataRingApi {
         .filter(voter -> peer.equals(label(voter)))
         .findFirst()
         .ifPresent(raft::transferLeadership);
-    reply.accept(Reply.json(new Transfer(peer)));
+    reply.json(new Transfer(peer));
   }
 }

@@ -14,7 +14,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -76,17 +75,12 @@ final class NewerRoles {
       return;
     }
     Shard caller = node.environment().shards().currentOrFirst();
-    AtomicBoolean isOpen = new AtomicBoolean(true);
+    long limitNanos =
+        NodeQuestions.TIMEOUT_NANOS + node.internode().peers().roundTripNanos(newer.getFirst());
+    Consumer<@Nullable Reply> onCaller = reply -> caller.execute(() -> answer.accept(reply));
     Consumer<@Nullable Reply> first =
-        reply -> {
-          if (isOpen.getAndSet(false)) {
-            caller.execute(() -> answer.accept(reply));
-          }
-        };
-    long roundTripNanos = node.internode().peers().roundTripNanos(newer.getFirst());
-    caller.schedule(
-        NodeQuestions.TIMEOUT_NANOS + roundTripNanos,
-        () -> first.accept(withoutVerdict(requester)));
+        LaterSteps.<@Nullable Reply>within(
+            node, limitNanos, onCaller, () -> withoutVerdict(requester));
     Map<String, String> parameters = Map.of("requester", Json.write(requester));
     for (NodeInfo other : newer) {
       Callback<String, String> verdict =

@@ -3,6 +3,7 @@ package io.quorate.admin.http;
 import io.netty.buffer.ByteBuf;
 import io.quorate.admin.api.Json;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.admin.http.AdminServer.Route;
 import io.quorate.coordinator.internode.Internode;
 import io.quorate.coordinator.internode.Verb;
@@ -120,19 +121,15 @@ final class NodeQuestions {
     }
     Map<String, List<String>> parameters = new TreeMap<>();
     question.parameters().forEach((name, value) -> parameters.put(name, List.of(value)));
-    try {
-      route.handle(
-          new Request(parameters, requester),
-          reply -> {
-            if (reply.status() == 200) {
-              answer.succeeded(reply.body());
-            } else {
-              answer.failed(reply.body().strip());
-            }
-          });
-    } catch (IllegalArgumentException e) {
-      answer.failed(String.valueOf(e.getMessage()));
-    }
+    Responder toAnswer =
+        reply -> {
+          if (reply.status() == 200) {
+            answer.succeeded(reply.body());
+          } else {
+            answer.failed(reply.body().strip());
+          }
+        };
+    LaterSteps.attempt(toAnswer, () -> route.handle(new Request(parameters, requester), toAnswer));
   }
 
   private static void send(Internode.Reply reply, String body) {

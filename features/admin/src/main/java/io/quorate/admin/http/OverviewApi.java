@@ -2,7 +2,6 @@ package io.quorate.admin.http;
 
 import io.quorate.admin.api.OverviewAnswers;
 import io.quorate.admin.api.OverviewAnswers.SeenProblem;
-import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.monitor.AvailabilityWatch;
 import io.quorate.admin.monitor.ClusterStatements;
 import io.quorate.admin.monitor.ClusterStatements.ReportedStatements;
@@ -15,33 +14,24 @@ import io.quorate.node.NodeParts;
 import io.quorate.node.core.NodeCore;
 
 /** The state of the whole cluster in one answer, for people who watch it. */
-final class OverviewApi {
-  private final NodeCore node;
-  private final ProblemWatch problems;
-  private final OwnMetrics own;
-  private final ClusterStatements statements;
-  private final AvailabilityWatch availability;
-
-  OverviewApi(NodeParts parts, ProblemWatch problems, RequestCounts requests) {
-    this.node = parts.core();
-    this.problems = problems;
-    this.availability = new AvailabilityWatch(node);
-    this.own = new OwnMetrics(parts, problems);
-    this.statements = new ClusterStatements(node, requests, problems.thread());
-  }
+record OverviewApi(NodeParts parts, ProblemWatch problems, RequestCounts requests) {
 
   void addTo(AdminServer server, ClusterRoutes cluster) {
+    NodeCore node = parts.core();
+    OwnMetrics own = new OwnMetrics(parts, problems);
+    ClusterStatements statements = new ClusterStatements(node, requests, problems.thread());
+    AvailabilityWatch availability = new AvailabilityWatch(node);
     new ConsolePage().addTo(server);
     cluster.collect(
         OverviewAnswers.OVERVIEW,
         "own-metrics",
-        (request, reply) -> own.ask(metrics -> reply.accept(Reply.json(metrics))),
+        (request, reply) -> own.ask(reply::json),
         ReportedMetrics.class,
         (heard, _) -> new Overview(node, heard).describe(availability));
     cluster.collect(
         OverviewAnswers.STATEMENTS,
         "own-statements",
-        (request, reply) -> statements.askShards(totals -> reply.accept(Reply.json(totals))),
+        (request, reply) -> statements.askShards(reply::json),
         ReportedStatements.class,
         statements::list);
     server.add(

@@ -9,8 +9,8 @@ import io.quorate.admin.api.OwnershipAnswers.Plan;
 import io.quorate.admin.api.OwnershipAnswers.Waiting;
 import io.quorate.admin.api.OwnershipPlan;
 import io.quorate.admin.api.TaskAnswers.StartedTasks;
-import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.admin.monitor.MonitoredFeature;
 import io.quorate.admin.monitor.SomeNames;
 import io.quorate.environment.Callback;
@@ -39,9 +39,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,7 +124,7 @@ record OwnershipApi(
         null);
   }
 
-  private void plan(Request request, Consumer<Reply> reply) {
+  private void plan(Request request, Responder reply) {
     ClusterMetadata now = node.metadata();
     String kind = String.valueOf(request.parameter("kind"));
     OwnershipPlan plan =
@@ -156,7 +156,7 @@ record OwnershipApi(
         node.engine(),
         node.hostId(),
         node.config().repair().streamBytesPerSecond(),
-        preview -> reply.accept(Reply.json(new Plan(kind, alive, preview))));
+        preview -> reply.json(new Plan(kind, alive, preview)));
   }
 
   private NodeInfo self(ClusterMetadata now) {
@@ -194,7 +194,7 @@ record OwnershipApi(
     return OwnershipPlan.moved(now, self, rack, wanted, node.config().joining().numTokens());
   }
 
-  private void move(Request request, Consumer<Reply> reply) {
+  private void move(Request request, Responder reply) {
     NodeInfo moved = moved(node.metadata(), request);
     begin(MetadataChange.BeginTransition.of(Transition.Kind.MOVE, moved, false), request, reply);
   }
@@ -204,21 +204,18 @@ record OwnershipApi(
     return NodeLookup.find(metadata, request.required("node"));
   }
 
-  private void decommission(Request request, Consumer<Reply> reply) {
+  private void decommission(Request request, Responder reply) {
     ClusterMetadata metadata = node.metadata();
     NodeInfo self = metadata.node(node.hostId());
     if (self == null || !node.life().isNormal()) {
-      reply.accept(
-          Reply.error(
-              409,
-              "this node is " + node.life().state() + "; only a node in state NORMAL can leave"));
+      reply.error(
+          409, "this node is " + node.life().state() + "; only a node in state NORMAL can leave");
       return;
     }
     if (!self.isWitness() && !anotherNodeStays(metadata, self)) {
-      reply.accept(
-          Reply.error(
-              409,
-              "no other node would be left to take the rows: add a node first, or just stop this one"));
+      reply.error(
+          409,
+          "no other node would be left to take the rows: add a node first, or just stop this one");
       return;
     }
     begin(
@@ -234,7 +231,7 @@ record OwnershipApi(
             other -> !other.hostId().equals(self.hostId()) && metadata.isStaying(other.hostId()));
   }
 
-  private void rebuild(Request request, Consumer<Reply> reply) {
+  private void rebuild(Request request, Responder reply) {
     String source = request.parameter("source");
     if (source == null) {
       throw new IllegalArgumentException(
@@ -243,40 +240,36 @@ record OwnershipApi(
     rebuild.start(
         source,
         request.parameter("keyspace"),
-        task -> reply.accept(Reply.json(new StartedTasks(null, node.tasks().ids(List.of(task))))),
-        why -> reply.accept(Reply.error(409, why)),
+        task -> reply.json(new StartedTasks(null, node.tasks().ids(List.of(task)))),
+        why -> reply.error(409, why),
         () -> {});
   }
 
   /** Creates the removal of the nodes that a request names. */
   private static MetadataChange.BeginTransition removal(ClusterMetadata now, Request request) {
-    List<NodeInfo> gone = new ArrayList<>();
-    for (String name : request.required("node").split(",", -1)) {
-      NodeInfo found = NodeLookup.find(now, name);
-      if (!gone.contains(found)) {
-        gone.add(found);
-      }
-    }
+    List<NodeInfo> gone =
+        Stream.of(request.required("node").split(",", -1))
+            .map(name -> NodeLookup.find(now, name))
+            .distinct()
+            .toList();
     return MetadataChange.BeginTransition.removal(
         gone, request.isTrue("force"), request.isTrue("accept_data_loss"));
   }
 
-  private void remove(Request request, Consumer<Reply> reply) {
+  private void remove(Request request, Responder reply) {
     ClusterMetadata now = node.metadata();
     MetadataChange.BeginTransition removal = removal(now, request);
     for (UUID hostId : removal.dead()) {
       NodeInfo info = now.member(hostId);
       if (info != null && node.storesMetadata(hostId)) {
-        reply.accept(
-            Reply.error(
-                409, info.internode() + " is alive: run 'nodetool decommission' at it instead"));
+        reply.error(409, info.internode() + " is alive: run 'nodetool decommission' at it instead");
         return;
       }
     }
     begin(removal, request, reply);
   }
 
-  private void cancel(Request request, Consumer<Reply> reply) {
+  private void cancel(Request request, Responder reply) {
     ClusterMetadata metadata = node.metadata();
     String name = request.parameter("change");
     List<JoiningNode> waiting =
@@ -337,7 +330,7 @@ record OwnershipApi(
   }
 
   /** Leaves a node out of a change at once. The fence makes that safe even if the node runs. */
-  private void skip(Request request, Consumer<Reply> reply) {
+  private void skip(Request request, Responder reply) {
     ClusterMetadata metadata = node.metadata();
     NodeInfo dead = named(metadata, request);
     List<Transition> waiting =
@@ -352,12 +345,11 @@ record OwnershipApi(
     Transition now = named(metadata, waiting, request.parameter("change"));
     if (now.isOf(dead.hostId()) && node.storesRows(dead.hostId())) {
       // A node that leaves would lose its hints.
-      reply.accept(
-          Reply.error(
-              409,
-              dead.internode()
-                  + " is up, and cannot be skipped in its own change: wait, or run 'nodetool"
-                  + " cluster cancel'"));
+      reply.error(
+          409,
+          dead.internode()
+              + " is up, and cannot be skipped in its own change: wait, or run 'nodetool"
+              + " cluster cancel'");
       return;
     }
 
@@ -369,7 +361,7 @@ record OwnershipApi(
   }
 
   /** Starts a change, and returns its description. Refuses it if it could not go on. */
-  private void begin(MetadataChange.BeginTransition begin, Request request, Consumer<Reply> reply) {
+  private void begin(MetadataChange.BeginTransition begin, Request request, Responder reply) {
     Transition earlier = TransitionAdvice.alterationBefore(node.metadata(), begin);
     if (earlier != null && request.isTrue("may_wait")) {
       awaitAlteration(earlier, begin, request, reply);
@@ -378,7 +370,7 @@ record OwnershipApi(
     List<String> warnings = new ArrayList<>(lostWrites(node.metadata(), begin.dead()));
     String obstacle = TransitionAdvice.obstacle(node.metadata(), begin, this::isDown);
     if (obstacle != null) {
-      reply.accept(Reply.error(409, "the change cannot begin now. It " + obstacle));
+      reply.error(409, "the change cannot begin now. It " + obstacle);
       return;
     }
     change(
@@ -418,10 +410,7 @@ record OwnershipApi(
    * data centre that it drops, the removal of a node there is the consent to go on without it.
    */
   private void awaitAlteration(
-      Transition earlier,
-      MetadataChange.BeginTransition begin,
-      Request request,
-      Consumer<Reply> reply) {
+      Transition earlier, MetadataChange.BeginTransition begin, Request request, Responder reply) {
     ClusterMetadata metadata = node.metadata();
     String name = Objects.requireNonNull(earlier.alteration()).keyspace();
     MetadataChange.AlterKeyspace alter =
@@ -434,15 +423,14 @@ record OwnershipApi(
       List<String> warnings = List.of(TransitionAdvice.describeGivenUp(metadata, alter));
       change(alter, () -> new Begun(transition(), null, warnings, awaited), request, reply);
     } else if (awaited.obstacle() != null) {
-      reply.accept(
-          Reply.error(409, earlier.name() + " has to end first. It " + awaited.obstacle()));
+      reply.error(409, earlier.name() + " has to end first. It " + awaited.obstacle());
     } else {
-      reply.accept(Reply.json(new Begun(transition(), null, null, awaited)));
+      reply.json(new Begun(transition(), null, null, awaited));
     }
   }
 
   private void change(
-      MetadataChange change, Supplier<Record> done, Request request, Consumer<Reply> reply) {
+      MetadataChange change, Supplier<Record> done, Request request, Responder reply) {
     long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(node.config().timeouts().metadataMillis());
     node.ring()
         .change(
@@ -450,17 +438,15 @@ record OwnershipApi(
             node.clock().nanos() + timeoutNanos,
             Callback.of(
                 outcome -> {
-                  reply.accept(
-                      switch (outcome) {
-                        case ChangeOutcome.Applied _, ChangeOutcome.Unchanged _ ->
-                            Reply.json(done.get());
-                        case ChangeOutcome.Invalid invalid -> Reply.error(409, invalid.message());
-                        case ChangeOutcome.Conflict conflict ->
-                            Reply.error(409, "the cluster metadata have changed: try again");
-                        case ChangeOutcome.AlreadyExists exists ->
-                            Reply.error(409, exists.message());
-                      });
+                  switch (outcome) {
+                    case ChangeOutcome.Applied _, ChangeOutcome.Unchanged _ ->
+                        reply.json(done.get());
+                    case ChangeOutcome.Invalid invalid -> reply.error(409, invalid.message());
+                    case ChangeOutcome.Conflict _ ->
+                        reply.error(409, "the cluster metadata have changed: try again");
+                    case ChangeOutcome.AlreadyExists exists -> reply.error(409, exists.message());
+                  }
                 },
-                failure -> reply.accept(Reply.error(503, failure.message()))));
+                failure -> reply.error(503, failure.message())));
   }
 }

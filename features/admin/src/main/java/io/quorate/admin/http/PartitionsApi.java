@@ -4,8 +4,8 @@ import io.quorate.admin.api.TableAnswers;
 import io.quorate.admin.api.TableAnswers.Largest;
 import io.quorate.admin.api.TableAnswers.TopPartition;
 import io.quorate.admin.api.TableAnswers.TopPartitions;
-import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.admin.monitor.KeyText;
 import io.quorate.cql.system.OutlierText;
 import io.quorate.metadata.ClusterMetadata;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -66,7 +65,7 @@ record PartitionsApi(NodeCore node) {
     return answer;
   }
 
-  private void partitions(Request request, Consumer<Reply> reply) {
+  private void partitions(Request request, Responder reply) {
     ClusterMetadata metadata = node.metadata();
     Set<UUID> wanted =
         TablesApi.wanted(metadata, request).stream()
@@ -86,7 +85,7 @@ record PartitionsApi(NodeCore node) {
                   .limit(count)
                   .map(each -> describe(metadata, each, used, request.viewer(node)))
                   .toList();
-          reply.accept(Reply.json(new TopPartitions(used.reads(), used.writes(), top)));
+          reply.json(new TopPartitions(used.reads(), used.writes(), top));
         });
   }
 

@@ -4,6 +4,7 @@ import io.quorate.admin.api.Json;
 import io.quorate.admin.http.AdminAccess.Caller;
 import io.quorate.admin.http.AdminAccess.Proof;
 import io.quorate.admin.http.AdminServer.Reply;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.coordinator.tracing.TraceRecord;
 import io.quorate.coordinator.tracing.Tracing;
 import io.quorate.environment.Network.Connection;
@@ -110,10 +111,10 @@ final class QueryApi implements AdminServer.RoleRoute {
   }
 
   @Override
-  public void handle(Caller caller, String body, Consumer<Reply> reply) {
+  public void handle(Caller caller, String body, Responder reply) {
     String refusal = refusal(node.config().security(), caller);
     if (refusal != null) {
-      reply.accept(Reply.error(403, refusal));
+      reply.error(403, refusal);
       return;
     }
     Query query;
@@ -122,13 +123,13 @@ final class QueryApi implements AdminServer.RoleRoute {
       query = Json.read(body, Query.class);
       request = query.request();
     } catch (IOException | IllegalArgumentException e) {
-      reply.accept(Reply.error(400, "the body is not a query: " + e.getMessage()));
+      reply.error(400, "the body is not a query: " + e.getMessage());
       return;
     }
     if (!clients.isListening()) {
-      reply.accept(Reply.error(503, "this node does not accept clients now; use another node"));
+      reply.error(503, "this node does not accept clients now; use another node");
     } else if (!running.tryAcquire()) {
-      reply.accept(Reply.error(429, MAX_RUNNING + " statements of editors are running; try again"));
+      reply.error(429, MAX_RUNNING + " statements of editors are running; try again");
     } else {
       new EditorConnection(
               caller,

@@ -4,6 +4,7 @@ import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.ChangedSetting;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.coordinator.RingCoordinator;
 import io.quorate.cql.system.SettingsTable.Setting;
 import io.quorate.environment.Callback;
@@ -19,7 +20,6 @@ import io.quorate.node.core.RemovalManifests;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ record SettingsApi(NodeCore node, RingCoordinator coordinator) {
     server.answer(NodeAnswers.LOG_LEVELS, request -> LogLevels.present());
   }
 
-  private void change(Request request, @Nullable String text, Consumer<Reply> reply) {
+  private void change(Request request, @Nullable String text, Responder reply) {
     String key = request.required("name");
     if (!key.equals("auto_snapshot_ttl") || request.isTrue("yes")) {
       apply(request, key, text, reply);
@@ -55,7 +55,7 @@ record SettingsApi(NodeCore node, RingCoordinator coordinator) {
           if (loss == null) {
             shard.execute(() -> LaterSteps.attempt(reply, () -> apply(request, key, text, reply)));
           } else {
-            reply.accept(Reply.error(409, loss));
+            reply.error(409, loss);
           }
         });
   }
@@ -77,7 +77,7 @@ record SettingsApi(NodeCore node, RingCoordinator coordinator) {
         + ". To proceed, repeat the command with --yes";
   }
 
-  private void apply(Request request, String key, @Nullable String text, Consumer<Reply> reply) {
+  private void apply(Request request, String key, @Nullable String text, Responder reply) {
     if (request.isTrue("local")) {
       node.settings().setLocally(key, text);
       reply.accept(changed(key, null));
@@ -96,20 +96,19 @@ record SettingsApi(NodeCore node, RingCoordinator coordinator) {
             Callback.of(
                 outcome -> {
                   if (outcome instanceof ChangeOutcome.Invalid invalid) {
-                    reply.accept(Reply.error(409, invalid.message()));
+                    reply.error(409, invalid.message());
                   } else {
                     awaitNodes(key, reply);
                   }
                 },
                 failure ->
-                    reply.accept(
-                        Reply.error(
-                            503,
-                            failure.message()
-                                + ". The options --local --all-nodes need no metadata ring"))));
+                    reply.error(
+                        503,
+                        failure.message()
+                            + ". The options --local --all-nodes need no metadata ring")));
   }
 
-  private void awaitNodes(String key, Consumer<Reply> reply) {
+  private void awaitNodes(String key, Responder reply) {
     coordinator.awaitAdoption(
         node.clock().nanos() + node.ring().timeoutNanos(TIMEOUT_NANOS),
         Callback.of(

@@ -14,6 +14,7 @@ import io.quorate.admin.api.NodeAnswers.PendingHints;
 import io.quorate.admin.api.NodeAnswers.Versions;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.admin.monitor.Metrics;
 import io.quorate.admin.monitor.Overview;
 import io.quorate.admin.monitor.ProblemWatch;
@@ -31,6 +32,7 @@ import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.node.NodeParts;
 import io.quorate.node.config.ReleaseVersion;
 import io.quorate.node.core.NodeCore;
+import io.quorate.node.data.HintedHandoff;
 import io.quorate.node.disk.StorageWatch;
 import io.quorate.node.state.Problem;
 import java.util.ArrayList;
@@ -41,10 +43,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state of this node and of its cluster. */
@@ -54,16 +54,17 @@ final class StatusApi {
 
   private final NodeParts parts;
   private final NodeCore node;
+  private final HintedHandoff hints;
   private final ProblemWatch problems;
 
   private final LongSupplier lostLogLines;
   private final long startedNanos;
-  private volatile @Nullable Metrics metrics;
 
   StatusApi(NodeParts parts, ProblemWatch problems, LongSupplier lostLogLines) {
     this.lostLogLines = lostLogLines;
     this.node = parts.core();
     this.parts = parts;
+    this.hints = parts.data().hints();
     this.problems = problems;
 
     this.startedNanos = node.clock().nanos();
@@ -76,16 +77,14 @@ final class StatusApi {
         ClusterAnswers.STATUS,
         (request, reply) -> {
           Map<UUID, Double> owned = shares(request.parameter("keyspace"));
-          afterUpdate(() -> status(owned)).handle(request, reply);
+          afterUpdate(() -> reply.json(status(owned)));
         });
-    server.add(NodeAnswers.INFO, afterUpdate(this::info));
+    server.add(NodeAnswers.INFO, (request, reply) -> afterUpdate(() -> reply.json(info())));
     server.add(ClusterAnswers.RING, this::ring);
     server.answer(ClusterAnswers.DESCRIPTION, request -> describeCluster());
     server.add(
         ClusterAnswers.GOSSIP,
-        (request, reply) ->
-            node.membership()
-                .report(reports -> reply.accept(AdminServer.Reply.json(gossip(reports)))));
+        (request, reply) -> node.membership().report(reports -> reply.json(gossip(reports))));
     server.answer(
         NodeAnswers.VERSION,
         request -> new Versions(NodeInfo.CASSANDRA_VERSION, ReleaseVersion.OWN));
@@ -93,41 +92,24 @@ final class StatusApi {
     server.add(NodeAnswers.HINTS, AdminServer.json(request -> pendingHints()));
     server.add(
         NodeAnswers.HINT_DELIVERY,
-        (request, reply) ->
-            parts
-                .data()
-                .hints()
-                .setPaused(request.isTrue("paused"), () -> reply.accept(Reply.EMPTY)));
+        (request, reply) -> hints.setPaused(request.isTrue("paused"), reply::done));
     server.add(NodeAnswers.TRUNCATE_HINTS, this::truncateHints);
   }
 
   private Reply metrics() {
-    Metrics known = metrics;
-    if (known == null) {
-      // Created on the first request: many nodes are never scraped, and this keeps the start fast.
-      known = new Metrics(parts, problems, lostLogLines);
-      metrics = known;
-    }
-    return new Reply(200, "text/plain; version=0.0.4; charset=utf-8", known.scrape());
+    String text = Metrics.scrape(parts, problems, lostLogLines.getAsLong());
+    return new Reply(200, "text/plain; version=0.0.4; charset=utf-8", text);
   }
 
   /**
    * Updates the metrics of the storage before the answer, so that it has the latest problems. If
    * the storage hangs, the answer has the last metrics.
    */
-  private AdminServer.Route afterUpdate(Supplier<Object> answer) {
-    return (request, reply) -> {
-      Shard shard = node.environment().shards().currentOrFirst();
-      AtomicBoolean replied = new AtomicBoolean();
-      Runnable once =
-          () -> {
-            if (replied.compareAndSet(false, true)) {
-              reply.accept(Reply.json(answer.get()));
-            }
-          };
-      parts.watch().updateMetrics(node.engine(), () -> shard.execute(once));
-      shard.schedule(UPDATE_LIMIT_NANOS, once);
-    };
+  private void afterUpdate(Runnable answer) {
+    Shard shard = node.environment().shards().currentOrFirst();
+    Consumer<Runnable> once =
+        LaterSteps.within(node, UPDATE_LIMIT_NANOS, Runnable::run, () -> answer);
+    parts.watch().updateMetrics(node.engine(), () -> shard.execute(() -> once.accept(answer)));
   }
 
   /** Returns each node's share of the tokens; for a keyspace, of its rows with their replicas. */
@@ -191,7 +173,7 @@ final class StatusApi {
   }
 
   private List<PendingHints> pendingHints() {
-    return parts.data().hints().stats().targets().stream()
+    return hints.stats().targets().stream()
         .filter(each -> each.hints() > 0)
         .map(each -> {
           NodeInfo target = node.metadata().member(each.target());
@@ -202,23 +184,20 @@ final class StatusApi {
         .toList();
   }
 
-  private void truncateHints(Request request, Consumer<Reply> reply) {
+  private void truncateHints(Request request, Responder reply) {
     String name = request.parameter("node");
     UUID target = name == null ? null : NodeLookup.find(node.metadata(), name).hostId();
-    parts
-        .data()
-        .hints()
-        .truncate(
-            target,
-            deleted ->
-                reply.accept(
-                    deleted < 0
-                        ? Reply.error(500, "not all hints were deleted: see the log of this node")
-                        : Reply.json(new DeletedHints(deleted))));
+    hints.truncate(
+        target,
+        deleted ->
+            reply.accept(
+                deleted < 0
+                    ? Reply.error(500, "not all hints were deleted: see the log of this node")
+                    : Reply.json(new DeletedHints(deleted))));
   }
 
   private InfoAnswer info() {
-    HintStats hints = parts.data().hints().stats();
+    HintStats stats = hints.stats();
     StorageWatch.Space space = parts.watch().space();
     return new InfoAnswer(
         node.hostId(),
@@ -243,7 +222,7 @@ final class StatusApi {
         parts.data().clock().offsetSeconds(),
         parts.tlsKeys().status(),
         new HintCounts(
-            hints.stored(), hints.delivered(), hints.refused(), hints.expired(), hints.pending()),
+            stats.stored(), stats.delivered(), stats.refused(), stats.expired(), stats.pending()),
         space.usableBytes(),
         space.totalBytes(),
         parts.watch().fullInSeconds(),
@@ -251,13 +230,13 @@ final class StatusApi {
   }
 
   /** Answers on a background thread, because a large cluster has many thousands of tokens. */
-  private void ring(Request request, Consumer<Reply> reply) {
+  private void ring(Request request, Responder reply) {
     ClusterMetadata metadata = node.metadata();
     String keyspace = request.parameter("keyspace");
     if (keyspace != null) {
       TablesApi.keyspace(metadata, keyspace);
     }
-    problems.thread().execute(() -> reply.accept(Reply.json(tokens(metadata, keyspace))));
+    problems.thread().execute(() -> reply.json(tokens(metadata, keyspace)));
   }
 
   private List<RingToken> tokens(ClusterMetadata metadata, @Nullable String keyspace) {

@@ -11,6 +11,7 @@ import io.quorate.admin.api.TableAnswers.TableSchema;
 import io.quorate.admin.api.TableAnswers.TableSize;
 import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.cql.schema.BriefDescription;
 import io.quorate.cql.schema.Descriptions;
 import io.quorate.cql.system.OutlierText;
@@ -29,6 +30,7 @@ import io.quorate.sstable.table.TableStats;
 import io.quorate.sstable.table.TableUse;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,18 +39,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The tables on this node. */
-final class TablesApi {
-  private final Executor background;
-  private final NodeCore node;
-
-  TablesApi(NodeCore node) {
-    this.background = node.environment().background().pool();
-    this.node = node;
-  }
+record TablesApi(NodeCore node) {
 
   void addTo(AdminServer server) {
     server.add(TableAnswers.TABLES, this::tables);
@@ -59,12 +53,11 @@ final class TablesApi {
     server.add(TableAnswers.FLUSH, this::flush);
   }
 
-  private void tables(Request request, Consumer<Reply> reply) {
+  private void tables(Request request, Responder reply) {
     ClusterMetadata metadata = node.metadata();
     List<TableMetadata> wanted = wanted(metadata, request);
     TableInfo[] infos = new TableInfo[wanted.size()];
-    Countdown oneEnded =
-        new Countdown(infos.length + 1, () -> reply.accept(Reply.json(List.of(infos))));
+    Countdown oneEnded = new Countdown(infos.length + 1, () -> reply.json(List.of(infos)));
     Map<UUID, TableUse> uses = new HashMap<>();
     node.engine().status().tableUse().forEach(use -> uses.put(use.tableId(), use));
     for (int i = 0; i < infos.length; i++) {
@@ -118,18 +111,19 @@ final class TablesApi {
             histograms.partitionBytes().greatest());
   }
 
-  private void schema(Request request, Consumer<Reply> reply) {
+  private void schema(Request request, Responder reply) {
     ClusterMetadata metadata = node.metadata();
-    Consumer<TableSchema> answer = schema -> reply.accept(Reply.json(schema));
+
     if (request.parameters().isEmpty()) { // there may be thousands of tables
+      Executor background = node.environment().background().pool();
       background.execute(
-          () -> answer.accept(new TableSchema(Descriptions.script(metadata.keyspaces()), null)));
+          () -> reply.json(new TableSchema(Descriptions.script(metadata.keyspaces()), null)));
     } else {
       TableMetadata table = table(metadata, request);
       KeyspaceMetadata keyspace = Objects.requireNonNull(metadata.keyspace(table.keyspace()));
       List<String> full = Descriptions.statements(table, keyspace.annotations());
       List<String> brief = full.stream().map(BriefDescription::of).toList();
-      answer.accept(new TableSchema(String.join("\n\n", full), String.join("\n\n", brief)));
+      reply.json(new TableSchema(String.join("\n\n", full), String.join("\n\n", brief)));
     }
   }
 
@@ -146,15 +140,14 @@ final class TablesApi {
             .toList());
   }
 
-  private void sstables(Request request, Consumer<Reply> reply) {
+  private void sstables(Request request, Responder reply) {
     TableMetadata table = table(node.metadata(), request);
     Access viewer = request.viewer(node);
     if (table.partitionKey().stream().anyMatch(each -> OutlierText.isMasked(table, each, viewer))) {
-      reply.accept(
-          Reply.error(
-              403,
-              "the files would show whether a key exists: you need SELECT on %s, and UNMASK if its key is masked"
-                  .formatted(table)));
+      reply.error(
+          403,
+          "the files would show whether a key exists: you need SELECT on %s, and UNMASK if its key is masked"
+              .formatted(table));
       return;
     }
     String hex = request.parameter("hex_key");
@@ -171,7 +164,7 @@ final class TablesApi {
             paths -> {
               List<String> files =
                   paths.stream().map(path -> path.toAbsolutePath().normalize().toString()).toList();
-              reply.accept(Reply.json(new PartitionFiles(files)));
+              reply.json(new PartitionFiles(files));
             });
   }
 
@@ -191,7 +184,7 @@ final class TablesApi {
         Base64.getEncoder().encodeToString(MetadataCodec.encodeSchema(List.of(alone))));
   }
 
-  private void flush(Request request, Consumer<Reply> reply) {
+  private void flush(Request request, Responder reply) {
     List<TableMetadata> tables = wanted(node.metadata(), request);
     List<String> failures = new ArrayList<>();
     Countdown oneEnded =
@@ -223,14 +216,10 @@ final class TablesApi {
     if (request.parameter("table") != null) {
       return List.of(table(metadata, request));
     }
-    List<TableMetadata> tables = new ArrayList<>();
     String only = request.parameter("keyspace");
-    if (only != null) {
-      tables.addAll(keyspace(metadata, only).tables().values());
-    } else {
-      metadata.keyspaces().forEach(keyspace -> tables.addAll(keyspace.tables().values()));
-    }
-    return tables;
+    Collection<KeyspaceMetadata> keyspaces =
+        only == null ? metadata.keyspaces() : List.of(keyspace(metadata, only));
+    return keyspaces.stream().flatMap(keyspace -> keyspace.tables().values().stream()).toList();
   }
 
   static KeyspaceMetadata keyspace(ClusterMetadata metadata, @Nullable String name) {

@@ -4,8 +4,8 @@ import io.quorate.admin.api.NodeAnswers;
 import io.quorate.admin.api.NodeAnswers.ShardLoad;
 import io.quorate.admin.api.NodeAnswers.ShardRequests;
 import io.quorate.admin.api.NodeAnswers.Threads;
-import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.environment.Shard;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.ConnectedClient;
@@ -13,7 +13,6 @@ import io.quorate.node.core.NodeCore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,7 @@ record ThreadsApi(NodeCore node, Clients clients) {
     server.add(NodeAnswers.THREADS, this::threads);
   }
 
-  private void threads(Request request, Consumer<Reply> reply) {
+  private void threads(Request request, Responder reply) {
     int count = node.environment().shards().count();
     AtomicLongArray delays = new AtomicLongArray(count);
     long begin = node.clock().nanos();
@@ -37,15 +36,9 @@ record ThreadsApi(NodeCore node, Clients clients) {
       delays.set(shard.index(), NOT_KNOWN);
       shard.execute(() -> delays.set(shard.index(), node.clock().nanos() - begin));
     }
-    AtomicBoolean replied = new AtomicBoolean();
-    Consumer<@Nullable List<ConnectedClient>> once =
-        clients -> {
-          if (replied.compareAndSet(false, true)) {
-            reply.accept(Reply.json(describe(delays, clients)));
-          }
-        };
-    clients.describe(clients -> once.accept(clients));
-    node.environment().shards().currentOrFirst().schedule(LIMIT_NANOS, () -> once.accept(null));
+    Consumer<Threads> first =
+        LaterSteps.within(node, LIMIT_NANOS, reply::json, () -> describe(delays, null));
+    clients.describe(open -> first.accept(describe(delays, open)));
   }
 
   private Threads describe(AtomicLongArray delays, @Nullable List<ConnectedClient> clients) {

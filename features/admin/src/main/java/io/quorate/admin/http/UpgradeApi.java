@@ -5,8 +5,8 @@ import static io.quorate.environment.Procedure.fail;
 
 import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.Upgrade;
-import io.quorate.admin.http.AdminServer.Reply;
 import io.quorate.admin.http.AdminServer.Request;
+import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Procedure;
 import io.quorate.metadata.ChangeOutcome;
@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * Rolling upgrades. Each node registers its release and its {@link ClusterVersion} when it starts.
@@ -60,23 +59,22 @@ record UpgradeApi(NodeCore node) {
   }
 
   /** Outdated metadata could show a finished upgrade where there is none. */
-  private void catchUpAndFinalize(Request request, Consumer<Reply> reply) {
+  private void catchUpAndFinalize(Request request, Responder reply) {
     node.catchUp()
         .orElse(why -> fail("the metadata ring does not answer: " + why))
         .then(() -> enablePending(request, reply))
-        .ifFailed(why -> reply.accept(Reply.error(503, why)))
+        .ifFailed(why -> reply.error(503, why))
         .start(node.environment().shards().currentOrFirst());
   }
 
-  private Procedure enablePending(Request request, Consumer<Reply> reply) {
+  private Procedure enablePending(Request request, Responder reply) {
     Upgrade before = describe(node.metadata());
     if (before.state().equals("MIXED")) {
-      reply.accept(
-          Reply.error(
-              409,
-              "the nodes run different versions ("
-                  + String.join(", ", before.versions().keySet())
-                  + "): upgrade the others first, or remove those that are lost"));
+      reply.error(
+          409,
+          "the nodes run different versions ("
+              + String.join(", ", before.versions().keySet())
+              + "): upgrade the others first, or remove those that are lost");
       return NOTHING;
     }
     // The entry that ends the log of commands cannot have the results of any later step.
@@ -89,11 +87,11 @@ record UpgradeApi(NodeCore node) {
         MetadataChange.requested(request.requester(), new MetadataChange.RaiseVersion(next)),
         outcome -> {
           if (outcome instanceof ChangeOutcome.Invalid invalid) {
-            reply.accept(Reply.error(409, invalid.message()));
+            reply.error(409, invalid.message());
           } else if (next < highest && node.metadata().version() >= next) {
             return enablePending(request, reply);
           } else {
-            reply.accept(Reply.json(describe(node.metadata())));
+            reply.json(describe(node.metadata()));
           }
           return NOTHING;
         });

@@ -13,30 +13,42 @@ import io.quorate.raft.RaftStatus;
 import io.quorate.sstable.EngineStatus;
 import io.quorate.sstable.StorageMetrics;
 import io.quorate.sstable.compaction.CompactionStats;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
-import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The metrics of this node for Prometheus. Values are computed when they are scraped. */
+/** The metrics of this node for Prometheus. An instance computes the values of one scrape. */
 public final class Metrics {
   private static final Logger LOG = LoggerFactory.getLogger(Metrics.class);
 
-  private final List<Consumer<Scrape>> sources = new CopyOnWriteArrayList<>();
+  private final Scrape scrape = new Scrape();
 
   private final NodeParts parts;
   private final NodeCore node;
+  private final EngineStatus storage;
+  private final RaftStatus raft;
+  private final HintStats hints;
+  private final CompactionStats compactions;
 
-  public Metrics(NodeParts parts, ProblemWatch problems, LongSupplier lostLogLines) {
+  private Metrics(NodeParts parts) {
     this.node = parts.core();
-
     this.parts = parts;
+    this.storage = node.engine().status();
+    this.raft = node.raftNames().labelledStatus();
+    this.hints = parts.data().hints().stats();
+    this.compactions = node.engine().maintenance().stats();
+  }
+
+  /** Returns all metrics in the text format of Prometheus. */
+  public static String scrape(NodeParts parts, ProblemWatch problems, long lostLogLines) {
+    return new Metrics(parts).all(problems, lostLogLines).text();
+  }
+
+  private Scrape all(ProblemWatch problems, long lostLogLines) {
     clusterMetrics();
     replicationMetrics();
     nodeMetrics();
@@ -44,15 +56,16 @@ public final class Metrics {
     parts.features(MonitoredFeature.class).forEach(feature -> feature.addMetrics(this));
     diskMetrics();
     taskMetrics();
-    gauge("quorate.heap.used.bytes", "Used part of the Java heap", n -> usedHeap());
+    gauge("quorate.heap.used.bytes", "Used part of the Java heap", _ -> usedHeap());
     counter(
         "quorate.log.lost.lines",
         "Lines of the log that a blocked or failing output has lost",
-        _ -> lostLogLines.getAsLong());
-    add(scrape -> ProcessMetrics.addTo(scrape, problems.machine()));
-    add(new RequestMetrics(parts.clients().server().shardStats())::addTo);
-    add(new TableMetrics(node)::addTo);
-    add(new ProblemMetrics(problems)::addTo);
+        _ -> lostLogLines);
+    ProcessMetrics.addTo(scrape, problems.machine());
+    new RequestMetrics(parts.clients().server().shardStats()).addTo(scrape);
+    new TableMetrics(node).addTo(scrape);
+    new ProblemMetrics(problems).addTo(scrape);
+    return scrape;
   }
 
   private void clusterMetrics() {
@@ -73,43 +86,43 @@ public final class Metrics {
     gauge(
         "quorate.raft.has.leader",
         "1 if the metadata ring has a leader, otherwise 0",
-        n -> raft(n).leader() == null ? 0 : 1);
-    gauge("quorate.raft.term", "Raft term of the metadata ring", n -> raft(n).term());
+        _ -> raft.leader() == null ? 0 : 1);
+    gauge("quorate.raft.term", "Raft term of the metadata ring", _ -> raft.term());
     gauge(
         "quorate.raft.commit.index",
         "Index of the last committed Raft entry",
-        n -> raft(n).commitIndex());
+        _ -> raft.commitIndex());
     gauge(
         "quorate.raft.applied.index",
         "Index of the last applied Raft entry",
-        n -> raft(n).appliedIndex());
+        _ -> raft.appliedIndex());
     gauge(
         "quorate.raft.peer.lag.max",
         "Raft entries that the slowest member has not received",
-        n -> slowest(raft(n)));
+        _ -> raft.peers().stream().mapToLong(RaftStatus.PeerStatus::lag).max().orElse(0));
     counter(
         "quorate.raft.leader.changes",
         "Changes of the Raft leader since the start",
-        n -> raft(n).leaderChanges());
+        _ -> raft.leaderChanges());
   }
 
   private void replicationMetrics() {
-    counter("quorate.hints.stored", "Hints stored", _ -> hints().stored());
-    counter("quorate.hints.delivered", "Hints delivered", _ -> hints().delivered());
+    counter("quorate.hints.stored", "Hints stored", _ -> hints.stored());
+    counter("quorate.hints.delivered", "Hints delivered", _ -> hints.delivered());
     counter(
         "quorate.hints.refused",
         "Hints refused, because the node was down for too long or there was no space",
-        _ -> hints().refused());
+        _ -> hints.refused());
     counter(
         "quorate.hints.expired",
         "Hints discarded, because they were too old or their table was truncated or dropped",
-        _ -> hints().expired());
+        _ -> hints.expired());
     counter(
         "quorate.writes.given.up",
         "Writes at ANY and parts of logged batches that came too late, and may be lost",
         _ ->
             parts.data().onlyCopies().givenUp().values().stream().mapToLong(Long::longValue).sum());
-    gauge("quorate.hints.pending", "Hints that wait for delivery", _ -> hints().pending());
+    gauge("quorate.hints.pending", "Hints that wait for delivery", _ -> hints.pending());
     gauge(
         "quorate.hints.oldest.seconds",
         "Age of the oldest hint that waits for delivery; 0 if there is none",
@@ -148,7 +161,7 @@ public final class Metrics {
     counter(
         "quorate.messages.dropped",
         "Messages dropped, because a node was unreachable or too slow",
-        n -> node.environment().messaging().dropped());
+        _ -> node.environment().messaging().dropped());
     gauge(
         "quorate.clock.offset.seconds",
         "Difference of the wall clock from the median of all nodes; positive if it is ahead",
@@ -190,19 +203,14 @@ public final class Metrics {
     gauge(
         "quorate.background.read.bytes",
         "Memory of vector searches in progress, and of reads that wait for the disk",
-        n -> n.engine().status().backgroundReadBytes());
-    gauge(
-        "quorate.block.cache.bytes",
-        "Size of the block cache",
-        n -> n.engine().status().cachedBytes());
+        _ -> storage.backgroundReadBytes());
+    gauge("quorate.block.cache.bytes", "Size of the block cache", _ -> storage.cachedBytes());
     counter(
-        "quorate.block.cache.hits",
-        "Blocks found in the block cache",
-        n -> n.engine().status().cacheHits());
+        "quorate.block.cache.hits", "Blocks found in the block cache", _ -> storage.cacheHits());
     counter(
         "quorate.block.cache.misses",
         "Blocks not found in the block cache",
-        n -> n.engine().status().cacheMisses());
+        _ -> storage.cacheMisses());
     gauge(
         "quorate.index.bytes",
         "Memory of the indexes and filters of SSTables, without their pages in the block cache",
@@ -210,7 +218,7 @@ public final class Metrics {
     gauge(
         "quorate.commitlog.set.aside",
         "Damaged parts of the commit log moved to the quarantine since the start",
-        n -> n.engine().status().setAsideRecords());
+        _ -> storage.setAsideRecords());
   }
 
   private void canaryMetrics(Canaries canaries) {
@@ -231,12 +239,12 @@ public final class Metrics {
     gauge(
         "quorate.commitlog.size.bytes",
         "Size of the commit log that a start would replay",
-        n -> n.engine().status().commitLogBytes());
-    timer(
+        _ -> storage.commitLogBytes());
+    scrape.summary(
         "quorate.flush.seconds",
         "Flushes of a table's memtables",
-        EngineStatus::flushes,
-        EngineStatus::flushNanos);
+        storage.flushes(),
+        storage.flushNanos() / 1e9);
     counter(
         "quorate.flush.written.bytes",
         "Bytes written by flushes",
@@ -244,31 +252,33 @@ public final class Metrics {
     gauge(
         "quorate.flush.age.seconds",
         "Time since the last flush; NaN if there was none since the start",
-        n ->
-            n.engine().status().flushes() == 0
+        _ ->
+            storage.flushes() == 0
                 ? Double.NaN
-                : (n.clock().nanos() - n.engine().status().lastFlushNanos()) / 1e9);
-    gauge("quorate.compactions.pending", "Compactions that are due", n -> stats(n).pending());
-    gauge("quorate.compactions.running", "Compactions that are running", n -> stats(n).running());
-    counter("quorate.compactions.completed", "Compactions completed", n -> stats(n).completed());
-    counter("quorate.compactions.failed", "Compactions failed", n -> stats(n).failed());
+                : (node.clock().nanos() - storage.lastFlushNanos()) / 1e9);
+    gauge("quorate.compactions.pending", "Compactions that are due", _ -> compactions.pending());
+    gauge(
+        "quorate.compactions.running", "Compactions that are running", _ -> compactions.running());
+    counter("quorate.compactions.completed", "Compactions completed", _ -> compactions.completed());
+    counter("quorate.compactions.failed", "Compactions failed", _ -> compactions.failed());
     counter(
-        "quorate.compactions.read.bytes", "Bytes read by compactions", n -> stats(n).readBytes());
+        "quorate.compactions.read.bytes",
+        "Bytes read by compactions",
+        _ -> compactions.readBytes());
     counter(
         "quorate.compactions.written.bytes",
         "Bytes written by compactions",
-        n -> stats(n).writtenBytes());
+        _ -> compactions.writtenBytes());
   }
 
   private void diskMetrics() {
     for (Operation operation : Operation.values()) {
-      add(scrape ->
-          scrape.counter(
-              "quorate.disk.errors",
-              "Disk operations that failed for another reason than a full disk",
-              (double) parts.watch().files().errors(operation),
-              "operation",
-              operation.name().toLowerCase(Locale.ROOT)));
+      scrape.counter(
+          "quorate.disk.errors",
+          "Disk operations that failed for another reason than a full disk",
+          (double) parts.watch().files().errors(operation),
+          "operation",
+          operation.name().toLowerCase(Locale.ROOT));
     }
     counter(
         "quorate.disk.full",
@@ -299,7 +309,7 @@ public final class Metrics {
     gauge(
         "quorate.writes.refused",
         "1 if the storage refuses writes, otherwise 0",
-        n -> n.engine().status().writeRefusal() == null ? 0 : 1);
+        _ -> storage.writeRefusal() == null ? 0 : 1);
     counter(
         "quorate.writes.refusals",
         "Times at which the storage began to refuse writes",
@@ -308,11 +318,11 @@ public final class Metrics {
         "quorate.commitlog.poisoned",
         "1 if a sync of the commit log failed; writes are refused until a restart",
         _ -> parts.watch().reports().isPoisoned() ? 1 : 0);
-    timer(
+    scrape.summary(
         "quorate.commitlog.sync.seconds",
         "Syncs of the commit log, on which writes wait",
-        EngineStatus::commitLogSyncs,
-        EngineStatus::commitLogSyncNanos);
+        storage.commitLogSyncs(),
+        storage.commitLogSyncNanos() / 1e9);
     counter(
         "quorate.storage.work.failed",
         "Flushes and other background tasks that failed",
@@ -324,15 +334,15 @@ public final class Metrics {
     gauge(
         "quorate.raft.failed",
         "1 if the node takes no part in the metadata ring, because its disk has failed or is full",
-        n -> raft(n).failure() == null ? 0 : 1);
+        _ -> raft.failure() == null ? 0 : 1);
     counter(
         "quorate.hints.failed",
         "Hints lost because they could not be written to disk",
-        _ -> hints().failed());
+        _ -> hints.failed());
     gauge(
         "quorate.hints.damaged.bytes",
         "Size of the damaged, lost parts of hint files",
-        _ -> hints().damagedBytes());
+        _ -> hints.damagedBytes());
   }
 
   private int damaged() {
@@ -346,7 +356,7 @@ public final class Metrics {
   }
 
   private double oldestHint() {
-    return hints().targets().stream()
+    return hints.targets().stream()
         .filter(target -> target.hints() > 0)
         .mapToLong(Target::oldestMillis)
         .min()
@@ -364,56 +374,28 @@ public final class Metrics {
    * computed, it is NaN, and the other metrics are still shown.
    */
   public void gauge(String name, String description, ToDoubleFunction<NodeCore> value) {
-    add(scrape -> {
-      double now = Double.NaN;
-      try {
-        now = value.applyAsDouble(node);
-      } catch (RuntimeException e) {
-        LOG.debug("cannot compute the metric {}", name, e);
-      }
-      scrape.gauge(name, description, now);
-    });
+    double now = Double.NaN;
+    try {
+      now = value.applyAsDouble(node);
+    } catch (RuntimeException e) {
+      LOG.debug("cannot compute the metric {}", name, e);
+    }
+    scrape.gauge(name, description, now);
   }
 
   /** Adds a value that only rises. Its name gets the ending {@code _total}. */
   public void counter(String name, String description, ToDoubleFunction<NodeCore> value) {
-    add(scrape -> scrape.counter(name, description, value.applyAsDouble(node)));
+    scrape.counter(name, description, value.applyAsDouble(node));
   }
 
   /** Adds the counter for one value of the label {@code result}. */
   public void resultCounter(String name, String result, String description, LongSupplier value) {
-    add(scrape -> scrape.counter(name, description, (double) value.getAsLong(), "result", result));
-  }
-
-  private void timer(
-      String name,
-      String description,
-      ToLongFunction<EngineStatus> count,
-      ToLongFunction<EngineStatus> nanos) {
-    EngineStatus status = node.engine().status();
-    add(scrape ->
-        scrape.summary(
-            name, description, count.applyAsLong(status), nanos.applyAsLong(status) / 1e9));
+    scrape.counter(name, description, (double) value.getAsLong(), "result", result);
   }
 
   /** Adds metrics whose labels change, such as one for each table. */
   public void add(Consumer<Scrape> source) {
-    sources.add(source);
-  }
-
-  /** Returns all metrics in the text format of Prometheus. */
-  public String scrape() {
-    Scrape scrape = new Scrape();
-    sources.forEach(source -> source.accept(scrape));
-    return scrape.text();
-  }
-
-  private static RaftStatus raft(NodeCore node) {
-    return node.raftNames().labelledStatus();
-  }
-
-  private HintStats hints() {
-    return parts.data().hints().stats();
+    source.accept(scrape);
   }
 
   private static double aliveNodes(NodeCore node) {
@@ -421,14 +403,6 @@ public final class Metrics {
     return node.metadata().nodes().stream()
         .filter(info -> membership.isAlive(info.hostId()))
         .count();
-  }
-
-  private static double slowest(RaftStatus raft) {
-    return raft.peers().stream().mapToLong(RaftStatus.PeerStatus::lag).max().orElse(0);
-  }
-
-  private static CompactionStats stats(NodeCore node) {
-    return node.engine().maintenance().stats();
   }
 
   public static long usedHeap() {

@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -77,15 +76,10 @@ public record Overview(NodeCore node, CollectedAnswers<ReportedMetrics> heard) {
   }
 
   private Set<UUID> refusingWrites() {
-    Set<UUID> refusing = new TreeSet<>();
-    heard
-        .answers()
-        .forEach((hostId, metrics) -> {
-          if (metrics.refusesWrites()) {
-            refusing.add(hostId);
-          }
-        });
-    return refusing;
+    return heard.answers().entrySet().stream()
+        .filter(each -> each.getValue().refusesWrites())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 
   private static List<NodeInfo> members(ClusterMetadata metadata) {
