@@ -2,7 +2,6 @@ package io.quorate.tools.cluster;
 
 import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.CertifiedKey;
-import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.QuorateCommand;
 import io.quorate.tools.cli.TextTable;
 import java.io.IOException;
@@ -53,7 +52,7 @@ public final class CertificatesCommand extends QuorateCommand {
   private int days = 365;
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     if (nodes.isEmpty() && clients.isEmpty()) {
       nodes = List.of("127.0.0.1,localhost", "127.0.0.2", "127.0.0.3");
     }
@@ -65,7 +64,7 @@ public final class CertificatesCommand extends QuorateCommand {
     for (String client : clients) {
       require(IDENTITY.matcher(client).matches(), "--client takes a name, not '" + client + "'");
     }
-    CommandFailed.run("", () -> issue(out()));
+    issue(out());
     return 0;
   }
 

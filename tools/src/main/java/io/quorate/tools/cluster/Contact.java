@@ -1,11 +1,14 @@
 package io.quorate.tools.cluster;
 
 import io.quorate.node.config.NodeConfig;
+import io.quorate.tools.cli.AdminClient;
+import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.LocalLogin;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -91,11 +94,23 @@ public record Contact(String host, int nativePort, int adminPort) {
         .map(Contact::ofNode);
   }
 
-  private static Contact ofNode(NodeConfig config) {
+  static Contact ofNode(NodeConfig config) {
+    return at(config.addresses().listen(), config);
+  }
+
+  /** Returns the ports of a node at one of its addresses. */
+  static Contact at(String host, NodeConfig config) {
     return new Contact(
-        config.addresses().listen(),
-        config.addresses().nativeTransportPort(),
-        config.addresses().adminPort());
+        host, config.addresses().nativeTransportPort(), config.addresses().adminPort());
+  }
+
+  /** Returns a client for the admin port. */
+  public AdminClient admin(Duration answerLimit, ClientCredentials credentials) {
+    return new AdminClient(host, adminPort, Math.toIntExact(answerLimit.toMillis()), credentials);
+  }
+
+  boolean hasPort(int port) {
+    return port == adminPort || port == nativePort;
   }
 
   /**

@@ -2,7 +2,6 @@ package io.quorate.tools.cluster;
 
 import io.netty.util.NetUtil;
 import io.quorate.admin.api.Json;
-import io.quorate.environment.FileFailure;
 import io.quorate.environment.real.CertificateAuthority;
 import io.quorate.environment.real.PrivateFiles;
 import io.quorate.tools.cli.CommandFailed;
@@ -147,7 +146,7 @@ public final class InitCommand extends QuorateCommand {
   private record WrittenServer(String address, String rack, boolean seed, String directory) {}
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     require(NAME.matcher(name).matches(), "NAME takes letters, digits, '.', '_' and '-'");
     require(
         !NetUtil.isValidIpV4Address(name), "the first argument is the cluster name, not a server");
@@ -165,20 +164,15 @@ public final class InitCommand extends QuorateCommand {
     List<Server> seeds = seeds(servers);
     Map<Server, String> yamls = new LinkedHashMap<>();
     servers.forEach(server -> yamls.put(server, yaml(server, seeds)));
-    Contact first = null;
-    for (String yaml : yamls.values()) {
-      Contact checked = InstalledNode.parse(Path.of("quorate.yaml"), yaml).contact();
-      first = Objects.requireNonNullElse(first, checked);
-    }
+    List<Contact> contacts =
+        yamls.values().stream()
+            .map(yaml -> InstalledNode.parse(Path.of("quorate.yaml"), yaml).contact())
+            .toList();
     if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
       throw new CommandFailed(
           directory + " exists, and may contain a cluster's keys: choose another --dir");
     }
-    try {
-      write(directory, yamls, Objects.requireNonNull(first));
-    } catch (IOException e) {
-      throw new CommandFailed(FileFailure.describe(e), e);
-    }
+    write(directory, yamls, contacts.getFirst());
     report(directory, servers, seeds);
     return 0;
   }

@@ -31,7 +31,7 @@ public record InstalledNode(NodeConfig config) {
   private static final Path OF_PACKAGE = Path.of("/etc/quorate/quorate.yaml");
 
   /** Decides defaults that do not matter here. */
-  private static final Machine ANY_MACHINE = new Machine(512L << 20, 1L << 30, 1);
+  static final Machine ANY_MACHINE = new Machine(512L << 20, 1L << 30, 1);
 
   /** The service may have the secret in a variable, and the file is then invalid without one. */
   private static final Machine WITH_SECRET =
@@ -94,20 +94,12 @@ public record InstalledNode(NodeConfig config) {
   public Contact contact() {
     String listen = config.addresses().listen();
     boolean isAny = listen.equals("0.0.0.0") || listen.equals("::");
-    return new Contact(
-        isAny ? config.addresses().broadcast() : listen,
-        config.addresses().nativeTransportPort(),
-        config.addresses().adminPort());
+    return Contact.at(isAny ? config.addresses().broadcast() : listen, config);
   }
 
   /** The broadcast address may lead through the host, so only a certificate is a reason for it. */
   public Contact contactInContainer() {
-    return requiresTls()
-        ? contact()
-        : new Contact(
-            NodeAddresses.LOOPBACK,
-            config.addresses().nativeTransportPort(),
-            config.addresses().adminPort());
+    return requiresTls() ? contact() : Contact.at(NodeAddresses.LOOPBACK, config);
   }
 
   private boolean requiresTls() {
@@ -150,7 +142,7 @@ public record InstalledNode(NodeConfig config) {
         Contact.isSameHost(host, contact().host())
             || (hasTls
                 && config.seeds().stream().anyMatch(seed -> Contact.isSameHost(host, seed.host())));
-    if (!isKnown || !(isAdmin || port == config.addresses().nativeTransportPort())) {
+    if (!isKnown || !contact().hasPort(port)) {
       return LocalLogin.NONE;
     }
     return new LocalLogin(passwordFile(config), hasTls ? issuer(tls) : null);

@@ -3,15 +3,12 @@ package io.quorate.tools.cluster;
 import io.quorate.admin.api.AdminRoute;
 import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.NodeStatus;
-import io.quorate.admin.api.ClusterAnswers.Status;
 import io.quorate.admin.api.NodeAnswers;
-import io.quorate.admin.api.NodeAnswers.InfoAnswer;
 import io.quorate.admin.api.OwnershipAnswers;
 import io.quorate.admin.api.OwnershipAnswers.Changes;
 import io.quorate.environment.Endpoint;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.SecurityConfig;
-import io.quorate.node.ownership.Streaming.Progress;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
@@ -371,7 +368,11 @@ public final class LocalCluster {
     }
     List<String> incomplete = new ArrayList<>();
     for (NodeDirectory node : running) {
-      long up = upCount(node);
+      long up =
+          ask(node, ClusterAnswers.STATUS).stream()
+              .flatMap(status -> status.nodes().stream())
+              .filter(NodeStatus::isUp)
+              .count();
       if (up < running.size() && !isDenied) {
         incomplete.add(node.name() + " sees " + up + " of " + running.size() + " up");
       }
@@ -386,49 +387,37 @@ public final class LocalCluster {
       return ""; // a new cluster has no rows to fetch, and no superuser yet
     }
     return members.stream()
-        .map(this::fetching)
-        .filter(text -> !text.isEmpty())
+        .flatMap(node -> ask(node, OwnershipAnswers.CHANGES).map(Changes::fetching).stream())
+        .map(fetching -> " (" + Amounts.subrangesAndTrouble(fetching) + ")")
         .findFirst()
         .orElse("");
   }
 
   /**
-   * Returns the answer of a node; null as JSON if it refuses the login. The start then relies on
-   * the health checks alone, because further attempts would slow down the logins of the user.
+   * Returns the answer of a node; none if it is silent or refuses the login. After a refusal, the
+   * start relies on the health checks alone, because further attempts would slow down the logins of
+   * the user.
    */
-  private <T> @Nullable T ask(NodeDirectory node, AdminRoute<T> route) {
-    if (!isDenied) {
+  private <T> Optional<T> ask(NodeDirectory node, AdminRoute<T> route) {
+    if (isDenied) {
+      return Optional.empty();
+    }
+    try {
       AdminClient admin = node.admin();
       AdminClient.Answer answer = admin.ask(route);
-      if (!answer.isDenied()) {
-        return admin.parse(admin.ok(answer), route.answer());
-      }
-      isDenied = true;
-    }
-    return null;
-  }
-
-  private String fetching(NodeDirectory node) {
-    try {
-      Changes changes = ask(node, OwnershipAnswers.CHANGES);
-      Progress fetching = changes == null ? null : changes.fetching();
-      return fetching == null ? "" : " (" + Amounts.subrangesAndTrouble(fetching) + ")";
+      isDenied = answer.isDenied();
+      return Optional.of(admin.parse(admin.ok(answer), route.answer()));
     } catch (CommandFailed notYet) {
-      return "";
+      return Optional.empty();
     }
   }
 
   /** Returns whether the node is ready, and not another node answers at its address. */
   private boolean isReady(NodeDirectory node) {
-    try {
-      if (!node.readiness().isOk()) {
-        return false;
-      }
-      InfoAnswer info = ask(node, NodeAnswers.INFO);
-      return info == null || node.isHostId(info.hostId().toString());
-    } catch (CommandFailed notYet) {
-      return false;
-    }
+    return readiness(node).startsWith("ready")
+        && ask(node, NodeAnswers.INFO)
+            .map(info -> node.isHostId(info.hostId().toString()))
+            .orElse(isDenied);
   }
 
   /**
@@ -445,14 +434,10 @@ public final class LocalCluster {
                 .formatted(node.name(), Launcher.command(), dir, node.number()));
       }
       if (answer.contains("the port for clients is closed")) {
-        NodeConfig config = node.config();
+        Contact contact = node.contact();
         throw new CommandFailed(
             "%s serves no clients; open its port: %s nodetool -h %s -p %s enablebinary"
-                .formatted(
-                    node.name(),
-                    Launcher.command(),
-                    config.addresses().listen(),
-                    config.addresses().adminPort()));
+                .formatted(node.name(), Launcher.command(), contact.host(), contact.adminPort()));
       }
     }
   }
@@ -462,15 +447,6 @@ public final class LocalCluster {
       return node.readiness().body();
     } catch (CommandFailed notYet) {
       return "";
-    }
-  }
-
-  private long upCount(NodeDirectory node) {
-    try {
-      Status status = ask(node, ClusterAnswers.STATUS);
-      return status == null ? 0 : status.nodes().stream().filter(NodeStatus::isUp).count();
-    } catch (CommandFailed notYet) {
-      return 0;
     }
   }
 

@@ -12,6 +12,7 @@ import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.TlsConfig;
 import io.quorate.tools.cli.AdminClient;
+import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.LocalLogin;
 import java.io.IOException;
@@ -45,9 +46,6 @@ public final class NodeDirectory {
   /** The path is relative, because the launcher splits its options at spaces. */
   private static final String IMPAIRMENT_OPTION =
       "-D" + Impairment.PROPERTY + "=" + IMPAIRMENT_FILE;
-
-  /** Decides defaults that do not matter here. */
-  private static final Machine CHECKED_MACHINE = new Machine(512L << 20, 1L << 30, 1);
 
   private final int number;
   private final Path path;
@@ -135,9 +133,12 @@ public final class NodeDirectory {
 
   /** Returns the address of the node's port for clients. */
   public InetSocketAddress cqlAddress() {
-    NodeConfig config = config();
-    return new InetSocketAddress(
-        config.addresses().listen(), config.addresses().nativeTransportPort());
+    Contact contact = contact();
+    return new InetSocketAddress(contact.host(), contact.nativePort());
+  }
+
+  public Contact contact() {
+    return Contact.ofNode(config());
   }
 
   /** Begins the settings of a session that connects only to this node, without a login. */
@@ -148,18 +149,14 @@ public final class NodeDirectory {
   /** Parses the text of a configuration for this node. */
   NodeConfig parse(String yaml) {
     try {
-      return ConfigFile.parse(yaml().toString(), yaml, path, CHECKED_MACHINE);
+      return ConfigFile.parse(yaml().toString(), yaml, path, InstalledNode.ANY_MACHINE);
     } catch (ConfigException e) {
       throw new CommandFailed(String.valueOf(e.getMessage()), e);
     }
   }
 
   Impairment impairment() {
-    try {
-      return Impairment.read(path.resolve(IMPAIRMENT_FILE));
-    } catch (IOException e) {
-      throw new CommandFailed(String.valueOf(e.getMessage()), e);
-    }
+    return CommandFailed.call("", () -> Impairment.read(path.resolve(IMPAIRMENT_FILE)));
   }
 
   /** Sets the artificial delays. A running node follows if it had such a file at its start. */
@@ -195,37 +192,30 @@ public final class NodeDirectory {
 
   /** Returns a client for requests that take longer, such as a drain. */
   public AdminClient admin(Duration answerLimit) {
-    NodeConfig config = config();
-    return new AdminClient(
-        config.addresses().listen(),
-        config.addresses().adminPort(),
-        Math.toIntExact(answerLimit.toMillis()),
-        loginAt(config.addresses().listen(), config.addresses().adminPort()).credentials());
+    Contact contact = contact();
+    return contact.admin(answerLimit, loginAt(contact.host(), contact.adminPort()).credentials());
   }
 
   /** Asks whether the node serves clients. That needs neither a login nor TLS. */
   AdminClient.Answer readiness() {
-    NodeConfig config = config();
-    return new AdminClient(
-            config.addresses().listen(),
-            config.addresses().adminPort(),
-            (int) ADMIN_LIMIT.toMillis())
-        .ask(NodeAnswers.READY.with("for", "clients"));
+    AdminClient anonymous = contact().admin(ADMIN_LIMIT, ClientCredentials.NONE);
+    return anonymous.ask(NodeAnswers.READY.with("for", "clients"));
   }
 
   /** Returns the files that the configuration names for a port; none if it is not this node's. */
   public LocalLogin loginAt(String host, int port) {
     NodeConfig config = config();
-    boolean isAdmin = port == config.addresses().adminPort();
-    if (!Contact.isSameHost(host, config.addresses().listen())
-        || !(isAdmin || port == config.addresses().nativeTransportPort())) {
+    Contact own = Contact.ofNode(config);
+    if (!Contact.isSameHost(host, own.host()) || !own.hasPort(port)) {
       return LocalLogin.NONE;
     }
     TlsConfig tls = config.security().tls();
     Path issuer = tls.caFile() == null ? tls.certificateFile() : tls.caFile();
     return new LocalLogin(
         InstalledNode.passwordFile(config),
-        (isAdmin ? tls.admin() : tls.clients()) == TlsMode.REQUIRED ? issuer : null);
+        (port == own.adminPort() ? tls.admin() : tls.clients()) == TlsMode.REQUIRED
+            ? issuer
+            : null);
   }
 
   /**
@@ -375,7 +365,6 @@ public final class NodeDirectory {
 
   private String heapOr(String usual) {
     Path file = path.resolve("heap");
-    return CommandFailed.call(
-        "", () -> Files.exists(file) ? Files.readString(file).strip() : usual);
+    return Files.exists(file) ? read(file).strip() : usual;
   }
 }

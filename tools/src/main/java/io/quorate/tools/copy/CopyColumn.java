@@ -1,9 +1,11 @@
 package io.quorate.tools.copy;
 
+import io.quorate.client.KeyspaceSchema.ColumnKind;
 import io.quorate.client.Row;
 import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
+import io.quorate.client.WholeRows.Selectors;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.types.Identifiers;
@@ -18,10 +20,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A column of a table that is copied. */
-record CopyColumn(String name, Kind kind, String type) {
+/** A column of a table that is copied or compared. */
+public record CopyColumn(String name, Kind kind, String type, boolean isDescending) {
   /** The kinds of columns, in the order of files. */
-  enum Kind {
+  public enum Kind {
     PARTITION_KEY,
     CLUSTERING,
     STATIC,
@@ -31,22 +33,36 @@ record CopyColumn(String name, Kind kind, String type) {
     SKIPPED
   }
 
+  static CopyColumn skipped(String name) {
+    return new CopyColumn(name, Kind.SKIPPED, "", false);
+  }
+
+  /** Like {@link #of}, but fails if there is no such table. */
+  static List<CopyColumn> ofExisting(TableName table, Session session) {
+    List<CopyColumn> columns = of(table, session);
+    if (columns.isEmpty()) {
+      throw new CommandFailed("there is no table " + table);
+    }
+    return columns;
+  }
+
   /**
    * Returns the columns of a table, in the order that files of cqlsh have by default: the partition
    * key, the clustering columns, and the others by name.
    */
-  static List<CopyColumn> of(TableName table, Session session) {
-    List<Row> rows =
-        rows("column_name, kind, position, type FROM system_schema.columns", table, session);
-    if (rows.isEmpty()) {
-      throw new CommandFailed("there is no table " + table);
-    }
+  public static List<CopyColumn> of(TableName table, Session session) {
+    List<Row> rows = rows("* FROM system_schema.columns", table, session);
     rows.sort(
         Comparator.<Row, Kind>comparing(row -> isKey(row) ? kind(row) : Kind.REGULAR)
             .thenComparingInt(row -> isKey(row) ? row.getInt("position") : 0)
             .thenComparing(row -> text(row, "column_name")));
     return rows.stream()
-        .map(row -> new CopyColumn(text(row, "column_name"), kind(row), text(row, "type")))
+        .map(row ->
+            new CopyColumn(
+                text(row, "column_name"),
+                kind(row),
+                text(row, "type"),
+                text(row, "clustering_order").equals("desc")))
         .toList();
   }
 
@@ -101,7 +117,7 @@ record CopyColumn(String name, Kind kind, String type) {
       if (!wanted.contains(name)) {
         throw new CommandFailed("SKIPCOLS names " + name + ", which is not a column of the file");
       }
-      byName.put(name, new CopyColumn(name, Kind.SKIPPED, ""));
+      byName.put(name, skipped(name));
     }
     List<CopyColumn> chosen = new ArrayList<>();
     for (String name : wanted) {
@@ -126,12 +142,24 @@ record CopyColumn(String name, Kind kind, String type) {
     return isKey() && (type.equals("text") || type.equals("ascii"));
   }
 
-  boolean isKey() {
+  public boolean isKey() {
     return kind == Kind.PARTITION_KEY || kind == Kind.CLUSTERING;
   }
 
   /** Returns the name as CQL text. */
   String cql() {
     return Identifiers.quoteIfNeeded(name);
+  }
+
+  /** Returns the names of the columns of one kind, as CQL text. */
+  public static List<String> names(List<CopyColumn> columns, Kind kind) {
+    return columns.stream().filter(each -> each.kind == kind).map(CopyColumn::cql).toList();
+  }
+
+  /**
+   * @param format selects this column, such as {@code ttl(%s)}
+   */
+  public Selectors selectors(String format) {
+    return new Selectors(ColumnKind.valueOf(kind.name()), format.formatted(cql()));
   }
 }

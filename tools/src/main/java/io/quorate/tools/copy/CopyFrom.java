@@ -84,7 +84,7 @@ public final class CopyFrom {
   }
 
   private void copy(Reader characters, Charset charset) throws IOException {
-    List<CopyColumn> all = CopyColumn.of(command.table(), session);
+    List<CopyColumn> all = CopyColumn.ofExisting(command.table(), session);
     List<String> skipped = command.skippedColumns();
     TextInput text = new TextInput(characters, charset);
     if (command.format().kind() == FileFormat.Kind.JSON_LINES) {

@@ -1,7 +1,6 @@
 package io.quorate.tools.copy;
 
 import io.quorate.client.ConnectionException;
-import io.quorate.client.KeyspaceSchema.ColumnKind;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
 import io.quorate.client.ServerException;
@@ -93,30 +92,26 @@ public final class CopyTo {
 
   /** Returns the statement that reads a table. */
   private String scan(TableName table) {
-    List<CopyColumn> all = CopyColumn.of(table, session);
+    List<CopyColumn> all = CopyColumn.ofExisting(table, session);
     WholeRows scan =
         new WholeRows(
             session::prepare,
             this::read,
             table.toString(),
-            names(all, CopyColumn.Kind.PARTITION_KEY),
-            names(all, CopyColumn.Kind.CLUSTERING),
+            CopyColumn.names(all, CopyColumn.Kind.PARTITION_KEY),
+            CopyColumn.names(all, CopyColumn.Kind.CLUSTERING),
             CopyColumn.choose(all, command.columns(), List.of()).stream()
-                .map(each ->
-                    new WholeRows.Selectors(ColumnKind.valueOf(each.kind().name()), each.cql()))
+                .map(each -> each.selectors("%s"))
                 .toList());
     String where = where(command, all);
     pages = next -> scan.read(next, start -> Statement.of(start + where));
     return scan.select() + where;
   }
 
-  private static List<String> names(List<CopyColumn> columns, CopyColumn.Kind kind) {
-    return columns.stream().filter(each -> each.kind() == kind).map(CopyColumn::cql).toList();
-  }
-
   /** As in cqlsh, the range of tokens includes its end, but not its beginning. */
   private static String where(CopyCommand command, List<CopyColumn> all) {
-    String token = "token(" + String.join(", ", names(all, CopyColumn.Kind.PARTITION_KEY)) + ")";
+    String token =
+        "token(" + String.join(", ", CopyColumn.names(all, CopyColumn.Kind.PARTITION_KEY)) + ")";
     StringJoiner where = new StringJoiner(" AND ", " WHERE ", "").setEmptyValue("");
     if (!command.option(CopyOption.BEGINTOKEN).isEmpty()) {
       where.add(token + " > " + command.option(CopyOption.BEGINTOKEN));

@@ -1,7 +1,6 @@
 package io.quorate.tools.copy;
 
 import io.quorate.tools.cli.CommandFailed;
-import io.quorate.tools.copy.CopyColumn.Kind;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -154,7 +153,7 @@ final class CsvHeader {
     for (int i = 0; i < labels.size(); i++) {
       if (known.find(labels.get(i)) == null) {
         notes.accept("column " + (i + 1) + " has no name in the header, so it is skipped");
-        columns.add(i, new CopyColumn("", Kind.SKIPPED, ""));
+        columns.add(i, CopyColumn.skipped(""));
       }
     }
     return columns;

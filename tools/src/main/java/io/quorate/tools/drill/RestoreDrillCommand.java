@@ -56,6 +56,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -151,11 +152,11 @@ public final class RestoreDrillCommand extends QuorateCommand {
   /**
    * A backup of the running cluster.
    *
-   * @param place the settings with which a node finds it
+   * @param place the settings with which a node finds it; null stands for the default
    * @param tables their names with the keyspace
    */
   private record Backup(
-      String name, Map<String, String> place, long createdMillis, List<String> tables) {}
+      String name, Map<String, @Nullable String> place, long createdMillis, List<String> tables) {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -197,8 +198,7 @@ public final class RestoreDrillCommand extends QuorateCommand {
     if (host == null) {
       profile.installedNode().ifPresent(installed -> useKeysOf(installed.config()));
     }
-    AdminClient live =
-        new AdminClient(contact.host(), contact.adminPort(), ANSWER_MILLIS, credentials);
+    AdminClient live = contact.admin(Duration.ofMillis(ANSWER_MILLIS), credentials);
     awaitFirstBackup(live);
     Backup backup = choose(live);
     if (keyFile == null && keyCommand == null && live.send(NodeAnswers.ENCRYPTION).enabled()) {
@@ -278,15 +278,15 @@ public final class RestoreDrillCommand extends QuorateCommand {
   }
 
   private Map<String, String> settings(Backup backup) {
+    Map<String, @Nullable String> values = new LinkedHashMap<>(backup.place());
+    values.put("encryption_key_file", absolute(keyFile));
+    values.put("encryption_key_command", keyCommand);
+    values.values().removeIf(Objects::isNull);
     // The values are YAML, where the strings of JSON are valid.
-    Map<String, String> settings = new LinkedHashMap<>(backup.place());
-    if (keyFile != null) {
-      settings.put("encryption_key_file", Json.write(keyFile.toAbsolutePath().toString()));
-    }
-    if (keyCommand != null) {
-      settings.put("encryption_key_command", Json.write(keyCommand));
-    }
-    return settings;
+    return values.entrySet().stream()
+        .collect(
+            Collectors.toMap(
+                Map.Entry::getKey, each -> Json.write(Objects.requireNonNull(each.getValue()))));
   }
 
   /** The new node gets all rows, whichever data centres the keyspaces name. */
@@ -303,8 +303,7 @@ public final class RestoreDrillCommand extends QuorateCommand {
   }
 
   private static Session connect(NodeDirectory node) {
-    NodeConfig config = node.config();
-    return node.loginAt(config.addresses().listen(), config.addresses().nativeTransportPort())
+    return node.loginAt(node.contact().host(), node.contact().nativePort())
         .credentials()
         .session()
         .contactPoint(node.cqlAddress())
@@ -333,24 +332,15 @@ public final class RestoreDrillCommand extends QuorateCommand {
     return new Backup(chosen.backup(), place(found), chosen.createdMillis(), manifest.tables());
   }
 
-  private Map<String, String> place(Backups found) {
+  private Map<String, @Nullable String> place(Backups found) {
+    Map<String, @Nullable String> settings = new LinkedHashMap<>();
     if (from == null && found.directory().startsWith("s3://")) {
-      Map<String, String> settings = new LinkedHashMap<>();
-      settings.put("backup_s3_url", Json.write(found.directory()));
-      settings.put(
-          "backup_s3_endpoint", Json.write(Objects.requireNonNullElse(found.s3Endpoint(), "none")));
-      settings.put(
-          "backup_s3_region", Json.write(Objects.requireNonNullElse(found.s3Region(), "none")));
-      settings.put(
-          "backup_s3_addressing",
-          Json.write(Objects.requireNonNullElse(found.s3Addressing(), "path")));
-      if (caFile != null) {
-        settings.put("backup_s3_ca_file", Json.write(caFile.toAbsolutePath().toString()));
-      }
-      if (credentialsFile != null) {
-        settings.put(
-            "backup_s3_credentials_file", Json.write(credentialsFile.toAbsolutePath().toString()));
-      }
+      settings.put("backup_s3_url", found.directory());
+      settings.put("backup_s3_endpoint", found.s3Endpoint());
+      settings.put("backup_s3_region", found.s3Region());
+      settings.put("backup_s3_addressing", found.s3Addressing());
+      settings.put("backup_s3_ca_file", absolute(caFile));
+      settings.put("backup_s3_credentials_file", absolute(credentialsFile));
       return settings;
     }
     Path directory = from == null ? Path.of(found.directory()) : from.toAbsolutePath().normalize();
@@ -360,7 +350,12 @@ public final class RestoreDrillCommand extends QuorateCommand {
               + directory
               + ": specify the backup location with --from");
     }
-    return Map.of("backup_directory", Json.write(directory.toString()));
+    settings.put("backup_directory", directory.toString());
+    return settings;
+  }
+
+  private static @Nullable String absolute(@Nullable Path file) {
+    return file == null ? null : file.toAbsolutePath().toString();
   }
 
   private Map<String, RowComparison.Counts> compare(

@@ -13,12 +13,13 @@ import io.quorate.protocol.types.CqlType;
 import io.quorate.protocol.types.CqlType.ListType;
 import io.quorate.protocol.types.CqlType.Scalar;
 import io.quorate.protocol.types.Parts;
+import io.quorate.tools.cli.TableName;
+import io.quorate.tools.copy.CopyColumn;
+import io.quorate.tools.copy.CopyColumn.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -75,45 +76,22 @@ record RowComparison(Session live, Session restored, long backupMicros, Backdati
   private static final Counts NEWER = new Counts(0, 1, 0, 0, 0);
   private static final Counts DELETED = new Counts(0, 0, 1, 0, 0);
 
-  /**
-   * A column as the schema describes it.
-   *
-   * @param kind partition_key, clustering, regular or static
-   */
-  private record Column(String name, String kind, int position, String type, boolean descending) {
-    boolean isKey() {
-      return position >= 0;
-    }
-
-    boolean isPartitionKey() {
-      return kind.equals("partition_key");
-    }
-
-    Selectors selectors(String format) {
-      return new Selectors(
-          ColumnKind.valueOf(kind.toUpperCase(Locale.ROOT)), format.formatted(name));
-    }
-
-    /** Returns the same for a key column that was renamed. */
-    Column withoutName() {
-      return new Column("", kind, position, type, descending);
-    }
-  }
-
   /** Returns the numbers of rows of a table; null if it was dropped, or has another key now. */
   @Nullable Counts compare(String keyspace, String table) {
-    List<Column> present = columns(live, keyspace, table);
-    List<Column> saved = columns(restored, keyspace, table);
-    List<Column> keys = keys(present);
-    if (!withoutNames(keys).equals(withoutNames(keys(saved)))) {
+    TableName name = new TableName(keyspace, table);
+    List<CopyColumn> present = CopyColumn.of(name, live);
+    List<CopyColumn> saved = CopyColumn.of(name, restored);
+    List<CopyColumn> keys = present.stream().filter(CopyColumn::isKey).toList();
+    List<CopyColumn> savedKeys = saved.stream().filter(CopyColumn::isKey).toList();
+    if (!withoutNames(keys).equals(withoutNames(savedKeys))) {
       return null;
     }
-    List<Column> others = new ArrayList<>(present);
+    List<CopyColumn> others = new ArrayList<>(present);
     others.retainAll(Set.copyOf(saved));
-    others.removeIf(Column::isKey);
-    String from = quoted(keyspace) + "." + quoted(table);
-    Iterator<Row> rows = scan(live, from, keys, others, ConsistencyLevel.QUORUM);
-    Iterator<Row> copies = scan(restored, from, keys(saved), others, ConsistencyLevel.ONE);
+    others.removeIf(CopyColumn::isKey);
+
+    Iterator<Row> rows = scan(live, name, keys, others, ConsistencyLevel.QUORUM);
+    Iterator<Row> copies = scan(restored, name, savedKeys, others, ConsistencyLevel.ONE);
     Counts counts = NONE;
     List<Long> suspects = new ArrayList<>();
     Row row = next(rows);
@@ -155,12 +133,13 @@ record RowComparison(Session live, Session restored, long backupMicros, Backdati
     return counts;
   }
 
-  private static boolean isSamePartition(List<Column> keys, Row row, @Nullable Row copy) {
-    List<Column> partitionKey = keys.stream().filter(Column::isPartitionKey).toList();
+  private static boolean isSamePartition(List<CopyColumn> keys, Row row, @Nullable Row copy) {
+    List<CopyColumn> partitionKey =
+        keys.stream().filter(key -> key.kind() == Kind.PARTITION_KEY).toList();
     return copy != null && compareKeys(partitionKey, row, copy) == 0;
   }
 
-  private static boolean hasClustering(List<Column> keys, @Nullable Row row) {
+  private static boolean hasClustering(List<CopyColumn> keys, @Nullable Row row) {
     return row != null && row.bytes(keys.size()) != null;
   }
 
@@ -171,13 +150,11 @@ record RowComparison(Session live, Session restored, long backupMicros, Backdati
   /** Reads the token, the key columns, and each other column with its timestamp and its TTL. */
   private static Iterator<Row> scan(
       Session session,
-      String table,
-      List<Column> keys,
-      List<Column> others,
+      TableName table,
+      List<CopyColumn> keys,
+      List<CopyColumn> others,
       ConsistencyLevel level) {
-    List<String> partitionKey =
-        keys.stream().filter(Column::isPartitionKey).map(Column::name).toList();
-    List<String> clustering = keys.stream().skip(partitionKey.size()).map(Column::name).toList();
+    List<String> partitionKey = CopyColumn.names(keys, Kind.PARTITION_KEY);
     List<Selectors> selected = new ArrayList<>();
     selected.add(
         new Selectors(ColumnKind.PARTITION_KEY, "token(" + String.join(", ", partitionKey) + ")"));
@@ -187,9 +164,9 @@ record RowComparison(Session live, Session restored, long backupMicros, Backdati
         new WholeRows(
             session::prepare,
             page -> session.execute(page.withConsistency(level)),
-            table,
+            table.toString(),
             partitionKey,
-            clustering,
+            CopyColumn.names(keys, Kind.CLUSTERING),
             selected);
     Statement query = Statement.of(scan.select()).withPageSize(PAGE_ROWS);
     Function<ResultPage, Optional<ResultPage>> next =
@@ -205,7 +182,7 @@ record RowComparison(Session live, Session restored, long backupMicros, Backdati
   }
 
   /** Compares two rows by the order of a scan. A partition without rows has no clustering key. */
-  private static int compareKeys(List<Column> keys, Row row, Row copy) {
+  private static int compareKeys(List<CopyColumn> keys, Row row, Row copy) {
     int order = Long.compare(number(row.value(0)), number(copy.value(0)));
     for (int i = 1; order == 0 && i <= keys.size(); i++) {
       byte[] left = row.bytes(i);
@@ -214,7 +191,7 @@ record RowComparison(Session live, Session restored, long backupMicros, Backdati
         return Boolean.compare(left != null, right != null);
       }
       order = Arrays.compareUnsigned(sortKey(row, i, left), sortKey(copy, i, right));
-      order = keys.get(i - 1).descending() ? -order : order;
+      order = keys.get(i - 1).isDescending() ? -order : order;
     }
     return order;
   }
@@ -235,7 +212,7 @@ record RowComparison(Session live, Session restored, long backupMicros, Backdati
    *     backup. Such a row is not counted yet
    */
   private Counts compareValues(
-      List<Column> columns,
+      List<CopyColumn> columns,
       Row row,
       @Nullable Row copy,
       @Nullable Row statics,
@@ -244,7 +221,7 @@ record RowComparison(Session live, Session restored, long backupMicros, Backdati
     long oldestMicros = backupMicros;
     int first = row.columns().size() - 3 * columns.size();
     for (int i = first; i < row.columns().size(); i += 3) {
-      Row source = columns.get((i - first) / 3).kind().equals("static") ? statics : copy;
+      Row source = columns.get((i - first) / 3).kind() == Kind.STATIC ? statics : copy;
       CqlType type = row.columns().get(i).type();
       byte[] value = row.bytes(i);
       byte[] saved = source == null ? null : source.bytes(i);
@@ -301,43 +278,8 @@ record RowComparison(Session live, Session restored, long backupMicros, Backdati
     return true;
   }
 
-  private static List<Column> columns(Session session, String keyspace, String table) {
-    List<Column> columns = new ArrayList<>();
-    for (Row column :
-        session.execute(
-            "SELECT * FROM system_schema.columns WHERE keyspace_name = ? AND table_name = ?",
-            keyspace,
-            table)) {
-      columns.add(
-          new Column(
-              quoted(text(column, "column_name")),
-              text(column, "kind"),
-              column.getInt("position"),
-              text(column, "type"),
-              text(column, "clustering_order").equals("desc")));
-    }
-    return columns;
-  }
-
-  /** Returns the columns of the primary key, in their order. */
-  private static List<Column> keys(List<Column> columns) {
-    return columns.stream()
-        .filter(Column::isKey)
-        .sorted(
-            Comparator.<Column, Boolean>comparing(key -> key.kind().equals("clustering"))
-                .thenComparingInt(Column::position))
-        .toList();
-  }
-
-  private static List<Column> withoutNames(List<Column> keys) {
-    return keys.stream().map(Column::withoutName).toList();
-  }
-
-  private static String text(Row row, String column) {
-    return Objects.requireNonNull(row.getString(column));
-  }
-
-  private static String quoted(String name) {
-    return '"' + name.replace("\"", "\"\"") + '"';
+  /** Returns the same for key columns that were renamed. */
+  private static List<?> withoutNames(List<CopyColumn> keys) {
+    return keys.stream().map(key -> List.of(key.kind(), key.type(), key.isDescending())).toList();
   }
 }

@@ -14,7 +14,6 @@ import io.quorate.migrate.rows.TableCopy.Mode;
 import io.quorate.migrate.rows.TableLayout;
 import io.quorate.migrate.rows.TableMerge;
 import io.quorate.migrate.rows.TableWork;
-import io.quorate.migrate.schema.ClusterSchema;
 import io.quorate.migrate.schema.Hidden;
 import io.quorate.migrate.schema.Remark;
 import io.quorate.tools.cli.Amounts;
@@ -107,9 +106,7 @@ final class FileMigration implements AutoCloseable {
     }
     Set<String> ids =
         tables.stream().map(each -> each.table().identity()).collect(Collectors.toSet());
-    ClusterLink target = migration.targetLink();
-    SchemaMove.release(
-        target, ClusterSchema.read(target.catalog()), table -> ids.contains(table.id()));
+    SchemaMove.release(migration.targetLink(), table -> ids.contains(table.id()));
   }
 
   /**

@@ -11,7 +11,6 @@ import io.quorate.migrate.schema.ClusterSchema;
 import io.quorate.migrate.schema.CostlyViews;
 import io.quorate.migrate.schema.Remark;
 import io.quorate.migrate.schema.TableDefinition;
-import io.quorate.migrate.schema.TargetChanges;
 import io.quorate.migrate.schema.TargetStatement;
 import io.quorate.migrate.schema.UnfinishedMark;
 import io.quorate.tools.cli.CommandFailed;
@@ -83,7 +82,7 @@ final class FileTables {
       createIndexes(wanted);
       createViews(missingViews, wanted.stream().map(String::valueOf).collect(Collectors.toSet()));
     }
-    Map<String, TableDefinition> present = byName(ClusterSchema.read(target.catalog()));
+    Map<String, TableDefinition> present = byName(target.schema());
     List<FileTable> tables = new ArrayList<>();
     for (SourceFiles source : wanted) {
       TableDefinition table = present.get(source.toString());
@@ -109,7 +108,7 @@ final class FileTables {
   }
 
   private void createMissing(List<SourceFiles> sources) throws IOException, InterruptedException {
-    ClusterSchema schema = ClusterSchema.read(target.catalog());
+    ClusterSchema schema = target.schema();
     Map<String, TableDefinition> present = byName(schema);
     boolean mayBeViews = false;
     for (SourceFiles source : sources) {
@@ -135,7 +134,7 @@ final class FileTables {
           schemas(source)
               .getLast()
               .statements(source.toString(), reader.userTypes(source.files()), columns);
-      List<Remark> remarks = new TargetChanges(target.session(), schema.facts()).run(statements);
+      List<Remark> remarks = target.change(schema.facts(), statements);
       migration.say(source + " is created from its schema.cql");
       migration.remark(remarks);
       mayBeViews |= source.files().stream().anyMatch(CassandraFile::isOfCassandra3);
@@ -155,8 +154,7 @@ final class FileTables {
       }
     }
     missing.removeIf(index -> present.contains(index.subject()) || options.waives(index.subject()));
-    migration.remark(
-        new TargetChanges(target.session(), ClusterFacts.read(target.catalog())).run(missing));
+    migration.remark(target.change(ClusterFacts.read(target.catalog()), missing));
   }
 
   private Set<String> namesInTarget(String column, String systemTable) {
@@ -178,11 +176,11 @@ final class FileTables {
         continue;
       }
       List<Remark> remarks =
-          new TargetChanges(target.session(), ClusterSchema.read(target.catalog()).facts())
-              .run(schemas(view).getLast().statementsOfView(view.toString()));
+          target.change(
+              target.schema().facts(), schemas(view).getLast().statementsOfView(view.toString()));
       if (remarks.isEmpty()) {
         migration.say(view + " is created from its schema.cql");
-        ClusterSchema created = ClusterSchema.read(target.catalog());
+        ClusterSchema created = target.schema();
         migration.remark(CostlyViews.remarks(created, view.toString(), created.facts()));
       }
       migration.remark(remarks);

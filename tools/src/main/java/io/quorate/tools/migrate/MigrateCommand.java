@@ -69,7 +69,7 @@ public final class MigrateCommand extends QuorateCommand {
   private long laterRows;
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
     return Migration.run(
         options, commandLine(), options.files.areGiven() ? this::copyFiles : this::copyByCql);
   }

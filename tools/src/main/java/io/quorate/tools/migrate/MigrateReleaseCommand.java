@@ -1,10 +1,8 @@
 package io.quorate.tools.migrate;
 
 import io.quorate.admin.api.Json;
-import io.quorate.environment.FileFailure;
 import io.quorate.migrate.schema.ClusterSchema;
 import io.quorate.migrate.schema.TableClaims;
-import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.QuorateCommand;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -23,24 +21,22 @@ final class MigrateReleaseCommand extends QuorateCommand {
   record Released(int tables) {}
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
     MigrateOptions options = parent.options;
     try (ClusterLink target = options.connectToTarget();
         FileChannel _ = Migration.lock(options)) {
-      ClusterSchema schema = ClusterSchema.read(target.catalog());
+      ClusterSchema schema = target.schema();
       options.chosen().check(schema, target.side());
       Migration.forget(options, target);
       TableClaims.remove(
           target.session(), schema.tables().stream().filter(options.chosen()::has).toList());
-      int tables = SchemaMove.release(target, schema, options.chosen()::has);
+      int tables = SchemaMove.release(target, options.chosen()::has);
       out()
           .println(
               options.isJson
                   ? Json.write(new Released(tables))
                   : "released " + RemarkText.counts(Map.of("table", tables)));
       return 0;
-    } catch (IOException e) {
-      throw new CommandFailed(FileFailure.describe(e), e);
     }
   }
 }

@@ -26,7 +26,7 @@ final class MigrateVerifyCommand extends QuorateCommand {
   private boolean allowsLater;
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
     return Migration.run(parent.options, commandLine(), this::verify);
   }
 

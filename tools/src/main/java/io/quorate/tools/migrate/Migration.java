@@ -4,7 +4,6 @@ import io.quorate.admin.api.Json;
 import io.quorate.client.KeyspaceSchema.TableSchema;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
-import io.quorate.environment.FileFailure;
 import io.quorate.environment.real.PrivateFiles;
 import io.quorate.migrate.rows.Checkpoint;
 import io.quorate.migrate.rows.CqlCluster;
@@ -16,7 +15,6 @@ import io.quorate.migrate.rows.ReadRate;
 import io.quorate.migrate.rows.TableCopy;
 import io.quorate.migrate.rows.TableCopy.Mode;
 import io.quorate.migrate.rows.TableLayout;
-import io.quorate.migrate.schema.ClusterSchema;
 import io.quorate.migrate.schema.CqlWords;
 import io.quorate.migrate.schema.Hidden;
 import io.quorate.migrate.schema.Remark;
@@ -145,7 +143,8 @@ final class Migration implements AutoCloseable {
   }
 
   /** Connects, locks the state, and runs the work. */
-  static int run(MigrateOptions options, CommandLine line, Work work) throws InterruptedException {
+  static int run(MigrateOptions options, CommandLine line, Work work)
+      throws IOException, InterruptedException {
     try (Migration migration = new Migration(options, line);
         FileChannel _ = lock(options)) {
       migration.rewindAfterFailedRows();
@@ -154,8 +153,6 @@ final class Migration implements AutoCloseable {
       } catch (Hidden.NotAccepted stop) {
         return migration.stopped(stop);
       }
-    } catch (IOException e) {
-      throw new CommandFailed(FileFailure.describe(e), e);
     }
   }
 
@@ -300,7 +297,7 @@ final class Migration implements AutoCloseable {
    */
   static void forget(MigrateOptions options, ClusterLink target) throws IOException {
     Set<String> ids =
-        ClusterSchema.read(target.catalog()).tables().stream()
+        target.schema().tables().stream()
             .filter(options.chosen()::has)
             .map(TableDefinition::id)
             .collect(Collectors.toSet());

@@ -11,7 +11,6 @@ import io.quorate.migrate.schema.Remark;
 import io.quorate.migrate.schema.Remark.Kind;
 import io.quorate.migrate.schema.SizeEstimates;
 import io.quorate.migrate.schema.TableDefinition;
-import io.quorate.migrate.schema.TargetChanges;
 import io.quorate.migrate.schema.TargetStatement;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.CommandFailed;
@@ -89,7 +88,7 @@ final class SchemaMove {
                   RemarkText.counts(plan.counts()),
                   statements.isEmpty() ? "no change" : Amounts.count(statements.size()) + changes));
     }
-    found.addAll(new TargetChanges(target.session(), to.schema().facts()).run(statements));
+    found.addAll(target.change(to.schema().facts(), statements));
     found.removeIf(remark -> !remarks.add(remark));
     if (!options.isJson) {
       RemarkText.lines(found, NAMES_SHOWN).forEach(say);
@@ -97,7 +96,7 @@ final class SchemaMove {
       out.println(Json.write(new SchemaResult(plan.counts(), statements.size(), found)));
     }
     hasMoved = true;
-    return inBoth(plan.tables(), statements.isEmpty() ? to.schema() : targetSchema());
+    return inBoth(plan.tables(), statements.isEmpty() ? to.schema() : target.schema());
   }
 
   /** Returns the tables to compare, and changes nothing. */
@@ -156,38 +155,33 @@ final class SchemaMove {
     return moved;
   }
 
-  private ClusterSchema targetSchema() {
-    return ClusterSchema.read(target.catalog());
-  }
-
   /** Makes the target keep the tombstones of tables. This must precede the first read of rows. */
   static void hold(ClusterLink target, List<MovedTable> tables) throws InterruptedException {
-    ClusterSchema schema = ClusterSchema.read(target.catalog());
+    ClusterSchema schema = target.schema();
     PurgeHold.requireSupport(schema.facts(), target.catalog());
     Set<String> names = names(tables);
     List<TableDefinition> wanted =
         schema.tables().stream().filter(table -> names.contains(table.toString())).toList();
-    new TargetChanges(target.session(), schema.facts()).run(PurgeHold.hold(wanted));
+    target.change(schema.facts(), PurgeHold.hold(wanted));
   }
 
   /** Drops the constraints that tables have from the source. This must precede a copy of rows. */
   void dropConstraints(List<MovedTable> tables) throws InterruptedException {
     Set<String> names = names(tables);
     MovedConstraints constraints = constraints(table -> names.contains(table.toString()));
-    new TargetChanges(target.session(), constraints.target().facts()).run(constraints.drop());
+    target.change(constraints.target().facts(), constraints.drop());
   }
 
   /** Gives the target the constraints of the source, after the last copy of rows. */
   void addConstraints() throws InterruptedException {
     MovedConstraints constraints = constraints(options.chosen()::has);
-    List<Remark> refused =
-        new TargetChanges(target.session(), constraints.target().facts()).run(constraints.add());
+    List<Remark> refused = target.change(constraints.target().facts(), constraints.add());
     remarks.addAll(refused);
     RemarkText.lines(refused, NAMES_SHOWN).forEach(say);
   }
 
   private MovedConstraints constraints(Predicate<TableDefinition> tables) {
-    return new MovedConstraints(ClusterSchema.read(source.catalog()), targetSchema(), tables);
+    return new MovedConstraints(source.schema(), target.schema(), tables);
   }
 
   static Set<String> names(List<MovedTable> tables) {
@@ -199,19 +193,20 @@ final class SchemaMove {
   /** Ends the hold of tables that the source has. Those of another migration keep theirs. */
   void release() throws InterruptedException {
     Set<String> names =
-        ClusterSchema.read(source.catalog()).tables().stream()
+        source.schema().tables().stream()
             .filter(options.chosen()::has)
             .map(TableDefinition::toString)
             .collect(Collectors.toSet());
-    release(target, targetSchema(), table -> names.contains(table.toString()));
+    release(target, table -> names.contains(table.toString()));
   }
 
   /** Ends the hold of some tables, and returns their number. */
-  static int release(ClusterLink target, ClusterSchema schema, Predicate<TableDefinition> tables)
+  static int release(ClusterLink target, Predicate<TableDefinition> tables)
       throws InterruptedException {
+    ClusterSchema schema = target.schema();
     List<TargetStatement> statements =
         PurgeHold.release(schema.tables().stream().filter(tables).toList());
-    new TargetChanges(target.session(), schema.facts()).run(statements);
+    target.change(schema.facts(), statements);
     return statements.size();
   }
 

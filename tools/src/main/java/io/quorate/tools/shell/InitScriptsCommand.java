@@ -6,7 +6,6 @@ import io.quorate.admin.api.ClusterAnswers.GossipState;
 import io.quorate.admin.api.ClusterAnswers.InitProgress;
 import io.quorate.admin.api.ClusterAnswers.InitState;
 import io.quorate.client.SessionBuilder;
-import io.quorate.environment.FileFailure;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.ClientCredentials;
 import io.quorate.tools.cli.CommandFailed;
@@ -94,7 +93,7 @@ public final class InitScriptsCommand extends QuorateCommand {
   @Mixin private CredentialOptions login = new CredentialOptions();
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     if (!paths.isEmpty()) {
       Contact contact = profile.contact(dir);
       return new Run(
@@ -109,19 +108,12 @@ public final class InitScriptsCommand extends QuorateCommand {
         "name the scripts");
     InstalledNode node = InstalledNode.read(IMAGE_CONFIG);
     Contact contact = node.contactInContainer();
-    return CommandFailed.call(
-        "",
-        () ->
-            new Run(
-                    contact,
-                    node.loginInContainer(login, contact.adminPort(), System.getenv()),
-                    node.loginInContainer(login, contact.nativePort(), System.getenv()),
-                    Files.exists(node.config().dataDirectory().resolveSibling(DUE_MARKER)))
-                .run());
-  }
-
-  private void say(String line) {
-    out().println(line);
+    return new Run(
+            contact,
+            node.loginInContainer(login, contact.adminPort(), System.getenv()),
+            node.loginInContainer(login, contact.nativePort(), System.getenv()),
+            Files.exists(node.config().dataDirectory().resolveSibling(DUE_MARKER)))
+        .run();
   }
 
   /** Returns the two ways on from scripts that have stopped. */
@@ -141,13 +133,11 @@ public final class InitScriptsCommand extends QuorateCommand {
   }
 
   /** Fails if a line, counted from 1, is beyond the end of a script. */
-  private static void requireLine(Path file, int line) {
+  private static void requireLine(Path file, int line) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       if (line > Math.max(1, Script.of(in, file.toString()).survey().lines())) {
         throw new CommandFailed(file + " has no line " + line);
       }
-    } catch (IOException e) {
-      throw new CommandFailed(FileFailure.describe(e), e);
     }
   }
 
@@ -159,9 +149,7 @@ public final class InitScriptsCommand extends QuorateCommand {
     private InitProgress progress;
 
     Run(Contact contact, ClientCredentials forAdmin, ClientCredentials forCql, boolean isDue) {
-      admin =
-          new AdminClient(
-              contact.host(), contact.adminPort(), (int) REQUEST_LIMIT.toMillis(), forAdmin);
+      admin = contact.admin(REQUEST_LIMIT, forAdmin);
       sessions =
           forCql
               .session()
@@ -172,7 +160,7 @@ public final class InitScriptsCommand extends QuorateCommand {
       progress = admin.send(ClusterAnswers.INIT_PROGRESS.with("due", isDue));
     }
 
-    int run() {
+    int run() throws IOException {
       if (progress.state().isFinal()) {
         return notRun();
       }
@@ -212,7 +200,7 @@ public final class InitScriptsCommand extends QuorateCommand {
         } catch (CommandFailed e) {
           return failed(ErrorText.describe(e), isFirst ? null : place);
         }
-        say("running the init script " + file + (line == 1 ? "" : " from line " + line));
+        out().println("running the init script " + file + (line == 1 ? "" : " from line " + line));
         if (!execute(file, line)) {
           return ExitCode.SOFTWARE;
         }
@@ -259,7 +247,7 @@ public final class InitScriptsCommand extends QuorateCommand {
     /** At the start of a container, the image prints the final state itself. */
     private int report(String outcome) {
       if (!isAtStart) {
-        say(outcome);
+        out().println(outcome);
       }
       return ExitCode.OK;
     }
@@ -320,7 +308,7 @@ public final class InitScriptsCommand extends QuorateCommand {
                   + count
                   + ". Start the other nodes, and run the command again");
         } else if (!count.equals(said)) {
-          say("the init scripts wait: " + count);
+          out().println("the init scripts wait: " + count);
           said = count;
         }
       }
