@@ -602,7 +602,7 @@ final class LongLife implements Actor {
     rows.lives.checkEnd(scan()).forEach(story::violate);
     long givenUp = story.counted("given_up_writes");
     // A late copy of a message stores a completed batch again. Its report excuses no loss.
-    if (givenUp > 0 && cluster.purgeWaitsForHints() && !run.has(Fault.LATE_COPIES)) {
+    if (givenUp > 0 && cluster.settings().purgeWaitsForHints && !run.has(Fault.LATE_COPIES)) {
       story.violate("writes are given up although the purge waits for them: " + givenUp);
     }
     story.count("lived_seconds", run.world.elapsedNanos() / 1_000_000_000);

@@ -129,49 +129,52 @@ public enum Setting implements Ingredient {
     List<SimulatedHost> hosts = cluster.hosts();
     switch (this) {
       case THREE_RACKS ->
-          hosts.forEach(host -> cluster.setRack(host, "rack" + (hosts.indexOf(host) % 3 + 1)));
+          hosts.forEach(
+              host -> cluster.settings(host).rack = "rack" + (hosts.indexOf(host) % 3 + 1));
       case TWO_DATACENTERS ->
           Stream.generate(cluster::addHost)
               .limit(2)
               .forEach(host -> cluster.setDatacenter(host, REMOTE));
       case EQUAL_DATACENTERS -> cluster.setDatacenter(cluster.addHost(), REMOTE);
       case THREE_DATACENTERS -> cluster.setDatacenter(cluster.addHost(), THIRD);
-      case LONG_TIME_LIMITS -> cluster.stretchTimeLimits(10);
-      case SPARSE_RING -> cluster.setTokensPerNode(1);
+      case LONG_TIME_LIMITS -> cluster.settings().timeFactor = 10;
+      case SPARSE_RING -> cluster.settings().tokensPerNode = 1;
       case NODE_NAMES -> hosts.forEach(cluster::giveName);
-      case METADATA_SNAPSHOTS -> cluster.setSnapshotInterval(10 + random.nextInt(40));
+      case METADATA_SNAPSHOTS ->
+          cluster.settings().metadataSnapshotEntries = 10 + random.nextInt(40);
       case IMPATIENT_VOTERS ->
-          cluster.setVoterPolicy(new VoterPolicy(0, 2_000L + random.nextInt(60_000)));
+          cluster.settings().voterPolicy = new VoterPolicy(0, 2_000L + random.nextInt(60_000));
       case IMPATIENT_CHANGES ->
-          cluster.setOwnershipPolicy(new OwnershipPolicy(1_000L << random.nextInt(3), 0));
+          cluster.settings().ownershipPolicy = new OwnershipPolicy(1_000L << random.nextInt(3), 0);
       case ENCRYPTION -> encrypt(cluster, Base64.getEncoder().encode(random.secretBytes(32)));
-      case LOG_ARCHIVE -> cluster.setArchiveInterval(1_000);
-      case ROUNDS -> cluster.setRepairInterval(6_000);
-      case FAST_ROUNDS -> cluster.setRepairInterval(1_000);
+      case LOG_ARCHIVE -> cluster.settings().archiveIntervalMillis = 1_000;
+      case ROUNDS -> cluster.settings().repairIntervalMillis = 6_000;
+      case FAST_ROUNDS -> cluster.settings().repairIntervalMillis = 1_000;
       case CHEAP_ROUNDS -> {
-        cluster.setRepairInterval(2_000);
-        cluster.setTokensPerNode(3);
+        cluster.settings().repairIntervalMillis = 2_000;
+        cluster.settings().tokensPerNode = 3;
       }
       case SHORT_HINTS, NO_HINTS -> {
-        cluster.setHintWindow(this == SHORT_HINTS ? 4_000 : 1);
-        cluster.setPurgeWaitsForHints(false);
+        cluster.settings().hintWindowMillis = this == SHORT_HINTS ? 4_000 : 1;
+        cluster.settings().purgeWaitsForHints = false;
       }
-      case YOUNG_MEMTABLES -> cluster.setMemtableMaxAge(2_000);
-      case OLD_MEMTABLES -> cluster.setMemtableMaxAge(1_000_000);
-      case SHORT_RETENTION -> cluster.setFeedRetention(FeedConsumer.SHORT_RETENTION_MILLIS);
+      case YOUNG_MEMTABLES -> cluster.settings().memtableMaxAgeMillis = 2_000;
+      case OLD_MEMTABLES -> cluster.settings().memtableMaxAgeMillis = 1_000_000;
+      case SHORT_RETENTION ->
+          cluster.settings().feedRetentionMillis = FeedConsumer.SHORT_RETENTION_MILLIS;
       case CHANGING_SHARDS ->
           cluster.beforeStart(host -> host.setShardCount(2 + random.nextInt(3)));
       case MANY_SHARDS ->
           cluster.beforeStart(
               host -> host.setShardCount(1 + random.nextInt(4 << (2 * random.nextInt(3)))));
       case NARROW_DISKS -> {
-        cluster.setMemtableBytes(2 << 20);
+        cluster.settings().memtableBytes = 2 << 20;
         // With pieces of 48 bytes, a scan takes three pages for each row, and each page reads all
         // SSTables. No repair could end in time on these disks.
-        cluster.setRowSizes(RowSizes.DEFAULT);
+        cluster.settings().rowSizes = RowSizes.DEFAULT;
         // Streams have the sizes of a real node, too. Each chunk waits 6 ms for the busy disk, and
         // then yields for twelve times as long. Tiny parts and chunks would bring only 30 kB/s.
-        cluster.setTransferSizes(TransferSizes.DEFAULT);
+        cluster.settings().transferSizes = TransferSizes.DEFAULT;
         cluster.beforeStart(host -> host.limitBandwidth(2_000_000L + random.nextInt(1_000_000)));
       }
       // No server could merge large rows on the small disks: their free fifth holds about one
@@ -188,7 +191,7 @@ public enum Setting implements Ingredient {
   }
 
   private static void encrypt(SimulatedCluster cluster, byte[] key) {
-    cluster.setEncryptionKeys(new KeySource.InFile(Chores.KEYS));
+    cluster.settings().encryptionKeys = new KeySource.InFile(Chores.KEYS);
     cluster.beforeStart(host -> {
       try {
         if (!host.disk().exists(Chores.KEYS)) {

@@ -134,7 +134,7 @@ public final class Simulation {
     if (has(Workload.BACKUPS, Workload.RESTORES, Workload.BULK, Fault.HALF_ALIVE)) {
       // The few rows of this workload are uploaded slowly, so that faults hit the uploads.
       boolean isSlow = recipe.all(Workload.class).equals(List.of(Workload.BACKUPS));
-      cluster.setBackups(SimulatedBackups.config(isSlow ? 4_000 : 0));
+      cluster.settings().backups = SimulatedBackups.config(isSlow ? 4_000 : 0);
     }
     if (has(Fault.DNS_OUTAGES)) {
       cluster.useHostNames();
@@ -156,7 +156,7 @@ public final class Simulation {
     if (has(Setting.WITNESS)) {
       SimulatedHost witness = cluster.addHost();
       story.tell(witness.name() + " is a witness");
-      cluster.makeWitness(witness);
+      cluster.settings(witness).isWitness = true;
       cluster.start(witness);
     }
   }
@@ -199,7 +199,7 @@ public final class Simulation {
         SETTLE_SECONDS,
         () -> actors.stream().allMatch(Actor::isIdle),
         () -> "a write does not succeed");
-    runSeconds(6 * cluster.timeFactor()); // the last requests end or time out
+    runSeconds(6 * cluster.settings().timeFactor); // the last requests end or time out
     liveness.awaitRepairs();
   }
 

@@ -290,7 +290,7 @@ public enum Workload implements Ingredient {
     private void demandWrites(Simulation run) {
       long before = run.story.counted("bulk_writes");
       run.after(
-          1_000L * Simulation.PROGRESS_SECONDS * run.cluster.timeFactor(),
+          1_000L * Simulation.PROGRESS_SECONDS * run.cluster.settings().timeFactor,
           () -> {
             if (jobs.running().isEmpty()) {
               return;

@@ -195,10 +195,11 @@ class AbsentNodesTest {
             1,
             Flaw.NONE,
             cluster -> {
-              cluster.setTokensPerNode(32); // so that each order of the replicas has some rows
-              cluster.setHintWindow(0);
+              cluster.settings().tokensPerNode =
+                  32; // so that each order of the replicas has some rows
+              cluster.settings().hintWindowMillis = 0;
               cluster.filterMessaging(messages::filter);
-              cluster.setOwnershipPolicy(new OwnershipPolicy(2_000, 0));
+              cluster.settings().ownershipPolicy = new OwnershipPolicy(2_000, 0);
             });
     private final List<SimulatedHost> hosts = List.copyOf(run.cluster.hosts());
     private final List<SimulatedHost> isolated = new ArrayList<>();

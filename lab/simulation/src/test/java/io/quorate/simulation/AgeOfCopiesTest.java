@@ -91,7 +91,7 @@ class AgeOfCopiesTest extends OnlyCopiesFixture {
   }
 
   private void cutOffForManyRounds() {
-    begin(3, "", cluster -> cluster.setBackups(SimulatedBackups.config(0)));
+    begin(3, "", cluster -> cluster.settings().backups = SimulatedBackups.config(0));
     cutOff(holder);
     story.runFor(150);
   }

@@ -57,8 +57,8 @@ class AuditedNamesTest {
         new StoryCluster(
             1,
             cluster -> {
-              cluster.requireLogins();
-              cluster.setAudit(audit);
+              cluster.settings().requiresLogins = true;
+              cluster.settings().audit = audit;
             });
     story.runFor(1);
     assertThat(warnings())

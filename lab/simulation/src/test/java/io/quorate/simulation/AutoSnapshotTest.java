@@ -303,12 +303,13 @@ class AutoSnapshotTest {
         cluster ->
             cluster
                 .hosts()
-                .forEach(host -> cluster.setClusterVersion(host, ClusterVersion.LAST_RELEASE)));
+                .forEach(
+                    host -> cluster.settings(host).clusterVersion = ClusterVersion.LAST_RELEASE));
   }
 
   private void upgrade() {
     for (SimulatedHost host : story.cluster.hosts()) {
-      story.cluster.setClusterVersion(host, ClusterVersion.LATEST);
+      story.cluster.settings(host).clusterVersion = ClusterVersion.LATEST;
       host.kill();
       story.start(host);
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** If this breaks, one old timestamp makes a repair read all tables, or is never repaired. */
 class BackdatedWritesTest {
   private final StoryCluster story =
-      new StoryCluster(3, nodes -> nodes.setRepairInterval(6_000)).withTable(3, "");
+      new StoryCluster(3, nodes -> nodes.settings().repairIntervalMillis = 6_000).withTable(3, "");
   private final SimulatedCluster cluster = story.cluster;
 
   static List<PlantedMistake> mistakes() {

@@ -23,8 +23,8 @@ final class BackupCluster extends SimulatedBackups {
    */
   BackupCluster(long seed, int nodes, int replicas, Consumer<SimulatedCluster> prepare) {
     super(new SimulatedCluster(new SimulatedWorld(seed), nodes));
-    cluster.setBackups(config(0));
-    cluster.setOwnershipPolicy(new OwnershipPolicy(3_000, 0));
+    cluster.settings().backups = config(0);
+    cluster.settings().ownershipPolicy = new OwnershipPolicy(3_000, 0);
     prepare.accept(cluster);
     cluster.startAll();
     change(

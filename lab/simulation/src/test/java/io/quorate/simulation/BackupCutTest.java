@@ -66,9 +66,9 @@ class BackupCutTest {
             1,
             each -> {
               each.filterMessaging(messages::filter);
-              each.setMemtableMaxAge(1_000_000);
-              each.setSnapshotInterval(10_000);
-              each.setRepairInterval(repairIntervalMillis);
+              each.settings().memtableMaxAgeMillis = 1_000_000;
+              each.settings().metadataSnapshotEntries = 10_000;
+              each.settings().repairIntervalMillis = repairIntervalMillis;
             });
     cluster = backups.cluster;
     world = backups.world;

@@ -111,7 +111,7 @@ class BackupFaultsTest {
   @ParameterizedTest
   @ValueSource(strings = {"heartbeats/", "/log/"})
   void aNodeAbortsTheUploadThatItsCrashHasLeft(String part) throws IOException {
-    BackupCluster backups = start(1, 1, cluster -> cluster.setArchiveInterval(500));
+    BackupCluster backups = start(1, 1, cluster -> cluster.settings().archiveIntervalMillis = 500);
     assertThat(backups.backUp(first(backups), "one")).isEmpty();
     backups.world.runFor(TimeUnit.SECONDS.toNanos(3));
     String key =
@@ -127,7 +127,8 @@ class BackupFaultsTest {
 
   @Test
   void aKilledNodeContinuesItsThrottledUpload() {
-    BackupCluster backups = start(1, 1, cluster -> cluster.setBackups(BackupCluster.config(50)));
+    BackupCluster backups =
+        start(1, 1, cluster -> cluster.settings().backups = BackupCluster.config(50));
     backups.writeFile(20, 20);
     backups.begin(first(backups), "one");
     backups.await(() -> !uploaded.isEmpty());
@@ -142,7 +143,8 @@ class BackupFaultsTest {
 
   @Test
   void theBaseOfARunningBackupCanBeDeleted() throws IOException {
-    BackupCluster backups = start(1, 1, cluster -> cluster.setBackups(BackupCluster.config(50)));
+    BackupCluster backups =
+        start(1, 1, cluster -> cluster.settings().backups = BackupCluster.config(50));
     backups.backUp(first(backups), "one");
     backups.writeFile(20, 20);
     backups.begin(first(backups), "two");
@@ -203,7 +205,8 @@ class BackupFaultsTest {
 
   @Test
   void aVerificationIsThrottled() {
-    BackupCluster backups = start(1, 1, cluster -> cluster.setBackups(BackupCluster.config(50)));
+    BackupCluster backups =
+        start(1, 1, cluster -> cluster.settings().backups = BackupCluster.config(50));
     backups.writeFile(20, 20);
     backups.backUp(first(backups), "one");
 
@@ -464,7 +467,10 @@ class BackupFaultsTest {
   @Test
   void directoriesThatAreNotSharedAreRefused() {
     BackupCluster backups =
-        start(3, 3, cluster -> cluster.setBackups(new BackupConfig(Path.of("/backups"), null, 0)));
+        start(
+            3,
+            3,
+            cluster -> cluster.settings().backups = new BackupConfig(Path.of("/backups"), null, 0));
     assertThat(backups.backUp(first(backups), "one"))
         .contains("a backup_directory that they share");
     assertThat(backups.state().kept()).isEmpty();
@@ -507,7 +513,8 @@ class BackupFaultsTest {
 
   @Test
   void anOldNamedBackupKeepsNoLogs() {
-    BackupCluster backups = start(1, 1, cluster -> cluster.setArchiveInterval(5_000));
+    BackupCluster backups =
+        start(1, 1, cluster -> cluster.settings().archiveIntervalMillis = 5_000);
     backups.backUp(first(backups), "old");
     backups.writeFile(20, 20);
     backups.world.runFor(TimeUnit.SECONDS.toNanos(20));
@@ -538,7 +545,8 @@ class BackupFaultsTest {
     BackupSchedule schedule = new BackupSchedule(60, 0, 1, 0, 2, 3);
     schedule(old, schedule);
     old.await(() -> old.state().kept().size() == 3);
-    BackupCluster next = new BackupCluster(4, 1, 1, cluster -> cluster.setArchiveInterval(5_000));
+    BackupCluster next =
+        new BackupCluster(4, 1, 1, cluster -> cluster.settings().archiveIntervalMillis = 5_000);
     for (String key : old.bucket.keys()) {
       next.store().put(key, old.store().get(key));
     }

@@ -88,7 +88,8 @@ class BackupRetentionTest {
 
   @Test
   void fewerArchivedLogsNeedAConfirmation() {
-    BackupCluster archiving = new BackupCluster(1, 1, 1, each -> each.setArchiveInterval(5_000));
+    BackupCluster archiving =
+        new BackupCluster(1, 1, 1, each -> each.settings().archiveIntervalMillis = 5_000);
     post(archiving, "schedule?every_seconds=10&keep=1&keep_days=2&keep_months=12");
     archiving.await(() -> archiving.state().kept().size() == 2);
 

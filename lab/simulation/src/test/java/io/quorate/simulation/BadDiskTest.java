@@ -89,7 +89,7 @@ class BadDiskTest {
       for (SimulatedHost host : cluster.hosts()) {
         EncryptedClusterTest.store(host, List.of(EncryptedClusterTest.newKey(world)));
       }
-      cluster.setEncryptionKeys(new KeySource.InFile(EncryptedClusterTest.KEYS));
+      cluster.settings().encryptionKeys = new KeySource.InFile(EncryptedClusterTest.KEYS);
     }
     cluster.startAll();
     registers.create(3);

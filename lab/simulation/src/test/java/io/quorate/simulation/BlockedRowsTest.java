@@ -117,7 +117,7 @@ class BlockedRowsTest {
   @ParameterizedTest
   @ValueSource(ints = {41, 58, 78})
   void aTransactionGoesOnSoonAfterItsProposersAnswerAgain(int seconds) {
-    RaceCluster patient = new RaceCluster(cluster -> cluster.stretchTimeLimits(120));
+    RaceCluster patient = new RaceCluster(cluster -> cluster.settings().timeFactor = 120);
     Gate outage = patient.hold(message -> message.step() != null);
     var answer = patient.begin(patient.incrementBoth());
     patient.run(1_000 * seconds);

@@ -25,7 +25,7 @@ class CanaryTest {
 
   private static SimulatedCluster start(long seed, int nodes) {
     SimulatedCluster cluster = new SimulatedCluster(new SimulatedWorld(seed), nodes);
-    cluster.setCanaryInterval(INTERVAL_MILLIS);
+    cluster.settings().canaryIntervalMillis = INTERVAL_MILLIS;
     cluster.startAll();
     return cluster;
   }

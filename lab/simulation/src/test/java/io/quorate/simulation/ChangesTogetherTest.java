@@ -193,7 +193,7 @@ class ChangesTogetherTest {
   @Test
   void nodesWithoutCommonRangesLeaveAtTheSameTime() {
     OwnershipRun run = new OwnershipRun(41, in("datacenter2"), 3, 1, Flaw.NONE);
-    run.cluster.setTokensPerNode(1);
+    run.cluster.settings().tokensPerNode = 1;
     for (int i = 0; i < 6; i++) {
       there(run);
     }

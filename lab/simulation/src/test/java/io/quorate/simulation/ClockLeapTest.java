@@ -24,7 +24,7 @@ class ClockLeapTest {
       new StoryCluster(
               3,
               cluster -> {
-                cluster.setRepairInterval(6_000);
+                cluster.settings().repairIntervalMillis = 6_000;
                 cluster.filterMessaging(messages::filter);
               })
           .withTable(3, "");

@@ -26,8 +26,8 @@ class ClusterHistoryTest {
 
   private SimulatedCluster start(int nodes) {
     SimulatedCluster cluster = new SimulatedCluster(world, nodes);
-    cluster.setTokensPerNode(1);
-    cluster.useVotersAsSeeds();
+    cluster.settings().tokensPerNode = 1;
+    cluster.settings().areVotersTheSeeds = true;
     cluster.startAll();
     return cluster;
   }

@@ -34,7 +34,7 @@ class ClusterStartTest {
   void aNewNodeIsReadyOnlyWhenItsClusterHasAVersion() {
     SimulatedCluster cluster = new SimulatedCluster(new SimulatedWorld(1), 1);
     SimulatedHost host = cluster.hosts().getFirst();
-    cluster.makeAlone(host);
+    cluster.settings(host).isAlone = true;
     host.slowDisk(100);
     cluster.startAll();
     assertThat(cluster.node(host).coordinator().metadata().version())
@@ -46,7 +46,7 @@ class ClusterStartTest {
   void aNodeThatIsAloneWaitsForNobody() {
     SimulatedWorld world = new SimulatedWorld(3);
     SimulatedCluster cluster = new SimulatedCluster(world, 1);
-    cluster.makeAlone(cluster.hosts().getFirst());
+    cluster.settings(cluster.hosts().getFirst()).isAlone = true;
     cluster.startAll();
     assertThat(world.elapsedNanos()).isLessThan(TimeUnit.MILLISECONDS.toNanos(400));
   }
@@ -60,7 +60,7 @@ class ClusterStartTest {
     world.runFor(TimeUnit.SECONDS.toNanos(2));
     SimulatedHost host = cluster.hosts().getFirst();
     host.crash();
-    cluster.makeAlone(host);
+    cluster.settings(host).isAlone = true;
     cluster.mayFail(host);
     cluster.start(host);
     assertThat(world.runUntil(() -> !host.isUp(), TimeUnit.SECONDS.toNanos(10))).isTrue();

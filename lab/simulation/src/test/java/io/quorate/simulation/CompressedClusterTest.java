@@ -115,7 +115,7 @@ class CompressedClusterTest {
   /** A start first restores a snapshot of the metadata, which is older than the change. */
   @Test
   void aStartDoesNotPutOldSettingsBack() throws IOException {
-    cluster.setSnapshotInterval(20);
+    cluster.settings().metadataSnapshotEntries = 20;
     load();
     for (int change = 0; change < 20; change++) {
       execute("ALTER TABLE ks.t WITH comment = '%d'".formatted(change));

@@ -26,7 +26,7 @@ class ContendedRowsTest {
   @Test
   void eachClientGetsItsTurnWithSlowSyncs() {
     RegionsCluster regions =
-        prepared(new RegionsCluster(3, 1, cluster -> cluster.stretchTimeLimits(8)));
+        prepared(new RegionsCluster(3, 1, cluster -> cluster.settings().timeFactor = 8));
     regions.cluster.hosts().forEach(host -> host.slowSyncs(TimeUnit.MILLISECONDS.toNanos(600)));
     // Until all nodes have measured their disks, some seem sick. A new proposer has a new queue.
     regions.fill(4);

@@ -45,7 +45,7 @@ class DamagedInternalTablesTest {
 
   @BeforeEach
   void start() {
-    cluster.setCanaryInterval(1_000);
+    cluster.settings().canaryIntervalMillis = 1_000;
     cluster.startAll();
     Registers schema = new Registers(cluster, new History());
     schema.create(3);

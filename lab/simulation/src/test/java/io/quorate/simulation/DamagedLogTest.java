@@ -160,7 +160,7 @@ class DamagedLogTest {
     if (isEncrypted) {
       String key = Base64.getEncoder().encodeToString(new byte[32]);
       EncryptedClusterTest.store(cluster.hosts().getFirst(), List.of(key));
-      cluster.setEncryptionKeys(new KeySource.InFile(EncryptedClusterTest.KEYS));
+      cluster.settings().encryptionKeys = new KeySource.InFile(EncryptedClusterTest.KEYS);
     }
   }
 

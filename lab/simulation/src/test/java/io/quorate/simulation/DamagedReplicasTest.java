@@ -77,9 +77,9 @@ class DamagedReplicasTest {
   @Test
   @Tag("ci")
   void aRefillMayTakeLongerThanARound() throws IOException {
-    cluster.setRepairInterval(1_000);
-    cluster.setPurgeWaitsForHints(
-        false); // so the horizon moves while the rounds leave the node out
+    cluster.settings().repairIntervalMillis = 1_000;
+    cluster.settings().purgeWaitsForHints =
+        false; // so the horizon moves while the rounds leave the node out
     writeOneRow();
     SimulatedHost victim = cluster.hosts().getLast();
     victim.slowSyncs(TimeUnit.SECONDS.toNanos(1));

@@ -192,7 +192,7 @@ class DeadNodesTest {
       run.world.runFor(TimeUnit.SECONDS.toNanos(1));
       List<SimulatedHost> hosts = List.copyOf(run.cluster.hosts());
       SimulatedHost newNode = run.cluster.addHost();
-      run.cluster.setRack(newNode, "rack1");
+      run.cluster.settings(newNode).rack = "rack1";
 
       run.cluster.start(newNode);
       run.await(moment);
@@ -320,7 +320,8 @@ class DeadNodesTest {
   void aNodeThatIsDeadForLongIsRemovedIfThePolicySaysSo() {
     OwnershipPolicy policy = new OwnershipPolicy(5_000, 40_000);
     OwnershipRun run =
-        new OwnershipRun(5, OVER_RACKS, 6, 3, Flaw.NONE, all -> all.setOwnershipPolicy(policy));
+        new OwnershipRun(
+            5, OVER_RACKS, 6, 3, Flaw.NONE, all -> all.settings().ownershipPolicy = policy);
     List<SimulatedHost> hosts = List.copyOf(run.cluster.hosts());
     run.work(1);
     run.world.runFor(TimeUnit.SECONDS.toNanos(2));
@@ -340,7 +341,8 @@ class DeadNodesTest {
   void theTimeOfAnOutageDoesNotCountForTheRemoval() {
     OwnershipPolicy policy = new OwnershipPolicy(5_000, 40_000);
     OwnershipRun run =
-        new OwnershipRun(5, OVER_RACKS, 6, 3, Flaw.NONE, all -> all.setOwnershipPolicy(policy));
+        new OwnershipRun(
+            5, OVER_RACKS, 6, 3, Flaw.NONE, all -> all.settings().ownershipPolicy = policy);
     List<SimulatedHost> hosts = List.copyOf(run.cluster.hosts());
     hosts.forEach(host -> cutOff(run, host));
     run.world.runFor(TimeUnit.SECONDS.toNanos(60));
@@ -359,7 +361,8 @@ class DeadNodesTest {
   void theLastNodeOfARackThatReturnsIsNotRemoved() {
     OwnershipPolicy policy = new OwnershipPolicy(5_000, 40_000);
     OwnershipRun run =
-        new OwnershipRun(5, OVER_RACKS, 6, 3, Flaw.NONE, all -> all.setOwnershipPolicy(policy));
+        new OwnershipRun(
+            5, OVER_RACKS, 6, 3, Flaw.NONE, all -> all.settings().ownershipPolicy = policy);
     List<SimulatedHost> rack = List.of(run.cluster.hosts().get(2), run.cluster.hosts().get(5));
     rack.forEach(SimulatedHost::crash);
     run.world.runFor(TimeUnit.SECONDS.toNanos(60));
@@ -377,7 +380,8 @@ class DeadNodesTest {
   void aJoinSurvivesAnOutageOfTheNetwork() {
     OwnershipPolicy policy = new OwnershipPolicy(2_000, 0);
     OwnershipRun run =
-        new OwnershipRun(5, OVER_RACKS, 3, 3, Flaw.NONE, all -> all.setOwnershipPolicy(policy));
+        new OwnershipRun(
+            5, OVER_RACKS, 3, 3, Flaw.NONE, all -> all.settings().ownershipPolicy = policy);
     SimulatedHost joining = run.cluster.addHost();
     run.cluster.start(joining);
     run.await(Moment.ANNOUNCED);

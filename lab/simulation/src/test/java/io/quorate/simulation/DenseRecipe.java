@@ -64,8 +64,8 @@ enum DenseRecipe {
 
     /** The least sizes of parts and subcompactions are shares of the memory and of the disk. */
     static void equip(SimulatedCluster cluster) {
-      cluster.setMemtableBytes(1 << 20);
-      cluster.setRowSizes(RowSizes.DEFAULT);
+      cluster.settings().memtableBytes = 1 << 20;
+      cluster.settings().rowSizes = RowSizes.DEFAULT;
       long usableBytes = EngineOptions.DEFAULT.reservedDiskBytes() + DISK_BYTES;
       cluster.beforeStart(
           host -> host.disk().pretendSpace("/tables/", DISK_BYTES, () -> usableBytes));

@@ -33,9 +33,9 @@ class DistantStreamingTest {
           4,
           2,
           cluster -> {
-            cluster.setRowSizes(RowSizes.DEFAULT);
-            cluster.setTransferSizes(new TransferSizes(0, 1 << 30, 100, 8 << 10));
-            cluster.setMemtableBytes(64 << 20);
+            cluster.settings().rowSizes = RowSizes.DEFAULT;
+            cluster.settings().transferSizes = new TransferSizes(0, 1 << 30, 100, 8 << 10);
+            cluster.settings().memtableBytes = 64 << 20;
           });
   private final SimulatedHost writer = regions.host(0, 0);
 

@@ -50,7 +50,7 @@ class EncryptedClusterTest {
               Scenario.STEADY.recipe(seed),
               cluster -> {
                 cluster.hosts().forEach(host -> all.add(new Rotations(cluster, host)));
-                cluster.setEncryptionKeys(new KeySource.InFile(KEYS));
+                cluster.settings().encryptionKeys = new KeySource.InFile(KEYS);
               });
       assertThat(verdict.violations()).as("seed %d", seed).isEmpty();
       for (Rotations one : all) {
@@ -81,7 +81,7 @@ class EncryptedClusterTest {
                     .world()
                     .after(
                         SECONDS.toNanos(5),
-                        () -> cluster.setEncryptionKeys(new KeySource.InFile(KEYS)));
+                        () -> cluster.settings().encryptionKeys = new KeySource.InFile(KEYS));
               });
       assertThat(verdict.violations()).as("seed %d", seed).isEmpty();
       for (SimulatedHost host : hosts) {
@@ -102,7 +102,7 @@ class EncryptedClusterTest {
     SimulatedCluster cluster = new SimulatedCluster(world, 1);
     SimulatedHost host = cluster.hosts().getFirst();
     store(host, List.of(newKey(world)));
-    cluster.setEncryptionKeys(new KeySource.InFile(KEYS));
+    cluster.settings().encryptionKeys = new KeySource.InFile(KEYS);
     cluster.startAll();
     Registers registers = new Registers(cluster, new History());
     registers.create(1);
@@ -150,7 +150,7 @@ class EncryptedClusterTest {
             cluster -> {
               keys.add(newKey(cluster.world()));
               store(cluster.hosts().getFirst(), keys);
-              cluster.setEncryptionKeys(new KeySource.InFile(KEYS));
+              cluster.settings().encryptionKeys = new KeySource.InFile(KEYS);
             });
     SimulatedHost host = nodes.first;
     RunningNode node = nodes.cluster.node(host);
@@ -262,7 +262,7 @@ class EncryptedClusterTest {
             cluster -> {
               keys.add(newKey(cluster.world()));
               store(cluster.hosts().getFirst(), keys);
-              cluster.setEncryptionKeys(new KeySource.InFile(KEYS));
+              cluster.settings().encryptionKeys = new KeySource.InFile(KEYS);
             });
     SimulatedHost host = backups.serving().getFirst();
     assertThat(backups.backUp(host, "first")).isEmpty();

@@ -30,7 +30,7 @@ class ExcusesTest {
   @Test
   void aFaultyLeaderExcusesOnlyItsOwnPartitions() {
     SimulatedCluster cluster = new SimulatedCluster(new SimulatedWorld(1), 3);
-    cluster.stretchTimeLimits(10); // so that no request turns to a second leader
+    cluster.settings().timeFactor = 10; // so that no request turns to a second leader
     cluster.filterMessaging(
         (_, real) -> new MessageTap(real, (_, message) -> MessageTap.isToProposer(message)));
     var checker = new AvailabilityChecker(cluster, _ -> false, _ -> false, _ -> false, () -> false);

@@ -44,8 +44,8 @@ class ExpiryDuringAbsenceTest {
   private int rows;
 
   private void start() {
-    cluster.setRepairInterval(6_000);
-    cluster.setHintWindow(0);
+    cluster.settings().repairIntervalMillis = 6_000;
+    cluster.settings().hintWindowMillis = 0;
     cluster.startAll();
     run(
         "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");

@@ -198,9 +198,9 @@ class FeedCopiesTest {
             cluster -> {
               cluster.addHost();
               cluster.addHost();
-              cluster.setRack(cluster.hosts().get(0), "a");
-              cluster.setRack(cluster.hosts().get(1), "b");
-              cluster.setOwnershipPolicy(new OwnershipPolicy(1_000, 0));
+              cluster.settings(cluster.hosts().get(0)).rack = "a";
+              cluster.settings(cluster.hosts().get(1)).rack = "b";
+              cluster.settings().ownershipPolicy = new OwnershipPolicy(1_000, 0);
             });
     useTopology(nodes, "'datacenter1': 3", true);
     nodes.catchUp(nodes.a);
@@ -288,7 +288,8 @@ class FeedCopiesTest {
   @Test
   void onlyLiveCellsMakeARowTooLarge() {
     FeedCluster nodes =
-        new FeedCluster(true, cluster -> cluster.setRowSizes(new RowSizes(256, 128, 1_000, 2_000)));
+        new FeedCluster(
+            true, cluster -> cluster.settings().rowSizes = new RowSizes(256, 128, 1_000, 2_000));
     nodes.execute(
         nodes.a,
         "CREATE TABLE ks.w (k int, c int, s set<int>, PRIMARY KEY (k, c)) WITH cdc = true");
@@ -323,7 +324,8 @@ class FeedCopiesTest {
   @Test
   void aPauseMakesNoRowTooLarge() {
     FeedCluster nodes =
-        new FeedCluster(true, cluster -> cluster.setRowSizes(new RowSizes(256, 128, 1_000, 2_000)));
+        new FeedCluster(
+            true, cluster -> cluster.settings().rowSizes = new RowSizes(256, 128, 1_000, 2_000));
     nodes.execute(
         nodes.a, "CREATE TABLE ks.w (k int PRIMARY KEY, s set<int>, v int) WITH cdc = true");
     nodes.run(200);

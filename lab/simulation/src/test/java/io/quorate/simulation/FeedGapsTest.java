@@ -163,7 +163,8 @@ class FeedGapsTest {
   /** The retention is shorter than the margin, as it is with a very long write timeout. */
   @Test
   void oldEntriesLeaveTheDiskAndEndOnlyOldCursors() {
-    FeedCluster nodes = new FeedCluster(true, cluster -> cluster.setFeedRetention(60_000));
+    FeedCluster nodes =
+        new FeedCluster(true, cluster -> cluster.settings().feedRetentionMillis = 60_000);
     nodes.catchUp(nodes.c);
     byte[] old = nodes.cursor;
     writeRows(nodes, 0);
@@ -234,7 +235,7 @@ class FeedGapsTest {
   @Test
   void aRestoreEndsTheCursor() {
     FeedCluster nodes =
-        new FeedCluster(true, cluster -> cluster.setBackups(SimulatedBackups.config(0)));
+        new FeedCluster(true, cluster -> cluster.settings().backups = SimulatedBackups.config(0));
     writeRows(nodes, 0);
     assertThat(new SimulatedBackups(nodes.cluster).backUp(nodes.a, "full")).isEmpty();
     nodes.execute(nodes.a, "TRUNCATE ks.t");
@@ -271,7 +272,7 @@ class FeedGapsTest {
   @ValueSource(booleans = {false, true})
   void aCrashEndsTheCursorOnlyWhileFilesAreAdded(boolean hasEnded) throws IOException {
     FeedCluster nodes =
-        new FeedCluster(false, cluster -> cluster.setBackups(SimulatedBackups.config(0)));
+        new FeedCluster(false, cluster -> cluster.settings().backups = SimulatedBackups.config(0));
     for (var each : prepareImports(nodes).entrySet()) {
       if (hasEnded) {
         each.getKey().begin(each.getValue(), Callback.ended(() -> {}));
@@ -298,7 +299,7 @@ class FeedGapsTest {
   @Test
   void anImportFailsIfItsTableGetsAFeedMeanwhile() throws IOException {
     FeedCluster nodes =
-        new FeedCluster(false, cluster -> cluster.setBackups(SimulatedBackups.config(0)));
+        new FeedCluster(false, cluster -> cluster.settings().backups = SimulatedBackups.config(0));
     Map<LocalImports, SnapshotImport.Request> begun = prepareImports(nodes);
     nodes.execute(nodes.a, "ALTER TABLE ks.t WITH cdc = true");
     nodes.run(200);
@@ -314,7 +315,8 @@ class FeedGapsTest {
   /** The entries of each shard are more than one tail may hold. */
   @Test
   void largeEntriesAreReadInSteps() {
-    FeedCluster nodes = new FeedCluster(true, cluster -> cluster.setMemtableBytes(16 << 20));
+    FeedCluster nodes =
+        new FeedCluster(true, cluster -> cluster.settings().memtableBytes = 16 << 20);
     nodes.execute(nodes.a, "CREATE TABLE ks.w (k int, c text, PRIMARY KEY (k, c)) WITH cdc = true");
     nodes.await(() -> nodes.cluster.metadata(nodes.c).table("ks", "w") != null);
     Set<Object> keys = new HashSet<>();

@@ -307,8 +307,8 @@ class FeedRacesTest {
     return new FeedCluster(
         true,
         cluster -> {
-          cluster.setTransferSizes(new TransferSizes(0, 64 << 10, 100, 2 << 10));
-          cluster.setOwnershipPolicy(new OwnershipPolicy(1_000, 0));
+          cluster.settings().transferSizes = new TransferSizes(0, 64 << 10, 100, 2 << 10);
+          cluster.settings().ownershipPolicy = new OwnershipPolicy(1_000, 0);
         });
   }
 

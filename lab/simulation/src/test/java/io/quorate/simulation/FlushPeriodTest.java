@@ -10,7 +10,8 @@ class FlushPeriodTest {
   @ParameterizedTest
   @CsvSource({"2000, 1", "60000, 0", "0, 0"})
   void aCrashKeepsTheWritesFromBeforeThePeriod(int periodMillis, int keptValues) {
-    StoryCluster nodes = new StoryCluster(1, cluster -> cluster.setMemtableMaxAge(3_600_000));
+    StoryCluster nodes =
+        new StoryCluster(1, cluster -> cluster.settings().memtableMaxAgeMillis = 3_600_000);
     nodes.withTable(1, "WITH memtable_flush_period_in_ms = " + periodMillis);
     nodes.run("ALTER KEYSPACE k WITH durable_writes = false");
     nodes.runFor(5);

@@ -49,8 +49,8 @@ class GracePeriodTest {
     return new StoryCluster(
         3,
         cluster -> {
-          cluster.setRepairInterval(6_000);
-          cluster.keepDefaultGrace();
+          cluster.settings().repairIntervalMillis = 6_000;
+          cluster.settings().hasDefaultGrace = true;
         });
   }
 

@@ -40,10 +40,10 @@ class HalfAliveTest {
       new StoryCluster(
               4,
               nodes -> {
-                nodes.setRepairInterval(4_000);
-                nodes.setOwnershipPolicy(new OwnershipPolicy(3_000, 20_000));
-                nodes.setVoterPolicy(new VoterPolicy(0, 10_000));
-                nodes.setBackups(SimulatedBackups.config(0));
+                nodes.settings().repairIntervalMillis = 4_000;
+                nodes.settings().ownershipPolicy = new OwnershipPolicy(3_000, 20_000);
+                nodes.settings().voterPolicy = new VoterPolicy(0, 10_000);
+                nodes.settings().backups = SimulatedBackups.config(0);
               })
           .withTable(3, "");
   private final SimulatedCluster cluster = story.cluster;

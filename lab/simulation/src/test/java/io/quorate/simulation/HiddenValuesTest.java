@@ -662,8 +662,8 @@ class HiddenValuesTest {
         new FeedCluster(
             true,
             cluster -> {
-              cluster.keepDefaultGrace();
-              cluster.setRepairInterval(15_000);
+              cluster.settings().hasDefaultGrace = true;
+              cluster.settings().repairIntervalMillis = 15_000;
             });
     createWideTable("");
     holdInsertAndGrant(Way.MESSAGE, k, ttl).open();
@@ -918,14 +918,14 @@ class HiddenValuesTest {
   void aCursorFromBeforeTheUpgradeServesOnlyTheReadersOfThatTime() {
     nodes =
         new FeedCluster(
-            true, all -> all.hosts().forEach(it -> all.setClusterVersion(it, LAST_RELEASE)));
+            true, all -> all.hosts().forEach(it -> all.settings(it).clusterVersion = LAST_RELEASE));
     grant("anna");
     nodes.catchUp(nodes.a);
     byte[] stored = Objects.requireNonNull(nodes.cursor);
     assertThat(Seal.isSealed(stored)).isFalse();
     for (SimulatedHost host : nodes.cluster.hosts()) {
       host.kill();
-      nodes.cluster.setClusterVersion(host, ClusterVersion.LATEST);
+      nodes.cluster.settings(host).clusterVersion = ClusterVersion.LATEST;
       nodes.start(host);
     }
     for (int version : List.of(ClusterVersion.STORED_RESULTS.number(), ClusterVersion.LATEST)) {

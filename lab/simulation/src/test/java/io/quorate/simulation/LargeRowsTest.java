@@ -41,9 +41,9 @@ class LargeRowsTest {
 
   @BeforeEach
   void createTable() {
-    cluster.setRowSizes(new RowSizes(512, 256, 4_000, 20_000));
-    cluster.setHintWindow(1);
-    cluster.setRepairInterval(1_000_000);
+    cluster.settings().rowSizes = new RowSizes(512, 256, 4_000, 20_000);
+    cluster.settings().hintWindowMillis = 1;
+    cluster.settings().repairIntervalMillis = 1_000_000;
     cluster.startAll();
     run(
         "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
@@ -296,7 +296,7 @@ class LargeRowsTest {
       fill("m", ROW);
       fill("s", " WHERE k = 1");
       removeBelow(100);
-      cluster.setRepairInterval(2_000);
+      cluster.settings().repairIntervalMillis = 2_000;
     });
     for (SimulatedHost host : cluster.hosts().subList(0, 2)) { // they take the new interval
       host.crash();

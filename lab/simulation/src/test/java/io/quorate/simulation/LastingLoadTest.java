@@ -53,8 +53,8 @@ class LastingLoadTest {
   void batchWorkLetsTheHintsOfASlowerDiskEnd() {
     SimulatedWorld world = new SimulatedWorld(1);
     SimulatedCluster cluster = new SimulatedCluster(world, 3);
-    cluster.setMemtableBytes(2 << 20);
-    cluster.setRowSizes(RowSizes.DEFAULT);
+    cluster.settings().memtableBytes = 2 << 20;
+    cluster.settings().rowSizes = RowSizes.DEFAULT;
     cluster.startAll();
     createTable(cluster);
     world.runFor(SECONDS.toNanos(1));
@@ -192,13 +192,13 @@ class LastingLoadTest {
     private double topRate;
 
     HalfLoad() {
-      cluster.setMemtableBytes(4 << 20);
-      cluster.setMemtableMaxAge(3_000); // frees the commit log, which is on the heap
-      cluster.setRowSizes(RowSizes.DEFAULT);
+      cluster.settings().memtableBytes = 4 << 20;
+      cluster.settings().memtableMaxAgeMillis = 3_000; // frees the commit log, which is on the heap
+      cluster.settings().rowSizes = RowSizes.DEFAULT;
       // As on real nodes: a chunk is a short step, and a range is larger than the read-ahead.
-      cluster.setTransferSizes(new TransferSizes(1 << 20, 64 << 20, 1_024, 128 << 10));
-      cluster.setTokensPerNode(2);
-      cluster.setBackups(SimulatedBackups.config(0));
+      cluster.settings().transferSizes = new TransferSizes(1 << 20, 64 << 20, 1_024, 128 << 10);
+      cluster.settings().tokensPerNode = 2;
+      cluster.settings().backups = SimulatedBackups.config(0);
       cluster.beforeStart(host -> host.limitBandwidth(32 << 20));
       cluster.startAll();
       createTable(cluster);

@@ -41,7 +41,7 @@ class LongKeysTest {
 
   @BeforeEach
   void start() {
-    cluster.setHintWindow(0);
+    cluster.settings().hintWindowMillis = 0;
     cluster.filterMessaging(lost::filter);
     cluster.startAll();
   }

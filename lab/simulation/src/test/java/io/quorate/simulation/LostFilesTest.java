@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** If this breaks, a node acknowledges writes to deleted files, or takes lost data for none. */
 class LostFilesTest {
   private final StoryCluster nodes =
-      new StoryCluster(3, cluster -> cluster.setHintWindow(3_600_000))
+      new StoryCluster(3, cluster -> cluster.settings().hintWindowMillis = 3_600_000)
           .withTable(3, "WITH allow_auto_snapshot = false");
   private final SimulatedHost host = nodes.last;
   private final String table = "storage/tables/" + nodes.cluster.metadata().table("k", "t").id();

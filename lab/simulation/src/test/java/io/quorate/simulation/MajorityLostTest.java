@@ -35,7 +35,7 @@ class MajorityLostTest {
 
   /** Five nodes with three voters. */
   private void start() {
-    cluster.setVoterPolicy(new VoterPolicy(3, 600_000));
+    cluster.settings().voterPolicy = new VoterPolicy(3, 600_000);
     cluster.startAll();
     registers.create(3);
     for (int i = 0; i < 2; i++) {

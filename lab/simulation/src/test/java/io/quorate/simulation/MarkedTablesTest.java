@@ -30,7 +30,7 @@ class MarkedTablesTest extends OnlyCopiesFixture {
   @Test
   @Tag("soak")
   void aClusterOf30NodesPurgesAlthoughOneIsAlwaysDown() {
-    begin(30, "", cluster -> cluster.setTokensPerNode(1));
+    begin(30, "", cluster -> cluster.settings().tokensPerNode = 1);
     story.run("CREATE TABLE k.hinted (k int PRIMARY KEY, v int)");
     story.run("CREATE TABLE k.batched (k int PRIMARY KEY, v int)");
     story.await(story.cluster::hasOneEpoch);
@@ -157,7 +157,7 @@ class MarkedTablesTest extends OnlyCopiesFixture {
   @Test
   @Tag("soak")
   void aBatchWithAnOldTimestampIsNotLoggedBehindTheReportOfItsSecondLog() {
-    begin(7, "", cluster -> cluster.setRepairInterval(30_000));
+    begin(7, "", cluster -> cluster.settings().repairIntervalMillis = 30_000);
     SimulatedHost partner = story.cluster.hosts().get(5);
     UUID partnerId = nodeOf(partner).hostId();
     UUID holderId = nodeOf(holder).hostId();

@@ -29,8 +29,8 @@ class MinorityTest {
               far = List.copyOf(cluster.hosts().subList(0, farNodes));
               near = List.copyOf(cluster.hosts().subList(farNodes, farNodes + nearNodes));
               near.forEach(host -> cluster.setDatacenter(host, "near"));
-              cluster.setSnapshotInterval(snapshotEntries);
-              cluster.setRepairInterval(2_000);
+              cluster.settings().metadataSnapshotEntries = snapshotEntries;
+              cluster.settings().repairIntervalMillis = 2_000;
             });
     story.run(
         "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'near': %d, 'datacenter1': %d}"

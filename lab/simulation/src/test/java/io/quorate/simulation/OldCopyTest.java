@@ -31,7 +31,7 @@ class OldCopyTest {
   void aNodeWithAnOldCopyOfItsDataDoesNotServe() {
     SimulatedWorld world = new SimulatedWorld(1);
     SimulatedCluster cluster = new SimulatedCluster(world, 4);
-    cluster.setRepairInterval(6_000);
+    cluster.settings().repairIntervalMillis = 6_000;
     cluster.startAll();
     new Registers(cluster, new History()).create(3);
     run(world, 40);

@@ -44,8 +44,8 @@ abstract class OnlyCopiesFixture {
         new StoryCluster(
                 nodes,
                 cluster -> {
-                  cluster.setHintWindow(TimeUnit.HOURS.toMillis(3));
-                  cluster.setRepairInterval(6_000);
+                  cluster.settings().hintWindowMillis = TimeUnit.HOURS.toMillis(3);
+                  cluster.settings().repairIntervalMillis = 6_000;
                   cluster.filterMessaging(messages::filter);
                   settings.accept(cluster);
                 })

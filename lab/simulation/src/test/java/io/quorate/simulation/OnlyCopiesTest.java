@@ -100,7 +100,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   @Test
   @Tag("soak")
   void aBatchWithoutAHintDoesNotStopTheRounds() {
-    begin(3, "", cluster -> cluster.setHintWindow(0));
+    begin(3, "", cluster -> cluster.settings().hintWindowMillis = 0);
     String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
     story.last.kill();
     story.ask(holder, QueryParameters.of(ALL), "BEGIN BATCH " + both + "; APPLY BATCH");
@@ -115,7 +115,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   @Test
   @Tag("ci")
   void aRoundReplaysABatchBeforeThePurgePassesIt() {
-    replayAfterALossOfMessages(1, cluster -> cluster.setPurgeWaitsForHints(false));
+    replayAfterALossOfMessages(1, cluster -> cluster.settings().purgeWaitsForHints = false);
   }
 
   /** The first replays fail, and many rounds end before the periodic replay is due. */
@@ -123,11 +123,11 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   @ValueSource(ints = {1, 6, 15})
   @Tag("soak")
   void aBatchWaitsUntilAReplaySucceeds(int seconds) {
-    replayAfterALossOfMessages(seconds, cluster -> cluster.setHintWindow(0));
+    replayAfterALossOfMessages(seconds, cluster -> cluster.settings().hintWindowMillis = 0);
   }
 
   private void replayAfterALossOfMessages(int seconds, Consumer<SimulatedCluster> settings) {
-    begin(3, "", settings.andThen(cluster -> cluster.setRepairInterval(1_000)));
+    begin(3, "", settings.andThen(cluster -> cluster.settings().repairIntervalMillis = 1_000));
     String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
     pauseHints(true);
     messages.lose((_, to, message) ->
@@ -183,8 +183,8 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
         5,
         "",
         cluster -> {
-          cluster.setHintWindow(30_000);
-          cluster.setTokensPerNode(1);
+          cluster.settings().hintWindowMillis = 30_000;
+          cluster.settings().tokensPerNode = 1;
         });
     holder =
         story.cluster.hosts().subList(1, 4).stream()
@@ -209,8 +209,8 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
         7,
         "",
         cluster -> {
-          cluster.setHintWindow(0);
-          cluster.setTokensPerNode(1);
+          cluster.settings().hintWindowMillis = 0;
+          cluster.settings().tokensPerNode = 1;
         });
     String both = insertion(keys.getFirst()) + "; " + insertion(keysOf(story.first).getFirst());
     story.last.kill();
@@ -323,7 +323,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   @Test
   @Tag("soak")
   void aNodeThatLeavesHandsNoHintToAJoiningNode() {
-    begin(6, "", cluster -> cluster.setTokensPerNode(1));
+    begin(6, "", cluster -> cluster.settings().tokensPerNode = 1);
     SimulatedHost joiner = story.cluster.addHost();
     messages.lose((from, _, message) -> from.equals(joiner.name()) && isFetch(message));
     story.cluster.start(joiner);
@@ -437,7 +437,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
         "",
         cluster -> {
           cluster.setDatacenter(cluster.hosts().getLast(), "far");
-          cluster.setHintWindow(isBatch ? 0 : 3_600_000);
+          cluster.settings().hintWindowMillis = isBatch ? 0 : 3_600_000;
         });
     moveRowsTo("far");
     runRounds(4);
@@ -461,7 +461,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   @Test
   @Tag("soak")
   void aLeavingNodeTriesOtherNodesForItsHints() {
-    begin(5, "", cluster -> cluster.setTokensPerNode(1));
+    begin(5, "", cluster -> cluster.settings().tokensPerNode = 1);
     holder =
         story.cluster.hosts().subList(1, 4).stream()
             .filter(this::canLeaveAlone)
@@ -509,7 +509,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   @Test
   @Tag("soak")
   void aReplayThatIsPlannedAgainBringsNoDeletedRowBack() {
-    begin(5, "", cluster -> cluster.setPurgeWaitsForHints(false));
+    begin(5, "", cluster -> cluster.settings().purgeWaitsForHints = false);
     String both = insertion(keys.getFirst()) + "; " + insertion(keys.getLast());
     story.last.kill();
     story.ask(holder, QueryParameters.of(ALL), "BEGIN BATCH " + both + "; APPLY BATCH");
@@ -525,7 +525,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   @Test
   @Tag("soak")
   void withoutTheWaitOfThePurgeTheWritesAreGivenUpWithAnAlert() {
-    begin(5, "", cluster -> cluster.setPurgeWaitsForHints(false));
+    begin(5, "", cluster -> cluster.settings().purgeWaitsForHints = false);
     insertWhileTheReplicaIsDown("");
     holder.kill();
     story.start(story.last);
@@ -591,7 +591,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   @Test
   @Tag("soak")
   void aNodeLeavesWithAHintAtAnyForARemovedNodeWhoseSuccessorIsDown() {
-    begin(6, "", cluster -> cluster.setTokensPerNode(1));
+    begin(6, "", cluster -> cluster.settings().tokensPerNode = 1);
     UUID removed = leave(story.cluster.hosts().get(4));
     holder =
         story.cluster.hosts().subList(1, 4).stream()
@@ -679,7 +679,7 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
   @Test
   @Tag("soak")
   void aNodeThatHasSkippedADropKeepsNoWriteThatIsTooOld() {
-    beginForUndo(5, "", cluster -> cluster.setSnapshotInterval(8));
+    beginForUndo(5, "", cluster -> cluster.settings().metadataSnapshotEntries = 8);
     dropWhileTheHolderIsDown();
     story.await(() -> !story.cluster.hasHints(holder));
 
@@ -695,9 +695,9 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
         5,
         "",
         cluster -> {
-          cluster.setSnapshotInterval(8);
-          cluster.setPurgeWaitsForHints(false);
-          cluster.setBackups(SimulatedBackups.config(0));
+          cluster.settings().metadataSnapshotEntries = 8;
+          cluster.settings().purgeWaitsForHints = false;
+          cluster.settings().backups = SimulatedBackups.config(0);
           cluster.setDatacenter(cluster.hosts().getLast(), "old");
           cluster.setDatacenter(cluster.hosts().getFirst(), "new");
         });
@@ -763,8 +763,8 @@ class OnlyCopiesTest extends OnlyCopiesFixture {
         nodes,
         options,
         settings.andThen(cluster -> {
-          cluster.setPurgeWaitsForHints(false);
-          cluster.setBackups(SimulatedBackups.config(0));
+          cluster.settings().purgeWaitsForHints = false;
+          cluster.settings().backups = SimulatedBackups.config(0);
         }));
     story.run(insertion(keysOf(holder).getFirst()));
     story.run(insertion(keysOf(story.last, ROWS + 1).getLast()));

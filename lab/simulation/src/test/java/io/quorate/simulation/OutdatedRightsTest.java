@@ -136,10 +136,10 @@ class OutdatedRightsTest {
         new StoryCluster(
                 3,
                 nodes -> {
-                  nodes.requireLogins();
+                  nodes.settings().requiresLogins = true;
                   nodes.filterMessaging(messages::filter);
-                  nodes.setBackups(SimulatedBackups.config(0));
-                  nodes.hosts().forEach(host -> nodes.setClusterVersion(host, version));
+                  nodes.settings().backups = SimulatedBackups.config(0);
+                  nodes.hosts().forEach(host -> nodes.settings(host).clusterVersion = version);
                 })
             .withTable(3, "");
     cluster = story.cluster;

@@ -68,7 +68,7 @@ final class OwnershipRun {
     world = new SimulatedWorld(seed);
     cluster = new SimulatedCluster(world, nodes);
     for (int i = 0; i < nodes; i++) {
-      cluster.setRack(cluster.hosts().get(i), "rack" + (i % racks + 1));
+      cluster.settings(cluster.hosts().get(i)).rack = "rack" + (i % racks + 1);
     }
     cluster.filterMessaging(
         (host, messaging) -> new FlawedMessaging(messaging, cluster, host, flaw));

@@ -119,7 +119,7 @@ class PacedWritesTest {
 
   private void start(String strategy, int... diskBytesPerSecond) {
     cluster = new SimulatedCluster(world, diskBytesPerSecond.length);
-    cluster.setMemtableBytes(1 << 20);
+    cluster.settings().memtableBytes = 1 << 20;
     if (isLastRemote) {
       cluster.setDatacenter(cluster.hosts().getLast(), "far");
     }

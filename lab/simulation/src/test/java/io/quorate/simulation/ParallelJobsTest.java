@@ -70,9 +70,9 @@ class ParallelJobsTest {
     Jobs(int cores, int rows) {
       this.cores = cores;
       this.rows = rows;
-      cluster.setMemtableBytes(32 << 20);
-      cluster.setTransferSizes(new TransferSizes(0, 16 << 20, 100, 64 << 10));
-      cluster.setBackups(SimulatedBackups.config(0));
+      cluster.settings().memtableBytes = 32 << 20;
+      cluster.settings().transferSizes = new TransferSizes(0, 16 << 20, 100, 64 << 10);
+      cluster.settings().backups = SimulatedBackups.config(0);
       equip(first);
       cluster.startAll();
       execute(

@@ -597,7 +597,7 @@ class PointInTimeTest {
     begin(
         8,
         () -> {
-          cluster.setEncryptionKeys(new KeySource.InFile(EncryptedClusterTest.KEYS));
+          cluster.settings().encryptionKeys = new KeySource.InFile(EncryptedClusterTest.KEYS);
           cluster.hosts().forEach(host -> EncryptedClusterTest.store(host, keys.subList(0, 1)));
         });
     long early = nowMicros();
@@ -661,9 +661,9 @@ class PointInTimeTest {
     world = new SimulatedWorld(seed);
     bucket = world.bucket("backups");
     cluster = new SimulatedCluster(world, 3);
-    cluster.setBackups(
-        new BackupConfig(Path.of("/backups"), new Bucket("backups", "", null, null, null), 0));
-    cluster.setArchiveInterval(500);
+    cluster.settings().backups =
+        new BackupConfig(Path.of("/backups"), new Bucket("backups", "", null, null, null), 0);
+    cluster.settings().archiveIntervalMillis = 500;
     beforeStart.run();
     cluster.startAll();
     client = new CqlClient(cluster);

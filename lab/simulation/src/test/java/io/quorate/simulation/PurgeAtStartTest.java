@@ -34,7 +34,7 @@ class PurgeAtStartTest {
     SimulatedWorld world = new SimulatedWorld(1);
     SimulatedCluster cluster = new SimulatedCluster(world, 3);
     SmallRows rows = new SmallRows(cluster, new UUID(1, 1), "ks", "t", SmallRows.withGrace(10));
-    cluster.setHintWindow(0);
+    cluster.settings().hintWindowMillis = 0;
     cluster.startAll();
     Registers schema = new Registers(cluster, new History());
     schema.change(

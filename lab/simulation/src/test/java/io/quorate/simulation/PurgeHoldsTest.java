@@ -72,7 +72,7 @@ class PurgeHoldsTest {
   @Tag("soak")
   void anEarlyAbsenceDoesNotHoldATableThatPurgesByAge() {
     StoryCluster story =
-        new StoryCluster(3, cluster -> cluster.setRepairInterval(20_000))
+        new StoryCluster(3, cluster -> cluster.settings().repairIntervalMillis = 20_000)
             .withTable(
                 3,
                 "WITH gc_grace_seconds = 0 AND compaction = {'class': 'UnifiedCompactionStrategy',"

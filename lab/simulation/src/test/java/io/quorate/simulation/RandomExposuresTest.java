@@ -140,7 +140,8 @@ class RandomExposuresTest {
   /** The story of one seed. */
   private final class Trial {
     private final Random random;
-    private final RestoreStory nodes = new RestoreStory(1, it -> it.setArchiveInterval(1_000));
+    private final RestoreStory nodes =
+        new RestoreStory(1, it -> it.settings().archiveIntervalMillis = 1_000);
     private final Way way;
     private final Mistake mistake;
     private final RestoreScope scope;

@@ -36,7 +36,7 @@ class RebootingJoiningNodeTest {
         new StoryCluster(
                 3,
                 nodes -> {
-                  nodes.setOwnershipPolicy(new OwnershipPolicy(1_000, 0));
+                  nodes.settings().ownershipPolicy = new OwnershipPolicy(1_000, 0);
                   fetches = new StalledFetches(nodes.world());
                   nodes.filterMessaging((_, real) -> fetches.filter(real));
                 })

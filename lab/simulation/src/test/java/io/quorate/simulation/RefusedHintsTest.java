@@ -41,8 +41,8 @@ class RefusedHintsTest {
         new StoryCluster(
                 3,
                 cluster -> {
-                  cluster.setHintWindow(TimeUnit.HOURS.toMillis(3));
-                  cluster.setMaxHintBytes(1 << 20);
+                  cluster.settings().hintWindowMillis = TimeUnit.HOURS.toMillis(3);
+                  cluster.settings().maxHintBytes = 1 << 20;
                 })
             .withTable(1, "");
     nodes.run("ALTER TABLE k.t ADD large text");

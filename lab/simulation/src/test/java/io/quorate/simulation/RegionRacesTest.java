@@ -28,7 +28,7 @@ class RegionRacesTest {
           2,
           cluster -> {
             cluster.filterMessaging(messages::filter);
-            cluster.setHintWindow(1);
+            cluster.settings().hintWindowMillis = 1;
           });
 
   /** The proposer of row 0 in the first data centre. */

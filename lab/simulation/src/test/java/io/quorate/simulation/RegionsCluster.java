@@ -69,7 +69,7 @@ final class RegionsCluster {
     for (int i = 0; i < cluster.hosts().size(); i++) {
       cluster.setDatacenter(cluster.hosts().get(i), name(i / NODES_EACH));
     }
-    cluster.stretchTimeLimits(2);
+    cluster.settings().timeFactor = 2;
     prepare.accept(cluster);
     cluster.startAll();
     change(

@@ -82,9 +82,9 @@ class ReplicaScansTest {
                 .thenComparingInt(Row::c));
 
     Scans() {
-      cluster.setTokensPerNode(1);
-      cluster.setRowSizes(RowSizes.DEFAULT); // large rows are not reduced
-      cluster.setHintWindow(1);
+      cluster.settings().tokensPerNode = 1;
+      cluster.settings().rowSizes = RowSizes.DEFAULT; // large rows are not reduced
+      cluster.settings().hintWindowMillis = 1;
       cluster.startAll();
       SimulatedHost first = cluster.hosts().getFirst();
       run(

@@ -166,7 +166,7 @@ class ReplicaStatesTest {
           4,
           cluster -> {
             cluster.filterMessaging(this::tap);
-            cluster.stretchTimeLimits(2); // those of a real node
+            cluster.settings().timeFactor = 2; // those of a real node
           });
 
   ReplicaStatesTest() {

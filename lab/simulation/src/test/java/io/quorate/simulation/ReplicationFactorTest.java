@@ -124,7 +124,8 @@ class ReplicationFactorTest {
   @Tag("soak")
   void aReplacementGivesUpTheOnlyReplicaOnlyWithConsent() {
     StoryCluster nodes =
-        new StoryCluster(3, cluster -> cluster.setReplaceAcceptsDataLoss(false)).withTable(1, "");
+        new StoryCluster(3, cluster -> cluster.settings().replaceAcceptsDataLoss = false)
+            .withTable(1, "");
     nodes.last.kill();
     SimulatedHost replacement = nodes.cluster.addReplacement(nodes.last);
     nodes.cluster.start(replacement);
@@ -137,7 +138,7 @@ class ReplicationFactorTest {
         .contains("keyspace k", "replace_accepts_data_loss");
 
     replacement.kill();
-    nodes.cluster.setReplaceAcceptsDataLoss(true);
+    nodes.cluster.settings().replaceAcceptsDataLoss = true;
     nodes.start(replacement);
   }
 }

@@ -57,8 +57,8 @@ class RestoreCrashTest {
             3,
             1,
             prepared -> {
-              prepared.setArchiveInterval(1_000);
-              prepared.setRepairInterval(5_000);
+              prepared.settings().archiveIntervalMillis = 1_000;
+              prepared.settings().repairIntervalMillis = 5_000;
             });
     cluster = backups.cluster;
     asked = cluster.hosts().getFirst();

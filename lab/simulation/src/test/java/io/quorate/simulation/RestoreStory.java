@@ -38,7 +38,8 @@ final class RestoreStory {
 
   RestoreStory(int nodes, Consumer<SimulatedCluster> settings) {
     story =
-        new StoryCluster(nodes, settings.andThen(it -> it.setBackups(SimulatedBackups.config(0))));
+        new StoryCluster(
+            nodes, settings.andThen(it -> it.settings().backups = SimulatedBackups.config(0)));
     cluster = story.cluster;
   }
 

@@ -66,8 +66,8 @@ class ResumedComparisonTest {
     }
 
     private void missWrites() {
-      cluster.setHintWindow(0);
-      cluster.setRepairInterval(60_000);
+      cluster.settings().hintWindowMillis = 0;
+      cluster.settings().repairIntervalMillis = 60_000;
       cluster.startAll();
       Registers metadata = new Registers(cluster, new History());
       metadata.change(

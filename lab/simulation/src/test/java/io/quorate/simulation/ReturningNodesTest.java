@@ -120,7 +120,7 @@ class ReturningNodesTest {
 
   private void restart(SimulatedHost host, int port) {
     host.kill();
-    run.cluster.setInternodePort(host, port);
+    run.cluster.settings(host).internodePort = port;
     run.cluster.start(host);
     run.world.runFor(10 * SECOND);
   }

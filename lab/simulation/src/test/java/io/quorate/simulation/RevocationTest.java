@@ -73,7 +73,7 @@ class RevocationTest {
       cluster = new SimulatedCluster(world, 3);
       first = cluster.hosts().getFirst();
       last = cluster.hosts().getLast();
-      cluster.requireLogins();
+      cluster.settings().requiresLogins = true;
       cluster.startAll();
       assertThat(cluster.generatedPasswords()).as("one of the nodes prints a password").isOne();
       assertThat(roles(first).all()).extracting(Role::name).containsExactly("admin");

@@ -55,7 +55,7 @@ class RollingUpgradeTest {
   @Test
   @Tag("ci")
   void aFeatureStaysOffAndNodesCanGoBackUntilTheUpgradeIsFinalized() {
-    cluster.hosts().forEach(host -> cluster.setClusterVersion(host, OLD));
+    cluster.hosts().forEach(host -> cluster.settings(host).clusterVersion = OLD);
     cluster.startAll();
     registers.create(3);
     for (int build : List.of(NEW, OLD, NEW)) {
@@ -66,7 +66,7 @@ class RollingUpgradeTest {
               .isInstanceOf(ChangeOutcome.Invalid.class);
         }
         host.crash();
-        cluster.setClusterVersion(host, build);
+        cluster.settings(host).clusterVersion = build;
         cluster.start(host);
         await("it is back", () -> cluster.serves(host));
         world.runFor(TimeUnit.SECONDS.toNanos(10));
@@ -110,12 +110,12 @@ class RollingUpgradeTest {
 
   @Test
   void aNodeWithAnOlderBuildIsRefused() {
-    cluster.hosts().forEach(host -> cluster.setClusterVersion(host, NEW));
+    cluster.hosts().forEach(host -> cluster.settings(host).clusterVersion = NEW);
     cluster.startAll();
     registers.create(3);
     await("the features are on", () -> metadata(cluster.hosts().getFirst()).version() == NEW);
     SimulatedHost late = cluster.addHost();
-    cluster.setClusterVersion(late, OLD);
+    cluster.settings(late).clusterVersion = OLD;
     cluster.mayFail(late);
     cluster.start(late);
     world.runFor(TimeUnit.SECONDS.toNanos(20));
@@ -125,7 +125,7 @@ class RollingUpgradeTest {
     // A node cannot return to the old build, either.
     SimulatedHost back = cluster.hosts().get(2);
     back.crash();
-    cluster.setClusterVersion(back, OLD);
+    cluster.settings(back).clusterVersion = OLD;
     cluster.mayFail(back);
     cluster.start(back);
     world.runFor(TimeUnit.SECONDS.toNanos(20));
@@ -172,7 +172,7 @@ class RollingUpgradeTest {
   }
 
   private void startAt(int version) {
-    cluster.hosts().forEach(host -> cluster.setClusterVersion(host, version));
+    cluster.hosts().forEach(host -> cluster.settings(host).clusterVersion = version);
     cluster.startAll();
     registers.create(3);
   }
@@ -181,7 +181,7 @@ class RollingUpgradeTest {
     if (host.isUp()) {
       host.crash();
     }
-    cluster.setClusterVersion(host, version);
+    cluster.settings(host).clusterVersion = version;
     cluster.start(host);
   }
 }

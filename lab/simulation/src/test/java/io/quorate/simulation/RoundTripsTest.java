@@ -101,7 +101,7 @@ class RoundTripsTest {
   @ParameterizedTest
   @EnumSource(names = {"QUORUM", "LOCAL_QUORUM"})
   void twoClientsOnTheSameRowsNeverTimeOut(ConsistencyLevel level) {
-    regions = new RegionsCluster(3, 2, cluster -> cluster.stretchTimeLimits(3));
+    regions = new RegionsCluster(3, 2, cluster -> cluster.settings().timeFactor = 3);
     prepare();
     int key = 0;
     for (int pauseMillis : List.of(0, 130, 710)) {

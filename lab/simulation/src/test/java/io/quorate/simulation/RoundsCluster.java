@@ -56,10 +56,10 @@ final class RoundsCluster {
     cluster = new SimulatedCluster(world, nodes);
     first = cluster.hosts().getFirst();
     table = new SmallRows(cluster, new UUID(1, 1), KEYSPACE, "t", TableOptions.DEFAULT);
-    cluster.setTokensPerNode(tokensPerNode);
-    cluster.setRepairInterval(TimeUnit.SECONDS.toMillis(intervalSeconds));
-    cluster.setHintWindow(0);
-    cluster.setPurgeWaitsForHints(false);
+    cluster.settings().tokensPerNode = tokensPerNode;
+    cluster.settings().repairIntervalMillis = TimeUnit.SECONDS.toMillis(intervalSeconds);
+    cluster.settings().hintWindowMillis = 0;
+    cluster.settings().purgeWaitsForHints = false;
     cluster.filterMessaging((host, messaging) -> messages.filter(host, fetches.filter(messaging)));
     cluster.startAll();
     cluster

@@ -12,7 +12,6 @@ import io.quorate.node.state.NodeState;
 import io.quorate.protocol.Response;
 import io.quorate.raft.RaftRole;
 import io.quorate.raft.RaftStatus;
-import io.quorate.simulation.cluster.SimulatedCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,7 @@ class SecondClusterTest {
 
   /** Returns two data centres of three nodes. The first one has the seeds. */
   private static StoryCluster twoDatacenters() {
-    StoryCluster nodes = new StoryCluster(3, SimulatedCluster::useVotersAsSeeds);
+    StoryCluster nodes = new StoryCluster(3, each -> each.settings().areVotersTheSeeds = true);
     for (int i = 0; i < 3; i++) {
       SimulatedHost added = nodes.cluster.addHost();
       nodes.cluster.setDatacenter(added, "datacenter2");
@@ -114,7 +113,7 @@ class SecondClusterTest {
             3,
             cluster -> {
               cluster.useHostNames();
-              cluster.useVotersAsSeeds();
+              cluster.settings().areVotersTheSeeds = true;
               cluster.hosts().forEach(cluster::giveName);
             });
     for (int i = 0; i < 2; i++) {
@@ -212,7 +211,7 @@ class SecondClusterTest {
 
   /** Returns a cluster that has grown from its first node. */
   private static StoryCluster grownCluster() {
-    StoryCluster nodes = new StoryCluster(1, SimulatedCluster::useVotersAsSeeds);
+    StoryCluster nodes = new StoryCluster(1, each -> each.settings().areVotersTheSeeds = true);
     nodes.start(nodes.cluster.addHost());
     nodes.start(nodes.cluster.addHost());
     nodes.withTable(3, "").insert(nodes.first, ALL, 0, 10);
@@ -225,7 +224,7 @@ class SecondClusterTest {
     nodes.cluster.hosts().forEach(SimulatedHost::kill);
     wipe(nodes, 1);
     if (hasPermit) {
-      nodes.cluster.requirePermit(PERMIT);
+      nodes.cluster.settings().permitFile = PERMIT;
       StoryCluster.touch(nodes.first, "new-cluster");
     }
     nodes.start(nodes.first);
@@ -274,8 +273,8 @@ class SecondClusterTest {
         new StoryCluster(
             1,
             cluster -> {
-              cluster.useVotersAsSeeds();
-              cluster.setClusterName(NodeConfig.DEFAULT_CLUSTER_NAME);
+              cluster.settings().areVotersTheSeeds = true;
+              cluster.settings().clusterName = NodeConfig.DEFAULT_CLUSTER_NAME;
             });
     nodes.start(nodes.cluster.addHost());
     nodes.cluster.hosts().forEach(SimulatedHost::kill);
@@ -379,7 +378,7 @@ class SecondClusterTest {
         new StoryCluster(
             3,
             cluster -> {
-              cluster.requirePermit(PERMIT);
+              cluster.settings().permitFile = PERMIT;
               cluster.hosts().forEach(host -> StoryCluster.touch(host, "new-cluster"));
             });
     assertThat(nodes.cluster.hosts()).noneMatch(host -> host.disk().exists(PERMIT));

@@ -49,7 +49,7 @@ class SetAsideWorkTest {
   private final UUID table;
 
   SetAsideWorkTest() {
-    cluster.setRepairInterval(6_000);
+    cluster.settings().repairIntervalMillis = 6_000;
     cluster.startAll();
     first.onTaskFailure(logged::add);
     run(

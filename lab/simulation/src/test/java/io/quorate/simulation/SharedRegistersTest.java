@@ -47,7 +47,7 @@ class SharedRegistersTest {
           2,
           cluster -> {
             cluster.filterMessaging(messages::filter);
-            cluster.setHintWindow(1);
+            cluster.settings().hintWindowMillis = 1;
           });
   private final SimulatedHost old = regions.host(0, 0);
   private final SimulatedHost d = regions.host(1, 0);

@@ -47,7 +47,8 @@ class SlowClusterTest {
 
   @Test
   void aPauseGoesOnWithoutASickNodeThatDrainsLate() {
-    RegionsCluster regions = new RegionsCluster(2, 1, cluster -> cluster.stretchTimeLimits(60));
+    RegionsCluster regions =
+        new RegionsCluster(2, 1, cluster -> cluster.settings().timeFactor = 60);
     SimulatedCluster cluster = regions.cluster;
     SimulatedHost first = regions.host(0, 0);
     regions.fill(2);
@@ -73,8 +74,8 @@ class SlowClusterTest {
             1,
             1,
             cluster -> {
-              cluster.stretchTimeLimits(30);
-              cluster.setRepairInterval(TimeUnit.MINUTES.toMillis(2));
+              cluster.settings().timeFactor = 30;
+              cluster.settings().repairIntervalMillis = TimeUnit.MINUTES.toMillis(2);
               cluster.beforeStart(host -> host.slowSyncs(TimeUnit.SECONDS.toNanos(2)));
             });
     regions.fill(2);
@@ -89,8 +90,8 @@ class SlowClusterTest {
             2,
             1,
             cluster -> {
-              cluster.setBackups(SimulatedBackups.config(0));
-              cluster.setMemtableMaxAge(1_000_000);
+              cluster.settings().backups = SimulatedBackups.config(0);
+              cluster.settings().memtableMaxAgeMillis = 1_000_000;
             });
     SimulatedCluster cluster = regions.cluster;
     SimulatedHost first = regions.host(0, 0);
@@ -128,9 +129,9 @@ class SlowClusterTest {
             2,
             1,
             cluster -> {
-              cluster.stretchTimeLimits(30);
-              cluster.setBackups(SimulatedBackups.config(0));
-              cluster.setRepairInterval(TimeUnit.MINUTES.toMillis(2));
+              cluster.settings().timeFactor = 30;
+              cluster.settings().backups = SimulatedBackups.config(0);
+              cluster.settings().repairIntervalMillis = TimeUnit.MINUTES.toMillis(2);
               cluster.beforeStart(host -> {
                 host.slowSyncs(TimeUnit.MILLISECONDS.toNanos(syncMillis));
                 cluster

@@ -22,8 +22,8 @@ class SlowSyncsTest {
           4,
           1,
           cluster -> {
-            cluster.stretchTimeLimits(60);
-            cluster.setMemtableMaxAge(1_000_000);
+            cluster.settings().timeFactor = 60;
+            cluster.settings().memtableMaxAgeMillis = 1_000_000;
           });
 
   private void prepare() {

@@ -58,8 +58,8 @@ class SmallTablesTest {
   }
 
   private void createTables(int replicas) {
-    cluster.setTokensPerNode(32);
-    cluster.setTransferSizes(TransferSizes.DEFAULT);
+    cluster.settings().tokensPerNode = 32;
+    cluster.settings().transferSizes = TransferSizes.DEFAULT;
     cluster.startAll();
     replicate("CREATE", replicas);
     for (int table = 0; table < TABLES; table++) {

@@ -55,7 +55,7 @@ class StagedMergeTest {
 
   /** One old SSTable has all rows. Eight newer ones delete the odd rows of their tokens. */
   private List<String> wrongRows() {
-    cluster.setMemtableMaxAge(1_000_000);
+    cluster.settings().memtableMaxAgeMillis = 1_000_000;
     cluster.startAll();
     run(
         "CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");

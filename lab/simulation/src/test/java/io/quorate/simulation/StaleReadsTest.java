@@ -64,10 +64,10 @@ class StaleReadsTest {
   private void start(double sampleProbability) {
     Consumer<SimulatedCluster> settings =
         nodes -> {
-          nodes.setHintWindow(HOURS.toMillis(1));
+          nodes.settings().hintWindowMillis = HOURS.toMillis(1);
           nodes.filterMessaging(messages::filter);
-          nodes.setHintThroughput(8 << 10);
-          nodes.setStaleReadProbability(sampleProbability);
+          nodes.settings().hintBytesPerSecond = 8 << 10;
+          nodes.settings().staleReadProbability = sampleProbability;
         };
     story = new StoryCluster(3, settings).withTable(3, "");
   }

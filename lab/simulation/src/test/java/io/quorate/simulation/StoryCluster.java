@@ -42,7 +42,7 @@ final class StoryCluster {
     client = new CqlClient(cluster);
     first = cluster.hosts().getFirst();
     last = cluster.hosts().getLast();
-    cluster.setHintWindow(0);
+    cluster.settings().hintWindowMillis = 0;
     settings.accept(cluster);
     cluster.startAll();
   }

@@ -147,11 +147,11 @@ class StreamedFilesTest {
     Run(long seed) {
       world = new SimulatedWorld(seed);
       cluster = new SimulatedCluster(world, 3);
-      cluster.setTransferSizes(new TransferSizes(0, 6 << 10, 100, 1 << 10));
+      cluster.settings().transferSizes = new TransferSizes(0, 6 << 10, 100, 1 << 10);
       cluster.filterMessaging(Tap::new);
       isEncrypted = seed % 3 == 1;
       if (isEncrypted) {
-        cluster.setEncryptionKeys(new KeySource.InFile(EncryptedClusterTest.KEYS));
+        cluster.settings().encryptionKeys = new KeySource.InFile(EncryptedClusterTest.KEYS);
         cluster.hosts().forEach(this::giveOwnKey);
       }
       cluster.startAll();

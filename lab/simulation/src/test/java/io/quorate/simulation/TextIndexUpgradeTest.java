@@ -24,7 +24,8 @@ class TextIndexUpgradeTest {
           + " 'org.apache.cassandra.index.sasi.analyzer.";
 
   private final StoryCluster story =
-      new StoryCluster(2, all -> all.hosts().forEach(host -> all.setClusterVersion(host, OLD)));
+      new StoryCluster(
+          2, all -> all.hosts().forEach(host -> all.settings(host).clusterVersion = OLD));
 
   @Test
   void storedIndexesFindTheirRowsBeforeAndAfterTheUpgradeIsFinalized() {
@@ -93,7 +94,7 @@ class TextIndexUpgradeTest {
 
   private void restart(SimulatedHost host, int build) {
     host.crash();
-    story.cluster.setClusterVersion(host, build);
+    story.cluster.settings(host).clusterVersion = build;
     story.start(host);
     story.runFor(10);
   }

@@ -432,7 +432,7 @@ enum TransactionRace {
 
   /** A backup begins when only one partition has applied its intent. */
   BACKUP_BEGINS(
-      cluster -> cluster.setBackups(SimulatedBackups.config(0)),
+      cluster -> cluster.settings().backups = SimulatedBackups.config(0),
       race -> {
         Gate resolutions = commitUnresolved(race);
         resolutions.pass(m -> m.is(Resolve.class, race.a));
@@ -510,7 +510,7 @@ enum TransactionRace {
 
   /** A row is deleted while it has an intent, and its tombstone gets old enough for a purge. */
   TOMBSTONE_IS_COMPACTED(
-      cluster -> cluster.setRepairInterval(1_000),
+      cluster -> cluster.settings().repairIntervalMillis = 1_000,
       race -> {
         commitUnresolved(race);
         race.execute(race.coordinator, "DELETE FROM ks.a" + race.a.where());
@@ -521,7 +521,7 @@ enum TransactionRace {
 
   /** A blocked transaction keeps the tombstones only in the ranges of its replicas. */
   HORIZON_MOVES_BESIDE_AN_INTENT(
-      cluster -> cluster.setRepairInterval(1_000),
+      cluster -> cluster.settings().repairIntervalMillis = 1_000,
       race -> {
         commitUnresolved(race);
         race.hold(m -> m.table() != null); // so no recovery succeeds
@@ -539,7 +539,7 @@ enum TransactionRace {
    * passes it.
    */
   INTENT_IS_ABSENT(
-      cluster -> cluster.setRepairInterval(1_000),
+      cluster -> cluster.settings().repairIntervalMillis = 1_000,
       race -> {
         race.execute(race.coordinator, RaceCluster.creation("ks.c"));
         race.run(100);
@@ -564,8 +564,8 @@ enum TransactionRace {
   /** A replica misses the deletion of a blocked row, and gets no hint. Repair rounds go on. */
   REPLICAS_DIFFER_BEHIND_AN_INTENT(
       cluster -> {
-        cluster.setRepairInterval(1_000);
-        cluster.setHintWindow(0);
+        cluster.settings().repairIntervalMillis = 1_000;
+        cluster.settings().hintWindowMillis = 0;
       },
       race -> {
         commitUnresolved(race);
@@ -696,7 +696,7 @@ enum TransactionRace {
    * (rule L4), so the story needs the time limit of a real node.
    */
   private static void allowTwoLeases(SimulatedCluster cluster) {
-    cluster.stretchTimeLimits(2);
+    cluster.settings().timeFactor = 2;
   }
 
   private static void assertNoAttemptIsAborted(RaceCluster race) {

@@ -58,13 +58,13 @@ class UndoOwnersTest {
   }
 
   private void configure(SimulatedCluster cluster) {
-    cluster.setRepairInterval(roundMillis);
-    cluster.setHintWindow(hintMillis);
-    cluster.setPurgeWaitsForHints(waitsForHints);
+    cluster.settings().repairIntervalMillis = roundMillis;
+    cluster.settings().hintWindowMillis = hintMillis;
+    cluster.settings().purgeWaitsForHints = waitsForHints;
     if (hasOneToken) {
-      cluster.setTokensPerNode(1);
+      cluster.settings().tokensPerNode = 1;
     }
-    cluster.setBackups(SimulatedBackups.config(0));
+    cluster.settings().backups = SimulatedBackups.config(0);
     cluster.filterMessaging(messages::filter);
   }
 
@@ -503,7 +503,7 @@ class UndoOwnersTest {
     story.withTable(1, "");
 
     // The operator gives each node a directory with only its own export.
-    story.cluster.setBackups(new BackupConfig(Path.of("/backups"), null, 0));
+    story.cluster.settings().backups = new BackupConfig(Path.of("/backups"), null, 0);
     for (SimulatedHost host : story.cluster.hosts()) {
       String own = story.cluster.node(host).core().hostId().toString();
       ObjectStore directory =

@@ -52,7 +52,7 @@ class UndoTest {
         new StoryCluster(
                 nodes,
                 cluster -> {
-                  cluster.setRepairInterval(roundMillis);
+                  cluster.settings().repairIntervalMillis = roundMillis;
                   cluster.filterMessaging(messages::filter);
                 })
             .withTable(nodes, options);
@@ -207,7 +207,9 @@ class UndoTest {
   @ValueSource(strings = {"TRUNCATE k.t", "DROP TABLE k.t"})
   @Tag("ci")
   void aWriteThatOnlyAHintHasIsRestored(String mistake) {
-    story = new StoryCluster(3, cluster -> cluster.setHintWindow(3_600_000)).withTable(1, "");
+    story =
+        new StoryCluster(3, cluster -> cluster.settings().hintWindowMillis = 3_600_000)
+            .withTable(1, "");
     HintedHandoff hints = story.cluster.node(story.first).parts().data().hints();
     hints.setPaused(true, () -> {});
     story.last.kill();
@@ -256,8 +258,8 @@ class UndoTest {
         new StoryCluster(
                 3,
                 cluster -> {
-                  cluster.setHintWindow(3_600_000);
-                  cluster.setRepairInterval(6_000);
+                  cluster.settings().hintWindowMillis = 3_600_000;
+                  cluster.settings().repairIntervalMillis = 6_000;
                 })
             .withTable(1, "");
     SimulatedHost replica = proposerOf(0);
@@ -398,7 +400,8 @@ class UndoTest {
                 3,
                 all ->
                     all.hosts()
-                        .forEach(host -> all.setClusterVersion(host, ClusterVersion.LAST_RELEASE)))
+                        .forEach(host ->
+                            all.settings(host).clusterVersion = ClusterVersion.LAST_RELEASE))
             .withTable(3, "");
     story.run(insert(-1));
     story.cluster.hosts().forEach(host -> host.slowDisk(20)); // writes arrive during the flush

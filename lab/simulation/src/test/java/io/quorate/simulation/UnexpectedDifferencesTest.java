@@ -56,8 +56,8 @@ class UnexpectedDifferencesTest {
 
   @BeforeEach
   void start() {
-    cluster.setHintWindow(0);
-    cluster.setRepairInterval(300_000);
+    cluster.settings().hintWindowMillis = 0;
+    cluster.settings().repairIntervalMillis = 300_000;
     cluster.startAll();
     Registers metadata = new Registers(cluster, new History());
     metadata.change(

@@ -25,7 +25,8 @@ class ViewCostTest {
             nodes -> {
               nodes
                   .hosts()
-                  .forEach(host -> nodes.setRack(host, "rack" + nodes.hosts().indexOf(host) % 3));
+                  .forEach(
+                      host -> nodes.settings(host).rack = "rack" + nodes.hosts().indexOf(host) % 3);
               nodes.filterMessaging(messages::filter);
             });
     story.run(

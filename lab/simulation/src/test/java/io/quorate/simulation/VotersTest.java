@@ -58,14 +58,14 @@ class VotersTest {
   private final Registers registers = new Registers(cluster, new History());
 
   private void start() {
-    cluster.setVoterPolicy(new VoterPolicy(0, GRACE_MILLIS));
+    cluster.settings().voterPolicy = new VoterPolicy(0, GRACE_MILLIS);
     cluster.startAll();
     registers.create(3);
   }
 
   private SimulatedHost join(String rack) {
     SimulatedHost host = cluster.addHost();
-    cluster.setRack(host, rack);
+    cluster.settings(host).rack = rack;
     cluster.start(host);
     await("it has joined", () -> cluster.serves(host));
     return host;
@@ -192,7 +192,7 @@ class VotersTest {
     for (long seed : Seeds.of(2)) {
       SimulatedWorld other = new SimulatedWorld(seed);
       SimulatedCluster grown = new SimulatedCluster(other, 1);
-      grown.setVoterPolicy(new VoterPolicy(1, GRACE_MILLIS));
+      grown.settings().voterPolicy = new VoterPolicy(1, GRACE_MILLIS);
       grown.startAll();
       assertThat(other.elapsedNanos()).isLessThan(TimeUnit.SECONDS.toNanos(5));
       SimulatedHost first = grown.hosts().getFirst();
@@ -458,7 +458,7 @@ class VotersTest {
     for (long seed : Seeds.of(2)) {
       SimulatedWorld other = new SimulatedWorld(seed);
       SimulatedCluster four = new SimulatedCluster(other, 4);
-      four.setVoterPolicy(new VoterPolicy(0, GRACE_MILLIS));
+      four.settings().voterPolicy = new VoterPolicy(0, GRACE_MILLIS);
       four.startAll();
       List<SimulatedHost> voters = four.hosts().subList(0, 3);
       SimulatedHost leader =
@@ -496,7 +496,7 @@ class VotersTest {
     for (long seed : Seeds.of(2)) {
       SimulatedWorld other = new SimulatedWorld(seed);
       SimulatedCluster seven = new SimulatedCluster(other, 7);
-      seven.setVoterPolicy(new VoterPolicy(0, GRACE_MILLIS));
+      seven.settings().voterPolicy = new VoterPolicy(0, GRACE_MILLIS);
       seven.startAll();
       assertThat(voters(seven)).hasSize(5);
       List<SimulatedHost> followers =
@@ -566,8 +566,8 @@ class VotersTest {
   void aWitnessVotesAndStoresNoRows() {
     start();
     SimulatedHost witness = cluster.addHost();
-    cluster.makeWitness(witness);
-    cluster.setRack(witness, "rack2");
+    cluster.settings(witness).isWitness = true;
+    cluster.settings(witness).rack = "rack2";
     cluster.start(witness);
     await("it has joined", () -> cluster.serves(witness));
     awaitVoters("it votes", voters -> voters.contains(peer(witness)));

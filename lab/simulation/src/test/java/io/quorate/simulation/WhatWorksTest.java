@@ -72,8 +72,8 @@ class WhatWorksTest {
   }
 
   private void start(long leaveOutSeconds) {
-    cluster.setTokensPerNode(3);
-    cluster.setOwnershipPolicy(new OwnershipPolicy(leaveOutSeconds * 1_000, 0));
+    cluster.settings().tokensPerNode = 3;
+    cluster.settings().ownershipPolicy = new OwnershipPolicy(leaveOutSeconds * 1_000, 0);
     cluster.filterMessaging((host, messaging) -> fetches.filter(messaging));
     cluster.startAll();
     create("simple", "'SimpleStrategy', 'replication_factor': 3");

@@ -65,10 +65,10 @@ class WholeTransactionsTest {
             nodes,
             3,
             each -> {
-              each.setArchiveInterval(500);
+              each.settings().archiveIntervalMillis = 500;
               each.filterMessaging(messages::filter);
               if (seed % 2 == 1) {
-                each.setEncryptionKeys(new KeySource.InFile(EncryptedClusterTest.KEYS));
+                each.settings().encryptionKeys = new KeySource.InFile(EncryptedClusterTest.KEYS);
                 List<String> keys = List.of("A".repeat(43) + "=");
                 each.hosts().forEach(host -> EncryptedClusterTest.store(host, keys));
               }
@@ -213,7 +213,7 @@ class WholeTransactionsTest {
     // The archive ends here, as if the cluster were destroyed.
     cluster.hosts().forEach(SimulatedHost::crash);
     isWorking = false;
-    cluster.setArchiveInterval(0);
+    cluster.settings().archiveIntervalMillis = 0;
     Set<String> archived = Set.copyOf(backups.bucket.keys());
     cluster.startAll();
     world.runFor(3 * SECOND);

@@ -52,9 +52,9 @@ class WritersSimulationTest {
         new StoryCluster(
                 3,
                 cluster -> {
-                  cluster.setRowSizes(RowSizes.DEFAULT);
+                  cluster.settings().rowSizes = RowSizes.DEFAULT;
                   cluster.filterMessaging(messages::filter);
-                  cluster.setRepairInterval(1_000_000);
+                  cluster.settings().repairIntervalMillis = 1_000_000;
                 })
             .withTable(3, "");
     story.run("CREATE TABLE k.large (k int PRIMARY KEY, m map<int, text>)");

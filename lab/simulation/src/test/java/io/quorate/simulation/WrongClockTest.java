@@ -257,7 +257,8 @@ class WrongClockTest {
   @Tag("ci")
   void aRepairRoundCopiesLiveValues() {
     StoryCluster nodes =
-        new StoryCluster(3, cluster -> cluster.setRepairInterval(6_000)).withTable(3, "");
+        new StoryCluster(3, cluster -> cluster.settings().repairIntervalMillis = 6_000)
+            .withTable(3, "");
     nodes.last.kill();
     nodes.runFor(15); // until then it would get hints
     write(nodes, nodes.first);
@@ -409,7 +410,8 @@ class WrongClockTest {
   @Tag("soak")
   void aNodeThatHearsNoClockShortensNoLifetime(String when) {
     StoryCluster nodes =
-        new StoryCluster(3, cluster -> cluster.setRepairInterval(6_000)).withTable(3, "");
+        new StoryCluster(3, cluster -> cluster.settings().repairIntervalMillis = 6_000)
+            .withTable(3, "");
     nodes.await(() -> nodes.cluster.metadata().repairRounds().equalSeconds() > 0);
     nodes.runFor(2);
     List<SimulatedHost> others = nodes.cluster.hosts().subList(0, 2);
@@ -495,8 +497,8 @@ class WrongClockTest {
         new StoryCluster(
                 3,
                 cluster -> {
-                  cluster.setHintWindow(3_600_000);
-                  cluster.setRepairInterval(2_000);
+                  cluster.settings().hintWindowMillis = 3_600_000;
+                  cluster.settings().repairIntervalMillis = 2_000;
                 })
             .withTable(3, BY_AGE);
     nodes.first.kill();

@@ -227,7 +227,7 @@ public final class AgingRows {
     for (Request request : requests.reversed()) {
       for (Operation operation : request.operations) {
         if (operation.key == key && request.micros <= mutation.oldestMicros()) {
-          operation.giveUp(!cluster.purgeWaitsForHints());
+          operation.giveUp(!cluster.settings().purgeWaitsForHints);
           story.count("given_up_writes");
           return;
         }

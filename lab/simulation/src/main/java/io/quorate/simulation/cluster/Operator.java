@@ -412,7 +412,7 @@ public final class Operator {
   private Plan join() {
     SimulatedHost host = cluster.addHost();
     cluster.setDatacenter(host, datacenter());
-    cluster.setRack(host, rack());
+    cluster.settings(host).rack = rack();
     cluster.giveName(host);
 
     cluster.mayFail(host);

@@ -125,10 +125,10 @@ public final class SizeSimulation {
     this.registers = new Registers(cluster, new History());
     this.nodes = nodes;
     this.progress = progress;
-    cluster.setTokensPerNode(TOKENS);
-    cluster.setCanaryInterval(TimeUnit.NANOSECONDS.toMillis(IDLE_NANOS));
-    cluster.setMemtableMaxAge(TimeUnit.HOURS.toMillis(1));
-    cluster.useVotersAsSeeds();
+    cluster.settings().tokensPerNode = TOKENS;
+    cluster.settings().canaryIntervalMillis = TimeUnit.NANOSECONDS.toMillis(IDLE_NANOS);
+    cluster.settings().memtableMaxAgeMillis = TimeUnit.HOURS.toMillis(1);
+    cluster.settings().areVotersTheSeeds = true;
   }
 
   /**
@@ -214,11 +214,11 @@ public final class SizeSimulation {
   private void register() {
     progress.accept("register " + nodes + " nodes");
     for (int i = 0; i < MIN_NODES; i++) {
-      cluster.setRack(cluster.hosts().get(i), rack(i));
+      cluster.settings(cluster.hosts().get(i)).rack = rack(i);
     }
-    cluster.setSnapshotInterval(SNAPSHOT_ENTRIES / 500);
+    cluster.settings().metadataSnapshotEntries = SNAPSHOT_ENTRIES / 500;
     cluster.startAll();
-    cluster.setSnapshotInterval(SNAPSHOT_ENTRIES);
+    cluster.settings().metadataSnapshotEntries = SNAPSHOT_ENTRIES;
     long startNanos = world.nowNanos() + nodes * REGISTRATION_NANOS;
     while (cluster.hosts().size() < nodes) {
       SimulatedHost host = startNewNode();
@@ -242,7 +242,7 @@ public final class SizeSimulation {
 
   private SimulatedHost startNewNode() {
     SimulatedHost host = cluster.addHost();
-    cluster.setRack(host, rack(cluster.hosts().size() - 1));
+    cluster.settings(host).rack = rack(cluster.hosts().size() - 1);
     cluster.start(host);
     return host;
   }

@@ -144,16 +144,16 @@ final class ScalingSimulation {
   }
 
   private void startNodes() {
-    cluster.setTokensPerNode(TOKENS);
-    cluster.setMemtableBytes(MEMTABLE_BYTES);
-    cluster.setMemtableMaxAge(TimeUnit.HOURS.toMillis(1));
-    cluster.setRowSizes(RowSizes.DEFAULT);
-    cluster.useVotersAsSeeds();
+    cluster.settings().tokensPerNode = TOKENS;
+    cluster.settings().memtableBytes = MEMTABLE_BYTES;
+    cluster.settings().memtableMaxAgeMillis = TimeUnit.HOURS.toMillis(1);
+    cluster.settings().rowSizes = RowSizes.DEFAULT;
+    cluster.settings().areVotersTheSeeds = true;
     for (int i = 0; i < nodes; i++) {
       SimulatedHost host = i < REPLICAS ? cluster.hosts().get(i) : cluster.addHost();
       hosts.put(host.name(), host);
       host.setShardCount(shards);
-      cluster.setRack(host, "rack" + (1 + i % REPLICAS));
+      cluster.settings(host).rack = "rack" + (1 + i % REPLICAS);
       cluster.start(host);
       if (i >= REPLICAS - 1) {
         await("a node has not joined", () -> cluster.serves(host));
