@@ -2,7 +2,6 @@ package io.quorate.client;
 
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -88,8 +87,8 @@ final class AnyNodeRequest<T> {
     private boolean hasSuccessor;
 
     @Override
-    public void responded(Response response, List<String> warnings) {
-      if (response instanceof Response.Failure failure) {
+    public void responded(Connection.Reply reply) {
+      if (reply.response() instanceof Response.Failure failure) {
         ServerException error = new ServerException(failure);
         if (Execution.concernsNode(failure.code())) {
           tryNextAfter(error);
@@ -98,7 +97,7 @@ final class AnyNodeRequest<T> {
         }
       } else {
         try {
-          future.complete(result.apply(response));
+          future.complete(result.apply(reply.response()));
         } catch (RuntimeException e) {
           tryNextAfter(e);
         }

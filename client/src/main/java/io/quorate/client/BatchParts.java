@@ -3,7 +3,7 @@ package io.quorate.client;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,13 +40,9 @@ record BatchParts(Request.Batch.Kind kind, List<Statement> statements) {
     return statements.stream().anyMatch(Statement::isUnbound);
   }
 
-  /** Returns these statements with encoded values. */
-  BatchParts boundTo(Function<String, PreparedStatement> preparedByText) {
-    return new BatchParts(
-        kind,
-        statements.stream()
-            .map(each -> each.isUnbound() ? each.boundTo(preparedByText.apply(each.text())) : each)
-            .toList());
+  /** Returns a batch of the same kind, in which each statement is changed. */
+  BatchParts map(UnaryOperator<Statement> change) {
+    return new BatchParts(kind, statements.stream().map(change).toList());
   }
 
   /** The prepared statements, each once. */

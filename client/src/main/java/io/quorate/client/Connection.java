@@ -67,14 +67,21 @@ final class Connection {
   /** Replaces the callback of a request whose failure has been reported already. */
   private static final Callback ORPHAN = Callback.ignoring();
 
+  /**
+   * A response, with the further parts of its message.
+   *
+   * @param traceId null unless the request was traced
+   */
+  record Reply(Response response, List<String> warnings, @Nullable UUID traceId, @Nullable CustomPayload payload) {}
+
   /** Receives the result of a request. Called once, on the event loop. */
   interface Callback {
     /** Returns the callback for one of the driver's own requests. */
     static Callback of(Consumer<Response> onResponse, Consumer<ConnectionException> onFailure) {
       return new Callback() {
         @Override
-        public void responded(Response response, List<String> warnings) {
-          onResponse.accept(response);
+        public void responded(Reply reply) {
+          onResponse.accept(reply.response());
         }
 
         @Override
@@ -103,13 +110,9 @@ final class Connection {
       return null;
     }
 
-    /** The request was traced. Called before its response is given. */
-    default void traced(UUID traceId) {}
 
-    /** The response has a custom payload. Called before the response is given. */
-    default void attached(CustomPayload payload) {}
 
-    void responded(Response response, List<String> warnings);
+    void responded(Reply reply);
 
     /** The outcome of the request is unknown. */
     void failed(ConnectionException error);
@@ -783,15 +786,7 @@ final class Connection {
       if (keyspaces != null && response instanceof Response.SetKeyspace use) {
         keyspaces.switchedTo(use.keyspace());
       }
-      UUID traceId = ResponseCodec.traceId(envelope);
-      if (traceId != null) {
-        callback.traced(traceId);
-      }
-      CustomPayload payload = ResponseCodec.payload(envelope);
-      if (payload != null) {
-        callback.attached(payload);
-      }
-      callback.responded(response, ResponseCodec.warnings(envelope));
+      callback.responded(new Reply(response, ResponseCodec.warnings(envelope), ResponseCodec.traceId(envelope), ResponseCodec.payload(envelope)));
     } catch (ProtocolException e) {
       callback.failed(new ConnectionException(text(address) + ": " + e.getMessage(), e));
     }
@@ -806,7 +801,7 @@ final class Connection {
       if (callback != null) {
         waiting[stream] = null;
         releaseStream(stream);
-        callback.responded(response, List.of());
+        callback.responded(new Reply(response, List.of(), null, null));
       }
     }
   }

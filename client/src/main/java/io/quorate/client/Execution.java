@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,11 +80,7 @@ final class Execution implements Connection.Callback {
   /** The number of times that all nodes have been tried in vain. */
   private int rounds;
 
-  /** The trace of the last response; null if the statement is not traced. */
-  private volatile @Nullable UUID traceId;
 
-  /** The custom payload of the last response; null if it had none. */
-  private @Nullable CustomPayload attached;
 
   /** The number of statements that were prepared again on the present node. */
   private int preparations;
@@ -127,18 +124,21 @@ final class Execution implements Connection.Callback {
     if (timestamp == null) {
       execution.sendFirst();
     } else {
-      timestamp
-          .thenAccept(micros -> {
+      execution.after(timestamp, micros -> {
             execution.timestampMicros = micros;
             execution.sendFirst();
-          })
-          .whenComplete((nothing, error) -> {
-            if (error != null) {
-              execution.future.completeExceptionally(BlockingCall.unwrapped(error));
-            }
           });
     }
     return execution.future;
+  }
+
+  /** Goes on after an earlier step. If that or the next step fails, so does the statement. */
+  private <T> void after(CompletableFuture<T> earlier, Consumer<T> next) {
+    earlier.thenAccept(next).whenComplete((nothing, error) -> {
+            if (error != null) {
+              future.completeExceptionally(BlockingCall.unwrapped(error));
+            }
+          });
   }
 
   private void sendFirst() {
@@ -305,37 +305,26 @@ final class Execution implements Connection.Callback {
     return known;
   }
 
-  @Override
-  public void traced(UUID id) {
-    traceId = id;
-  }
+
 
   @Override
-  public void attached(CustomPayload payload) {
-    attached = payload;
-  }
-
-  @Override
-  public void responded(Response response, List<String> warnings) {
-    session.log().serverWarnings(Objects.requireNonNull(node).address(), statement, warnings);
-    if (response instanceof Response.Result result) {
-      health().succeeded();
-      succeeded(Objects.requireNonNull(node), result, warnings, attached);
-    } else if (response instanceof Response.Failure failure) {
-      refused(failure);
+  public void responded(Connection.Reply reply) {
+    session.log().serverWarnings(Objects.requireNonNull(node).address(), statement, reply.warnings());
+    if (reply.response() instanceof Response.Result result) {
+      succeeded(Objects.requireNonNull(node), result, reply);
+    } else if (reply.response() instanceof Response.Failure failure) {
+      refused(failure, reply.traceId());
     } else {
-      fail(new ConnectionException("unexpected " + response));
+      fail(new ConnectionException("unexpected " + reply.response()));
     }
   }
 
-  private void succeeded(
-      NodePool coordinator,
-      Response.Result result,
-      List<String> warnings,
-      @Nullable CustomPayload payload) {
+  private void succeeded(NodePool coordinator, Response.Result result, Connection.Reply reply) {
+    coordinator.health().succeeded();
     if (future.isDone()) {
       return; // the other node was faster
     }
+    CustomPayload payload = reply.payload();
     CausalScope scope = statement.scope();
     if (scope != null) {
       CausalContext context = payload == null ? null : payload.causalContext();
@@ -358,12 +347,12 @@ final class Execution implements Connection.Callback {
     boolean hasMore = result instanceof Response.Rows rows && rows.pagingState() != null;
     Statement paged = hasMore ? statement.inKeyspace(keyspace) : statement;
     ResultPage page =
-        ResultPage.of(coordinator.address(), result, warnings, traceId, session, paged);
+        ResultPage.of(coordinator.address(), result, reply.warnings(), reply.traceId(), session, paged);
     Boolean applied = payload == null ? null : payload.applied();
     future.complete(applied == null ? page : page.ofTransaction(applied));
   }
 
-  private void refused(Response.Failure failure) {
+  private void refused(Response.Failure failure, @Nullable UUID traceId) {
     health().refused(failure);
     if (failure.code() == ErrorCode.IS_BOOTSTRAPPING) {
       session.cluster().refusedBy(Objects.requireNonNull(node));
@@ -371,13 +360,14 @@ final class Execution implements Connection.Callback {
     if (future.isDone()) {
       return; // the second node had the result
     }
+    ServerException error = new ServerException(failure, traceId);
     ErrorCode code = failure.code();
     boolean isUnknown =
         code == ErrorCode.WRITE_TIMEOUT
             || code == ErrorCode.READ_TIMEOUT
             || code == ErrorCode.CAS_WRITE_UNKNOWN;
     if (isUnknown) {
-      noteUnknownOutcome(new ServerException(failure, traceId));
+      noteUnknownOutcome(error);
     }
     PreparedStatement unknown = unknownStatement(failure);
     if (unknown != null) {
@@ -388,19 +378,17 @@ final class Execution implements Connection.Callback {
       send(Objects.requireNonNull(connection));
     } else if (failure.isOfHotPartition()) {
       // Another node would send it to the same replicas.
-      ServerException error = new ServerException(failure, traceId);
       refusal = error;
       retryAfterBackoff(error);
     } else if (concernsNode(code)) {
-      ServerException error = new ServerException(failure, traceId);
       refusal = error;
       tryNext(error, code == ErrorCode.OVERLOADED);
     } else if (DefaultLevel.mayBeOfOnlyNode(failure)
         && session.config().chosenLevel(statement) == null
         && onlyNode == null) {
-      repeatAtOnlyNode(new ServerException(failure, traceId));
+      repeatAtOnlyNode(error);
     } else {
-      failedAtReplicas(new ServerException(failure, traceId), isUnknown);
+      failedAtReplicas(error, isUnknown);
     }
   }
 
@@ -408,20 +396,12 @@ final class Execution implements Connection.Callback {
   private void repeatAtOnlyNode(ServerException unavailable) {
     NodePool asked = Objects.requireNonNull(node);
     Connection here = Objects.requireNonNull(connection);
-    asked
-        .defaultLevel()
-        .isOnlyNode(here, statement, deadlineNanos)
-        .thenAccept(isOnly -> {
+    after(asked.defaultLevel().isOnlyNode(here, statement, deadlineNanos), isOnly -> {
           if (isOnly) {
             onlyNode = asked;
             send(here);
           } else {
             failedAtReplicas(unavailable, false);
-          }
-        })
-        .whenComplete((nothing, error) -> {
-          if (error != null) {
-            future.completeExceptionally(BlockingCall.unwrapped(error));
           }
         });
   }
@@ -493,12 +473,12 @@ final class Execution implements Connection.Callback {
         deadlineNanos,
         new Connection.Callback() {
           @Override
-          public void responded(Response response, List<String> warnings) {
-            if (response instanceof Response.Failure failure) {
-              refused(failure);
+          public void responded(Connection.Reply reply) {
+            if (reply.response() instanceof Response.Failure failure) {
+              refused(failure, null);
               return;
             }
-            if (response instanceof Response.Prepared again) {
+            if (reply.response() instanceof Response.Prepared again) {
               prepared.preparedAgain(again);
             }
             send(here);
@@ -605,7 +585,6 @@ final class Execution implements Connection.Callback {
     private final NodePool node;
     private final Connection connection;
     private final @Nullable ResultMetadata columns;
-    private @Nullable CustomPayload attached;
 
     Copy(NodePool node, Connection connection, @Nullable ResultMetadata columns) {
       this.node = node;
@@ -623,23 +602,14 @@ final class Execution implements Connection.Callback {
       latencies.record(nanos);
     }
 
-    @Override
-    public void traced(UUID id) {
-      traceId = id;
-    }
+
 
     @Override
-    public void attached(CustomPayload payload) {
-      attached = payload;
-    }
-
-    @Override
-    public void responded(Response response, List<String> warnings) {
-      session.log().serverWarnings(node.address(), statement, warnings);
-      if (response instanceof Response.Result result) {
-        node.health().succeeded();
-        succeeded(node, result, warnings, attached);
-      } else if (response instanceof Response.Failure failure) {
+    public void responded(Connection.Reply reply) {
+      session.log().serverWarnings(node.address(), statement, reply.warnings());
+      if (reply.response() instanceof Response.Result result) {
+        succeeded(node, result, reply);
+      } else if (reply.response() instanceof Response.Failure failure) {
         node.health().refused(failure);
         if (!failure.isOfHotPartition()) {
           refused(failure.code());

@@ -99,15 +99,15 @@ final class KeyspaceSwitch {
     }
 
     @Override
-    public void responded(Response response, List<String> warnings) {
-      if (response instanceof Response.SetKeyspace) {
+    public void responded(Connection.Reply reply) {
+      if (reply.response() instanceof Response.SetKeyspace) {
         isSwitching = false;
         connection.write(
             pending.request(), pending.traced(), pending.deadlineNanos(), pending.callback());
-      } else if (response instanceof Response.Failure) {
-        pending.callback().responded(response, warnings);
+      } else if (reply.response() instanceof Response.Failure) {
+        pending.callback().responded(reply);
       } else {
-        failed(new ConnectionException("unexpected " + response));
+        failed(new ConnectionException("unexpected " + reply.response()));
       }
     }
 

@@ -8,6 +8,7 @@ import io.quorate.protocol.types.InvalidValueException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -233,7 +234,7 @@ public final class Session implements AutoCloseable {
   private CompletableFuture<ResultPage> start(Statement statement, Call call) {
     try {
       return statement.isUnbound()
-          ? bindAndExecute(statement.convertedBy(config.codecs()), call)
+          ? bindAndExecute(statement.convertedBy(config.codecs()), keyspaceOf(statement), call, true)
           : Execution.start(this, statement, call);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e); // observers and subscribers see only the future
@@ -244,32 +245,16 @@ public final class Session implements AutoCloseable {
     return new ConnectionException("the session is closed");
   }
 
-  private CompletableFuture<ResultPage> bindAndExecute(Statement statement, Call call) {
-    BatchParts batch = statement.batch();
-    if (batch != null) {
-      return bindAndExecuteBatch(statement, batch, keyspaceOf(statement), call, true);
-    }
-    StatementCache.Text text = new StatementCache.Text(statement.text(), keyspaceOf(statement));
-    CompletableFuture<PreparedStatement> preparation = statements.get(text);
-    return executeWhenPrepared(statement, preparation, call)
-        .exceptionallyCompose(error -> {
-          if (!mayHaveOldTypes(error, preparation)) {
-            return CompletableFuture.failedFuture(error);
-          }
-          statements.remove(text, preparation);
-          return executeWhenPrepared(statement, statements.get(text), call);
-        });
-  }
-
-  /** Prepares the texts of a batch. Like a single statement, it is retried once for new types. */
-  private CompletableFuture<ResultPage> bindAndExecuteBatch(
-      Statement statement,
-      BatchParts batch,
-      @Nullable String inKeyspace,
-      Call call,
-      boolean mayRetry) {
+  /**
+   * Prepares the text of a statement, or the texts of a batch, and executes it.
+   *
+   * @param mayRetry true to prepare once more if the columns have new types
+   */
+  private CompletableFuture<ResultPage> bindAndExecute(
+      Statement statement, @Nullable String inKeyspace, Call call, boolean mayRetry) {
     Map<String, CompletableFuture<PreparedStatement>> byText = new HashMap<>();
-    for (Statement part : batch.statements()) {
+    BatchParts batch = statement.batch();
+    for (Statement part : batch == null ? List.of(statement) : batch.statements()) {
       if (part.isUnbound()) {
         byText.computeIfAbsent(
             part.text(), cql -> statements.get(new StatementCache.Text(cql, inKeyspace)));
@@ -278,9 +263,8 @@ public final class Session implements AutoCloseable {
     return untilDeadline(
             CompletableFuture.allOf(byText.values().toArray(CompletableFuture<?>[]::new)),
             call.deadlineNanos())
-        .thenApply(all -> batch.boundTo(cql -> Objects.requireNonNull(byText.get(cql)).join()))
-        .thenCompose(
-            bound -> Execution.start(this, statement.with(bound).inKeyspace(inKeyspace), call))
+        .thenApply(all -> statement.boundTo(cql -> Objects.requireNonNull(byText.get(cql)).join()))
+        .thenCompose(bound -> Execution.start(this, bound.inKeyspace(inKeyspace), call))
         .exceptionallyCompose(error -> {
           if (!mayRetry
               || byText.values().stream().noneMatch(each -> mayHaveOldTypes(error, each))) {
@@ -288,15 +272,10 @@ public final class Session implements AutoCloseable {
           }
           byText.forEach(
               (cql, old) -> statements.remove(new StatementCache.Text(cql, inKeyspace), old));
-          return bindAndExecuteBatch(statement, batch, inKeyspace, call, false);
+          return bindAndExecute(statement, inKeyspace, call, false);
         });
   }
 
-  private CompletableFuture<ResultPage> executeWhenPrepared(
-      Statement statement, CompletableFuture<PreparedStatement> preparation, Call call) {
-    return untilDeadline(preparation, call.deadlineNanos())
-        .thenCompose(prepared -> Execution.start(this, statement.boundTo(prepared), call));
-  }
 
   /**
    * Returns a future that fails at the deadline. Other statements with the same text may wait for

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -208,10 +209,7 @@ public final class Statement {
       return this;
     }
     if (batch != null) {
-      return with(
-          new BatchParts(
-              batch.kind(),
-              batch.statements().stream().map(each -> each.convertedBy(codecs)).toList()));
+      return with(batch.map(each -> each.convertedBy(codecs)));
     }
     ValueCopier copier = new ValueCopier(codecs);
     Object copied =
@@ -222,7 +220,11 @@ public final class Statement {
   }
 
   /** Returns this statement with encoded values. */
-  Statement boundTo(PreparedStatement target) {
+  Statement boundTo(Function<String, PreparedStatement> preparedByText) {
+    if (batch != null) {
+      return with(batch.map(each -> each.isUnbound() ? each.boundTo(preparedByText) : each));
+    }
+    PreparedStatement target = preparedByText.apply(text);
     Statement bound =
         arguments instanceof NamedValues named
             ? target.bind(named)
@@ -445,12 +447,6 @@ public final class Statement {
     return copy;
   }
 
-  private String query() {
-    if (batch != null) {
-      return batch.toString();
-    }
-    return prepared == null ? text : prepared.query();
-  }
 
   TextKind kind() {
     if (prepared != null) {
@@ -495,6 +491,9 @@ public final class Statement {
   /** The CQL text, without the values. */
   @Override
   public String toString() {
-    return query();
+    if (batch != null) {
+      return batch.toString();
+    }
+    return prepared == null ? text : prepared.query();
   }
 }

@@ -80,12 +80,8 @@ final class AddressFaults {
       return;
     }
     run.story.tell(
-        "the connections from "
-            + victim.name()
-            + " to "
-            + other.name()
-            + " are half dead: "
-            + kinds);
+        "the connections from %s to %s are half dead: %s"
+            .formatted(victim.name(), other.name(), kinds));
     for (Traffic traffic : kinds) {
       int ticks = Heartbeats.IDLE_TICKS + Heartbeats.limitTicks(traffic) + 1;
       run.faults.nodes.noteLongPause((int) (ticks * Heartbeats.TICK_NANOS / 1_000_000));

@@ -1,6 +1,5 @@
 package io.quorate.simulation;
 
-import io.quorate.backup.BackupCommands;
 import io.quorate.backup.BackupFolder;
 import io.quorate.backup.BackupSweep;
 import io.quorate.backup.feature.BackupFeature;
@@ -26,7 +25,6 @@ import io.quorate.simulation.cluster.Story;
 import io.quorate.simulation.model.RandomQuery;
 import io.quorate.sstable.snapshot.Exports;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -107,13 +105,12 @@ final class BackupClients extends SimulatedBackups implements Actor {
   @Override
   public void end() {
     isWorking = false;
-    atSomeNode(host -> {
-      BackupCommands control = commands(cluster.node(host));
-      cluster
-          .shard(host, 0)
-          .execute(
-              () -> control.schedule(null, BackupSchedule.NONE, true, Callback.ended(() -> {})));
-    });
+    atSomeNode(host ->
+        give(
+            cluster,
+            host,
+            control ->
+                control.schedule(null, BackupSchedule.NONE, true, Callback.ended(() -> {}))));
   }
 
   @Override
@@ -148,14 +145,14 @@ final class BackupClients extends SimulatedBackups implements Actor {
   /** Gives a random command. The names of backups are used again and again. */
   private void act(SimulatedHost host) {
     RunningNode node = cluster.node(host);
-    BackupCommands control = commands(node);
     Callback<Done, String> ignored = Callback.ended(() -> {});
     List<KeptBackup> kept = state().kept();
     String name = "manual" + world.random().nextInt(2);
     String victim = kept.isEmpty() ? name : RandomQuery.any(kept, world.random()).name();
-    cluster
-        .shard(host, 0)
-        .execute(() -> {
+    give(
+        cluster,
+        host,
+        control -> {
           switch (world.random().nextInt(10)) {
             case 0, 1 -> control.begin(new BackupRequest(name, "", "", false, false), ignored);
             case 2 -> control.begin(new BackupRequest(name, KEYSPACE, "t", false, false), ignored);
@@ -170,7 +167,7 @@ final class BackupClients extends SimulatedBackups implements Actor {
   private void atSomeNode(Consumer<SimulatedHost> task) {
     List<SimulatedHost> hosts = serving();
     if (!hosts.isEmpty()) {
-      task.accept(hosts.get(world.random().nextInt(hosts.size())));
+      task.accept(RandomQuery.any(hosts, world.random()));
     }
   }
 
@@ -241,26 +238,22 @@ final class BackupClients extends SimulatedBackups implements Actor {
     }
   }
 
-  private void checkLeftovers(boolean hasLogs) {
+  private void checkLeftovers(boolean hasLogs) throws IOException {
     Set<String> rest = new TreeSet<>(bucket.keys());
     rest.removeIf(key -> key.equals("OWNER") || key.startsWith("heartbeats/"));
     // Archived logs belong to no single backup. PointInTimeTest checks when they are deleted.
     rest.removeIf(key -> hasLogs && key.contains("/log/"));
-    try {
-      for (KeptBackup backup : state().kept()) {
-        rest.removeAll(objectsOf(backup.name()));
-        if (!state().keepsLogsOf(backup)) {
-          String mark = "/%s@%d.logs".formatted(backup.name(), backup.number());
-          rest.removeIf(key -> key.startsWith("expired/") && key.endsWith(mark));
-        }
+    for (KeptBackup backup : state().kept()) {
+      rest.removeAll(objectsOf(backup.name()));
+      if (!state().keepsLogsOf(backup)) {
+        String mark = "/%s@%d.logs".formatted(backup.name(), backup.number());
+        rest.removeIf(key -> key.startsWith("expired/") && key.endsWith(mark));
       }
-      for (SimulatedHost host : cluster.dataHosts()) {
-        host.disk().list(Path.of("/data/storage/snapshots")).stream()
-            .filter(name -> !name.startsWith(SnapshotImports.PREFIX))
-            .forEach(name -> rest.add(host.name() + ": " + name));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    }
+    for (SimulatedHost host : cluster.dataHosts()) {
+      host.disk().list(Path.of("/data/storage/snapshots")).stream()
+          .filter(name -> !name.startsWith(SnapshotImports.PREFIX))
+          .forEach(name -> rest.add(host.name() + ": " + name));
     }
     bucket.unfinishedUploads().forEach(key -> rest.add("an upload of " + key));
     if (!rest.isEmpty()) {

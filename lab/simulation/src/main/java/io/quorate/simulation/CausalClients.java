@@ -6,6 +6,8 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.CausalContext;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.cluster.Story;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Operation;
 import io.quorate.simulation.model.History.Outcome;
@@ -15,7 +17,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class CausalClients implements Actor {
   private static final int REGISTERS_PER_CLIENT = 2;
 
   private final SimulatedWorld world;
+  private final Story story;
   private final Registers registers;
   private final int firstRegister;
   private final boolean haveContexts;
@@ -46,20 +48,17 @@ public final class CausalClients implements Actor {
   private final List<Client> clients = new ArrayList<>();
   private final List<Operation> operations = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
-  private Consumer<String> counter = name -> {};
   private int mostPauseMillis = 20;
   private boolean working = true;
 
   /** Creates five clients that use any node, and other registers than {@link RegisterClients}. */
   CausalClients(Simulation run) {
     this(
-        run.world,
-        new Registers(run.cluster, new History()),
+        run.cluster,
         1_000,
         5,
         !run.has(NegativeControl.NO_CONTEXTS),
         client -> RandomQuery.any(run.cluster.dataHosts(), run.world.random()));
-    counter = run.story::count;
     mostPauseMillis *= run.crowd();
   }
 
@@ -67,14 +66,14 @@ public final class CausalClients implements Actor {
    * @param hosts returns the host to which a client sends its next request
    */
   public CausalClients(
-      SimulatedWorld world,
-      Registers registers,
+      SimulatedCluster cluster,
       int firstRegister,
       int count,
       boolean haveContexts,
       IntFunction<SimulatedHost> hosts) {
-    this.world = world;
-    this.registers = registers;
+    this.world = cluster.world();
+    this.story = cluster.story();
+    this.registers = new Registers(cluster, new History());
     this.firstRegister = firstRegister;
     this.haveContexts = haveContexts;
     this.hosts = hosts;
@@ -176,7 +175,7 @@ public final class CausalClients implements Actor {
           session(response),
           operation -> {
             if (operation.outcome() == Outcome.OK) {
-              counter.accept("causal_writes");
+              story.count("causal_writes");
               expected[register] = Math.max(expected[register], value);
               learn(response.get());
             }
@@ -195,7 +194,7 @@ public final class CausalClients implements Actor {
           session(response),
           operation -> {
             if (operation.outcome() == Outcome.OK) {
-              counter.accept("causal_reads");
+              story.count("causal_reads");
               if (operation.value() < least) {
                 violations.add("client expected " + least + " or more: " + operation);
               }

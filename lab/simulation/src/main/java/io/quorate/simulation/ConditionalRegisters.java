@@ -108,8 +108,7 @@ public final class ConditionalRegisters implements Actor {
   }
 
   private long readLast(Simulation run, int register, ConsistencyLevel level) {
-    RecordedOperation read =
-        new RecordedOperation(world, histories.get(register), "last", () -> {});
+    RecordedOperation read = new RecordedOperation(world, histories.get(register), "last", _ -> {});
     List<List<String>> rows =
         run.clients.execute(
             "SELECT v FROM registers.conditional_registers WHERE k = " + register, level);
@@ -153,7 +152,7 @@ public final class ConditionalRegisters implements Actor {
       return;
     }
     RecordedOperation attempt =
-        new RecordedOperation(world, histories.get(register), client, () -> pause(client));
+        new RecordedOperation(world, histories.get(register), client, _ -> pause(client));
     if (world.random().nextInt(3) == 0) {
       read(host, register, attempt);
     } else {

@@ -34,7 +34,6 @@ public final class Counters implements Actor {
   private static final long WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final int COUNTERS = 6;
-  private static final int READ_ATTEMPTS = 20;
 
   private static final TableMetadata TABLE =
       KeyedTables.of(TABLE_ID, Registers.KEYSPACE, "c", Scalar.COUNTER);
@@ -161,24 +160,21 @@ public final class Counters implements Actor {
 
   /** Reads a counter from all replicas. Returns -1 when that fails. */
   public static long read(SimulatedCluster cluster, int counter) {
-    SimulatedWorld world = cluster.world();
-    long[] found = {-1};
     List<SimulatedHost> hosts = cluster.dataHosts();
-
-    for (int attempt = 0; attempt < READ_ATTEMPTS && found[0] < 0; attempt++) {
-      SimulatedHost host = hosts.get(attempt % hosts.size());
-      cluster
-          .shard(host, 0)
-          .execute(() ->
-              cluster
-                  .coordinator(host)
-                  .read(
-                      KeyedTables.read(TABLE, counter),
-                      new RequestContext(ConsistencyLevel.ALL, cluster.deadline(READ_NANOS)),
-                      Callback.of(result -> found[0] = value(result), failure -> {})));
-      world.runUntil(() -> found[0] >= 0, cluster.limit(TimeUnit.SECONDS.toNanos(3)));
-    }
-    return found[0];
+    return Registers.insist(
+        cluster,
+        (found, attempt) -> {
+          SimulatedHost host = hosts.get(attempt % hosts.size());
+          cluster.execute(
+              host,
+              () ->
+                  cluster
+                      .coordinator(host)
+                      .read(
+                          KeyedTables.read(TABLE, counter),
+                          new RequestContext(ConsistencyLevel.ALL, cluster.deadline(READ_NANOS)),
+                          Callback.of(result -> found.accept(value(result)), _ -> {})));
+        });
   }
 
   private static long value(ReadResult result) {

@@ -7,6 +7,7 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.schema.TableOptions;
 import io.quorate.node.RunningNode;
+import io.quorate.node.repair.TableRepairs;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.cluster.SimulatedCluster;
@@ -46,6 +47,7 @@ final class DeletedRows implements Actor {
   private static final int CLIENTS = 24;
   private static final long AHEAD_MICROS = TimeUnit.SECONDS.toMicros(45);
 
+  private final Simulation run;
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
   private final SmallRows table;
@@ -63,7 +65,6 @@ final class DeletedRows implements Actor {
   private final boolean isDurable;
 
   private final List<Row> rows = new ArrayList<>();
-  private boolean isWorking;
 
   /** A row, and the operations that its client has sent. */
   private static final class Row {
@@ -89,6 +90,7 @@ final class DeletedRows implements Actor {
   }
 
   DeletedRows(Simulation run) {
+    this.run = run;
     cluster = run.cluster;
     world = run.world;
     story = run.story;
@@ -117,7 +119,6 @@ final class DeletedRows implements Actor {
 
   @Override
   public void begin(Simulation run) {
-    isWorking = true;
     List.copyOf(rows).forEach(this::work);
     run.repeat(3_400, () -> compact(run.has(Setting.LAZY_NODE)));
   }
@@ -135,13 +136,8 @@ final class DeletedRows implements Actor {
     return timesToLive == null ? 0 : timesToLive.next();
   }
 
-  @Override
-  public void end() {
-    isWorking = false;
-  }
-
   private void work(Row row) {
-    if (!isWorking) {
+    if (!run.isWorking()) {
       return;
     }
     Runnable next = () -> world.after(pauseNanos(), () -> work(nextRow(row)));
@@ -156,7 +152,7 @@ final class DeletedRows implements Actor {
   }
 
   private Row nextRow(Row last) {
-    if (!isWorking || last.isDeletedAhead || world.random().nextInt(4) > 0) {
+    if (!run.isWorking() || last.isDeletedAhead || world.random().nextInt(4) > 0) {
       return last;
     }
     rows.add(new Row(rows.size()));
@@ -186,14 +182,8 @@ final class DeletedRows implements Actor {
     }
     if (row.isDeletedAhead && micros < row.timestampMicros) {
       if (row.known == row.deletes.size() - 1) {
-        table.write(
-            host,
-            row.key,
-            row.known - 1,
-            micros,
-            nextTtlSeconds(),
-            writeLevel(),
-            any -> then.run());
+        int ttl = nextTtlSeconds();
+        table.write(host, row.key, row.known - 1, micros, ttl, writeLevel(), _ -> then.run());
       } else {
         then.run();
       }
@@ -294,17 +284,10 @@ final class DeletedRows implements Actor {
   /** Compares checksums of all bytes of the rows whose first replica is a node. */
   private void compareBytes(Simulation run, SimulatedHost host) {
     TableRepair.Scope all = TableRepair.Scope.ofAll(TABLE_ID, true);
+    TableRepairs repair = cluster.node(host).parts().repair().tables();
     TableRepair.Report report =
         run.result(
-            60,
-            "the last comparison",
-            then ->
-                cluster
-                    .node(host)
-                    .parts()
-                    .repair()
-                    .tables()
-                    .add(all, false, () -> false, token -> {}, then));
+            60, "the last comparison", then -> repair.add(all, false, () -> false, _ -> {}, then));
     if (report.differences() > 0 || !report.problems().isEmpty()) {
       story.violate("the replicas differ: " + report);
     }

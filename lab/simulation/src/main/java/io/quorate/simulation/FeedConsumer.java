@@ -387,19 +387,12 @@ final class FeedConsumer {
         .filter(id -> !of.covered.metadata.isRemoved(id))
         .forEach(suspects::add);
     for (NodeInfo node : newest.members()) {
-      SimulatedHost host = hostOf(node);
+      SimulatedHost host = run.cluster.hostNamed(run.cluster.hostOf(node));
       if (host != null && run.faults.disks.hadDamagedFeed(host, of.covered.elapsedNanos)) {
         suspects.add(node.hostId());
       }
     }
     return suspects;
-  }
-
-  private @Nullable SimulatedHost hostOf(NodeInfo node) {
-    return run.cluster.hosts().stream()
-        .filter(host -> host.name().equals(run.cluster.hostOf(node)))
-        .findFirst()
-        .orElse(null);
   }
 
   private void checkCause(Moment asked, Cursor invalid) {
@@ -477,7 +470,7 @@ final class FeedConsumer {
     List<NodeInfo> nodes = new ArrayList<>(newest.nodes());
     newest.transitions().forEach(transition -> nodes.addAll(transition.nodes()));
     for (NodeInfo node : nodes) {
-      SimulatedHost host = hostOf(node);
+      SimulatedHost host = run.cluster.hostNamed(run.cluster.hostOf(node));
       if (host == null || run.cluster.process(host) == null) {
         troubled.add(node.hostId());
       }

@@ -133,7 +133,7 @@ final class HalfAliveNode {
     working().forEach(run.liveness::resumePausedWork);
     awaitBackupThatNeeds(Objects.requireNonNull(victimId));
     long rounds = cluster.metadata().repairRounds().compared();
-    long backup = cluster.metadata().backups().lastNumber();
+    long backup = backups().lastNumber();
     int nodes = cluster.metadata().nodes().size();
     run.faults.operator.beginOnRequest();
     demand("a backup", () -> hasBackupAfter(backup));
@@ -154,7 +154,7 @@ final class HalfAliveNode {
    * this node as for a dead one, and must end within that time.
    */
   private void awaitBackupThatNeeds(UUID node) {
-    RunningBackup earlier = cluster.metadata().backups().running();
+    RunningBackup earlier = backups().running();
     if (earlier == null || earlier.leftOut().isEmpty()) {
       return;
     }
@@ -164,7 +164,7 @@ final class HalfAliveNode {
       run.await(
           NEEDED_NODE_SECONDS + Simulation.PROGRESS_SECONDS,
           () -> {
-            RunningBackup now = cluster.metadata().backups().running();
+            RunningBackup now = backups().running();
             return now == null || now.createdMillis() != earlier.createdMillis();
           },
           () -> "a backup waits for a half-alive node without end: " + earlier);
@@ -176,14 +176,18 @@ final class HalfAliveNode {
         Simulation.SETTLE_SECONDS,
         attempt,
         () ->
-            operation
-                + " does not end beside a half-alive node: "
-                + run.liveness.states()
-                + cluster.metadata().backups().running()
-                + ", "
-                + cluster.metadata().backups().failure()
-                + run.liveness.waiting());
+            "%s does not end beside a half-alive node: %s%s, %s%s"
+                .formatted(
+                    operation,
+                    run.liveness.states(),
+                    backups().running(),
+                    backups().failure(),
+                    run.liveness.waiting()));
     run.story.tell(operation + " has ended beside the half-alive node");
+  }
+
+  private BackupState backups() {
+    return cluster.metadata().backups();
   }
 
   private List<SimulatedHost> working() {
@@ -191,7 +195,7 @@ final class HalfAliveNode {
   }
 
   private boolean hasBackupAfter(long number) {
-    BackupState state = cluster.metadata().backups();
+    BackupState state = backups();
     if (state.kept().stream().anyMatch(each -> each.number() > number && each.isWhole())) {
       return true;
     }
@@ -215,15 +219,11 @@ final class HalfAliveNode {
     SimulatedHost via = working().getFirst();
     RingCoordinator node = cluster.node(via).coordinator();
     long deadlineNanos = cluster.deadline(TimeUnit.SECONDS.toNanos(5));
-    return run.<Boolean>result(
-        Simulation.PROGRESS_SECONDS,
+    return run.<Boolean>resultAt(
+        via,
         "the adoption of the metadata",
         then ->
-            cluster
-                .shard(via, 0)
-                .execute(() ->
-                    node.awaitAdoption(
-                        deadlineNanos,
-                        Callback.of(_ -> then.accept(true), _ -> then.accept(false)))));
+            node.awaitAdoption(
+                deadlineNanos, Callback.of(_ -> then.accept(true), _ -> then.accept(false))));
   }
 }

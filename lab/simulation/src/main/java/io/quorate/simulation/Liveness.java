@@ -156,15 +156,10 @@ final class Liveness {
       SimulatedHost host,
       Consumer<Callback<List<T>, ReplicaRefusal>> question,
       Consumer<ReplicaRefusal> refused) {
-    return run.result(
-        Simulation.PROGRESS_SECONDS,
+    return run.resultAt(
+        host,
         "the listing of locks and intents",
-        then ->
-            cluster
-                .shard(host, 0)
-                .execute(() ->
-                    question.accept(
-                        Callback.of(then, refused.andThen(why -> then.accept(List.of()))))));
+        then -> question.accept(Callback.of(then, refused.andThen(why -> then.accept(List.of())))));
   }
 
   private boolean mayHaveDamage() {

@@ -1,7 +1,6 @@
 package io.quorate.simulation;
 
 import io.quorate.coordinator.write.BatchLog;
-import io.quorate.coordinator.write.OnlyCopies;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -11,11 +10,11 @@ import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.backup.RestoreRequest.PresentRows;
 import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.metadata.ring.Placement;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.protocol.QueryParameters;
 import io.quorate.raft.PeerId;
 import io.quorate.raft.RaftStatus;
 import io.quorate.simulation.cluster.AgingRows;
@@ -29,6 +28,7 @@ import io.quorate.simulation.cluster.Story;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.RandomQuery;
 import io.quorate.simulation.model.RowLives;
+import io.quorate.sstable.compaction.Maintenance;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,7 +36,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -145,8 +144,7 @@ final class LongLife implements Actor {
     run.afterEachStep(host -> {
       RunningNode node = cluster.process(host);
       if (node != null) {
-        OnlyCopies copies = node.parts().data().onlyCopies();
-        copies.watch(rows::givenUp);
+        node.parts().data().onlyCopies().watch(rows::givenUp);
       }
     });
     run.repeat(
@@ -178,21 +176,13 @@ final class LongLife implements Actor {
       return;
     }
     UUID hostId = cluster.node(host).core().hostId();
+    Placement placement = cluster.metadata(host).placement();
     IntStream.range(0, 20)
-        .filter(key ->
-            cluster
-                .metadata(host)
-                .placement()
-                .holders(TRICKLE, KeyedTables.token(key))
-                .contains(hostId))
+        .filter(key -> placement.holders(TRICKLE, KeyedTables.token(key)).contains(hostId))
+        .mapToObj(key -> "INSERT INTO " + TRICKLE + ".t (k) VALUES (" + key + ")")
         .findFirst()
-        .ifPresent(key ->
-            new CqlClient(cluster)
-                .send(
-                    host,
-                    "INSERT INTO " + TRICKLE + ".t (k) VALUES (" + key + ")",
-                    QueryParameters.of(ConsistencyLevel.ONE),
-                    _ -> {}));
+        .ifPresent(
+            cql -> new CqlClient(cluster).attempt(host, cql, ConsistencyLevel.ONE, () -> {}));
   }
 
   @Override
@@ -383,7 +373,7 @@ final class LongLife implements Actor {
       }
     }
     settle();
-    clearAutoSnapshots();
+    SimulatedRestore.clear(cluster, _ -> true);
   }
 
   /**
@@ -402,10 +392,6 @@ final class LongLife implements Actor {
       await("hints remain", () -> cluster.hosts().stream().noneMatch(cluster::hasHints));
       SimulatedRestore.run(cluster, undo);
     }
-  }
-
-  private void clearAutoSnapshots() {
-    SimulatedRestore.clear(cluster, _ -> true);
   }
 
   private void crash(SimulatedHost victim, Randomness random) {
@@ -437,7 +423,7 @@ final class LongLife implements Actor {
     chores.replaceMasterKey(random);
     execute("ALTER TABLE " + AgingRows.TABLE + " ADD IF NOT EXISTS w int");
     execute("ALTER TABLE " + AgingRows.TABLE + " DROP IF EXISTS w");
-    clearAutoSnapshots();
+    SimulatedRestore.clear(cluster, _ -> true);
     run.faults.network.loseWrites(RandomQuery.any(cluster.hosts(), random), random);
     run.runSeconds(3);
     pauseClients();
@@ -511,14 +497,8 @@ final class LongLife implements Actor {
     for (SimulatedHost host : cluster.serving()) {
       TableMetadata table = cluster.metadata(host).table(KEYSPACE, "t");
       if (table != null) {
-        awaitEnd(
-            "a compaction",
-            then ->
-                cluster
-                    .node(host)
-                    .engine()
-                    .maintenance()
-                    .compact(table.id(), Callback.ended(then)));
+        Maintenance maintenance = cluster.node(host).engine().maintenance();
+        run.awaitEnd("a compaction", then -> maintenance.compact(table.id(), Callback.ended(then)));
       }
     }
   }
@@ -552,11 +532,6 @@ final class LongLife implements Actor {
 
   private void await(String violation, BooleanSupplier condition) {
     run.await(Simulation.SETTLE_SECONDS, condition, () -> violation + ": " + run.liveness.states());
-  }
-
-  private void awaitEnd(String name, Consumer<Runnable> work) {
-    run.<Boolean>result(
-        Simulation.PROGRESS_SECONDS, name, then -> work.accept(() -> then.accept(true)));
   }
 
   private NodeInfo info(SimulatedHost host) {
@@ -617,11 +592,8 @@ final class LongLife implements Actor {
 
   private boolean hasBatches(SimulatedHost host) {
     BatchLog log = cluster.node(host).parts().data().batches();
-    return run.<Boolean>result(
-            Simulation.PROGRESS_SECONDS,
-            "a read of the batch log",
-            then ->
-                cluster.shard(host, 0).execute(() -> log.replay().hasBefore(Long.MAX_VALUE, then)))
+    return run.<Boolean>resultAt(
+            host, "a read of the batch log", then -> log.replay().hasBefore(Long.MAX_VALUE, then))
         || log.replay().hasIncomplete();
   }
 }

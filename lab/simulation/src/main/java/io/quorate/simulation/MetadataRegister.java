@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A register in the metadata ring, with clients that read it and change it by compare-and-set at
@@ -36,24 +37,16 @@ final class MetadataRegister implements Actor {
       KeyedTables.of(TABLE_ID, Registers.KEYSPACE, "metadata_register");
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
+  private final Simulation run;
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
-  private final boolean usesReadIndex;
   private final List<Operation> history = new ArrayList<>();
-  private int counted;
   private int nextValue = 1;
-  private boolean working;
 
-  /**
-   * Creates the register.
-   *
-   * @param usesReadIndex whether reads request the read index; false is a negative control, in
-   *     which a node returns whatever it knows
-   */
-  MetadataRegister(SimulatedCluster cluster, boolean usesReadIndex) {
-    this.cluster = cluster;
-    this.world = cluster.world();
-    this.usesReadIndex = usesReadIndex;
+  MetadataRegister(Simulation run) {
+    this.run = run;
+    this.cluster = run.cluster;
+    this.world = run.world;
   }
 
   @Override
@@ -63,7 +56,6 @@ final class MetadataRegister implements Actor {
 
   @Override
   public void begin(Simulation run) {
-    working = true;
     List.of("m0", "m1", "m2").forEach(this::pause);
   }
 
@@ -74,60 +66,46 @@ final class MetadataRegister implements Actor {
     }
   }
 
-  @Override
-  public void end() {
-    working = false;
-  }
-
-  private void ended(String client) {
-    for (; counted < history.size(); counted++) {
-      cluster.story().count("metadata_operations");
-      cluster
-          .story()
-          .count("metadata_reads", history.get(counted).action() instanceof Action.Read ? 1 : 0);
-    }
-    pause(client);
-  }
-
   private void pause(String client) {
-    world.after(
-        TimeUnit.MILLISECONDS.toNanos(50 + world.random().nextInt(700)),
-        () -> {
-          if (working) {
-            work(client);
-          }
-        });
+    run.after(50 + world.random().nextInt(700), () -> work(client));
   }
 
   private void work(String client) {
+    if (!run.isWorking()) {
+      return;
+    }
     SimulatedHost host = RandomQuery.any(cluster.hosts(), world.random());
     TableMetadata table = cluster.serves(host) ? cluster.metadata(host).table(TABLE_ID) : null;
     if (table == null) {
       pause(client);
-    } else if (world.random().nextInt(2) == 0) {
-      read(client, host);
+      return;
+    }
+    RecordedOperation attempt =
+        new RecordedOperation(world, history, client, action -> ended(client, action));
+    if (world.random().nextInt(2) == 0) {
+      read(host, attempt);
     } else {
-      swap(client, host, table);
+      swap(host, table, attempt);
     }
   }
 
-  private void read(String client, SimulatedHost host) {
+  private void ended(String client, @Nullable Action action) {
+    if (action != null) {
+      run.story.count("metadata_operations");
+      run.story.count("metadata_reads", action instanceof Action.Read ? 1 : 0);
+    }
+    pause(client);
+  }
+
+  private void read(SimulatedHost host, RecordedOperation attempt) {
     RunningNode node = cluster.node(host);
-    RecordedOperation attempt = new RecordedOperation(world, history, client, () -> ended(client));
-    cluster
-        .shard(host, 0)
-        .execute(() -> {
-          if (!usesReadIndex) {
-            attempt.end(new Action.Read(value(node)));
-            return;
-          }
-          node.core()
-              .ring()
-              .catchUp(
-                  cluster.deadline(TIMEOUT_NANOS),
-                  () -> attempt.end(new Action.Read(value(node))),
-                  failure -> attempt.end(null));
-        });
+    Runnable answer = () -> attempt.end(new Action.Read(value(node)));
+    Runnable catchUp =
+        () ->
+            node.core()
+                .ring()
+                .catchUp(cluster.deadline(TIMEOUT_NANOS), answer, _ -> attempt.end(null));
+    cluster.execute(host, run.has(NegativeControl.NO_READ_INDEX) ? answer : catchUp);
     world.after(cluster.limit(TIMEOUT_NANOS), () -> attempt.end(null));
   }
 
@@ -136,12 +114,11 @@ final class MetadataRegister implements Actor {
     return table == null ? -1 : table.options().gcGraceSeconds();
   }
 
-  private void swap(String client, SimulatedHost host, TableMetadata before) {
+  private void swap(SimulatedHost host, TableMetadata before, RecordedOperation attempt) {
     int next = nextValue++;
     long expected = before.options().gcGraceSeconds();
     TableMetadata after =
         before.withOptions(KeyedTables.options(before.options().compaction(), next));
-    RecordedOperation attempt = new RecordedOperation(world, history, client, () -> ended(client));
     Action.Swap swap = new Action.Swap(expected, next);
     cluster.propose(
         host,

@@ -63,12 +63,9 @@ final class NetworkFaults {
 
   private boolean isLostByRule(Sent sent) {
     lateCopies.accept(sent);
-    for (Rule rule : rules) {
-      if (rule.loses(sent)) {
-        return true;
-      }
-    }
-    return missedWrites.loses(sent) || bareQuorums.loses(sent);
+    return rules.stream().anyMatch(rule -> rule.loses(sent))
+        || missedWrites.loses(sent)
+        || bareQuorums.loses(sent);
   }
 
   void heal() {
@@ -274,11 +271,8 @@ final class NetworkFaults {
   }
 
   private @Nullable RunningNode processAt(NodeAddress address) {
-    return cluster.hosts().stream()
-        .filter(host -> host.name().equals(run.world.links().hostOf(address)))
-        .findFirst()
-        .map(cluster::process)
-        .orElse(null);
+    SimulatedHost host = cluster.hostNamed(run.world.links().hostOf(address));
+    return host == null ? null : cluster.process(host);
   }
 
   private void sendCopy(Sent sent, int afterMillis) {
@@ -293,9 +287,7 @@ final class NetworkFaults {
           if (sender != null
               && cluster.process(sent.from) == sender
               && (!isIncrement || (receiver != null && processAt(sent.to) == receiver))) {
-            cluster
-                .shard(sent.from, 0)
-                .execute(() -> sent.link.send(sent.to, Unpooled.wrappedBuffer(copy)));
+            cluster.execute(sent.from, () -> sent.link.send(sent.to, Unpooled.wrappedBuffer(copy)));
           }
         });
   }

@@ -2,7 +2,6 @@ package io.quorate.simulation;
 
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.simulation.cluster.LivingValues;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.Story;
 import java.util.ArrayList;

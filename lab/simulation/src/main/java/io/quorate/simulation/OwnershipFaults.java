@@ -5,7 +5,6 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.ring.NodeInfo;
-import io.quorate.metadata.ring.TokenAllocation;
 import io.quorate.metadata.ring.Transition;
 import io.quorate.simulation.cluster.Operator;
 import io.quorate.simulation.cluster.Registers;
@@ -75,15 +74,7 @@ final class OwnershipFaults {
       int count = 2 + random.nextInt(14);
       run.story.tell(
           victim.name() + " gets " + count + " tokens instead of " + node.tokens().size());
-      move(
-          victim,
-          node,
-          TokenAllocation.chooseForWeight(
-              metadata.nodes(),
-              node,
-              count,
-              metadata.placement().allocationGoal(node.datacenter())),
-          random);
+      move(victim, node, Operator.tokensForWeight(metadata, node, count), random);
     }
   }
 
@@ -147,7 +138,7 @@ final class OwnershipFaults {
   void handOver(SimulatedHost host) {
     if (cluster.serves(host)) {
       run.story.tell(host.name() + " hands over if it leads");
-      cluster.shard(host, 0).execute(cluster.node(host).raft()::handOver);
+      cluster.execute(host, cluster.node(host).raft()::handOver);
     }
   }
 }

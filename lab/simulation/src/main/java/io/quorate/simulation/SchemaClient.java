@@ -63,23 +63,15 @@ final class SchemaClient implements Actor {
     String name = "t" + world.random().nextInt(NAMES);
     TableMetadata table = cluster.metadata(host).table(keyspace, name);
     switch (world.random().nextInt(8)) {
-      case 0, 1 ->
-          change(
-              host,
-              new MetadataChange.CreateKeyspace(
-                  new KeyspaceMetadata(
-                      keyspace,
-                      new Replication.Simple(1 + world.random().nextInt(mostReplicas)),
-                      true),
-                  world.random().nextInt(2) == 0));
+      case 0, 1 -> {
+        KeyspaceMetadata created = new KeyspaceMetadata(keyspace, anyReplication(), true);
+        change(host, new MetadataChange.CreateKeyspace(created, world.random().nextInt(2) == 0));
+      }
       case 2 ->
           change(
               host,
               new MetadataChange.AlterKeyspace(
-                  keyspace,
-                  new Replication.Simple(1 + world.random().nextInt(mostReplicas)),
-                  world.random().nextInt(2) == 0,
-                  SyncMode.DEFAULT));
+                  keyspace, anyReplication(), world.random().nextInt(2) == 0, SyncMode.DEFAULT));
       case 3, 4 -> change(host, new MetadataChange.CreateTable(table(keyspace, name), true));
       case 5 -> {
         if (table != null) {
@@ -100,6 +92,10 @@ final class SchemaClient implements Actor {
     }
   }
 
+  private Replication anyReplication() {
+    return new Replication.Simple(1 + world.random().nextInt(mostReplicas));
+  }
+
   private TableMetadata table(String keyspace, String name) {
     return KeyedTables.of(world.random().nextUuid(), keyspace, name);
   }
@@ -114,9 +110,9 @@ final class SchemaClient implements Actor {
 
   private void truncate(SimulatedHost host, TableMetadata table) {
     RingCoordinator coordinator = cluster.node(host).coordinator();
-    cluster
-        .shard(host, 0)
-        .execute(() ->
+    cluster.execute(
+        host,
+        () ->
             coordinator.truncate(
                 table, Requester.NODE, cluster.deadline(TIMEOUT_NANOS), counted()));
   }

@@ -128,10 +128,7 @@ final class SimulatedSchema {
   /** After an earlier power loss, a node would lack the last table until it finds a leader. */
   void awaitDurable() {
     for (SimulatedHost host : cluster.hosts()) {
-      run.result(
-          Simulation.PROGRESS_SECONDS,
-          "the sync of the schema",
-          then -> cluster.node(host).core().ring().whenDurable(() -> then.accept(host)));
+      run.awaitEnd("the sync of the schema", cluster.node(host).core().ring()::whenDurable);
     }
   }
 }

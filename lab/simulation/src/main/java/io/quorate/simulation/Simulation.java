@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import io.quorate.environment.Done;
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
@@ -80,10 +81,11 @@ public final class Simulation {
     availability =
         new AvailabilityChecker(
             cluster,
-            faults.disks::lacksRows,
-            faults.disks::hasDamagedFeed,
-            faults.halfAlive::is,
-            faults.network::isRaftSilent);
+            new AvailabilityChecker.InjectedFaults(
+                faults.disks::lacksRows,
+                faults.disks::hasDamagedFeed,
+                faults.halfAlive::is,
+                faults.network::isRaftSilent));
   }
 
   /**
@@ -312,7 +314,7 @@ public final class Simulation {
   long await(int limitSeconds, BooleanSupplier condition, Supplier<String> violation) {
     long beginNanos = world.nowNanos();
     while (!condition.getAsBoolean()) {
-      if (world.nowNanos() - beginNanos >= limitNanos(limitSeconds)) {
+      if (world.nowNanos() - beginNanos >= cluster.limit(TimeUnit.SECONDS.toNanos(limitSeconds))) {
         throw new Stuck(violation.get());
       }
       world.runFor(TimeUnit.MILLISECONDS.toNanos(20));
@@ -320,18 +322,24 @@ public final class Simulation {
     return TimeUnit.NANOSECONDS.toMillis(world.nowNanos() - beginNanos);
   }
 
-  /** Returns a time limit of the checks, which is longer in a slow world. */
-  private long limitNanos(int seconds) {
-    return cluster.limit(TimeUnit.SECONDS.toNanos(seconds));
-  }
-
   /** Starts an operation, and runs until it has a result. */
   <T> T result(int limitSeconds, String name, Consumer<Consumer<T>> operation) {
-    List<T> results = new ArrayList<>();
-    operation.accept(results::add);
-    if (!world.runUntil(() -> !results.isEmpty(), limitNanos(limitSeconds))) {
+    T result = cluster.result(TimeUnit.SECONDS.toNanos(limitSeconds), operation);
+    if (result == null) {
       throw new Stuck("an operation does not end: " + name);
     }
-    return results.getFirst();
+    return result;
+  }
+
+  /** Starts an operation on the first shard of a node, and runs until it has a result. */
+  <T> T resultAt(SimulatedHost host, String name, Consumer<Consumer<T>> operation) {
+    return result(
+        PROGRESS_SECONDS, name, then -> cluster.execute(host, () -> operation.accept(then)));
+  }
+
+  /** Starts an operation without a result, and runs until it has ended. */
+  void awaitEnd(String name, Consumer<Runnable> operation) {
+    this.<Done>result(
+        PROGRESS_SECONDS, name, then -> operation.accept(() -> then.accept(Done.DONE)));
   }
 }

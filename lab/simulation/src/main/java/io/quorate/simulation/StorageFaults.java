@@ -11,7 +11,6 @@ import io.quorate.feed.FeedState;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;
-import io.quorate.simulation.availability.AllStatements;
 import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.Story;

@@ -13,10 +13,10 @@ import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.RandomQuery;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -277,11 +277,10 @@ final class TransactionClients {
   Response succeed(String cql, ConsistencyLevel level) {
     long limitNanos = cluster.deadline(LIMIT_NANOS);
     while (true) {
-      List<Response> responses = new ArrayList<>();
-      send(cql, level, responses::add);
-      world.runUntil(() -> !responses.isEmpty(), cluster.limit(LIMIT_NANOS));
-      if (!(responses.getFirst() instanceof Response.Failure failure)) {
-        return responses.getFirst();
+      Response response =
+          Objects.requireNonNull(cluster.result(LIMIT_NANOS, then -> send(cql, level, then)));
+      if (!(response instanceof Response.Failure failure)) {
+        return response;
       }
       if (world.nowNanos() > limitNanos) {
         throw new Simulation.Stuck("a statement fails without faults: " + cql + ", " + failure);

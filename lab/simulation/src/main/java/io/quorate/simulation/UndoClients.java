@@ -17,7 +17,6 @@ import io.quorate.simulation.model.UndoHistory;
 import io.quorate.simulation.model.UndoHistory.Outcome;
 import io.quorate.simulation.model.UndoHistory.Phase;
 import io.quorate.sstable.StorageEngine;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -116,18 +115,14 @@ final class UndoClients implements Actor {
       for (Victim victim : victims) {
         TableMetadata table = cluster.metadata(host).table(victim.keyspace, "t");
         if (table != null) {
-          this.<Done>complete(
-              "a compaction", then -> engine.maintenance().compact(table.id(), then));
+          run.<Done>result(
+              Simulation.PROGRESS_SECONDS,
+              "a compaction",
+              then ->
+                  engine.maintenance().compact(table.id(), Callback.of(then, run.story::violate)));
         }
       }
     }
-  }
-
-  private <T> void complete(String name, Consumer<Callback<T, IOException>> work) {
-    run.<T>result(
-        Simulation.PROGRESS_SECONDS,
-        name,
-        then -> work.accept(Callback.of(then, run.story::violate)));
   }
 
   /** A table with its mistake. */
@@ -158,8 +153,7 @@ final class UndoClients implements Actor {
 
     void fill() {
       for (int i = 0; i < 10 * cluster.hosts().size(); i++) {
-        run.<Done>result(
-            Simulation.PROGRESS_SECONDS, "a write", then -> insert(() -> then.accept(Done.DONE)));
+        run.awaitEnd("a write", this::insert);
       }
     }
 

@@ -2,11 +2,8 @@ package io.quorate.simulation;
 
 import io.quorate.environment.Randomness;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.simulation.availability.AllStatements;
 import io.quorate.simulation.availability.AvailabilityChecker;
 import io.quorate.simulation.cluster.BulkRows;
-import io.quorate.simulation.cluster.FollowedRows;
-import io.quorate.simulation.cluster.LivingValues;
 import io.quorate.simulation.cluster.LongJobs;
 import io.quorate.simulation.cluster.LongJobs.Job;
 import io.quorate.simulation.cluster.RivalWriters;
@@ -101,7 +98,7 @@ public enum Workload implements Ingredient {
       case REGISTERS -> new RegisterClients(run);
       case CAUSAL_READS -> new CausalClients(run);
       case COUNTERS -> new Counters(run.cluster, run.has(NegativeControl.REPEATED_INCREMENTS));
-      case METADATA -> new MetadataRegister(run.cluster, !run.has(NegativeControl.NO_READ_INDEX));
+      case METADATA -> new MetadataRegister(run);
       case CONDITIONAL_UPDATES -> new ConditionalRegisters(run.cluster);
       case SCHEMA_CHANGES ->
           new SchemaClient(run.cluster, run.has(Setting.SPARSE_RING) ? run.recipe.replicas() : 3);
@@ -124,53 +121,11 @@ public enum Workload implements Ingredient {
       case CHANGES -> new FeedClients(run);
       case UNDO -> new UndoClients(run);
       case AGING_ROWS -> new LongLife(run);
-      case STATEMENTS ->
-          new StatementClients(new AllStatements(run.cluster, run.stream("statements")));
+      case STATEMENTS -> new AllStatements(run);
       case BULK -> new BulkClients(run);
-      case LIFETIMES -> new LifetimeClients(new LivingValues(run.cluster));
-      case FOLLOWED_ROWS -> new Followers(new FollowedRows(run.cluster));
+      case LIFETIMES -> new LivingValues(run.cluster);
+      case FOLLOWED_ROWS -> new FollowedRows(run.cluster);
     };
-  }
-
-  private record StatementClients(AllStatements statements) implements Actor {
-    @Override
-    public void create(Simulation run) {
-      List<String> definition = statements.definition();
-      definition.forEach(run.story::tell);
-      run.schema.create(AllStatements.KEYSPACE, definition);
-    }
-
-    @Override
-    public void begin(Simulation run) {
-      run.repeat(70 * run.crowd(), statements::send);
-      run.repeat(6_000, statements::createOtherTable);
-      if (run.has(Fault.BACKLOG)) {
-        run.repeat(150, statements::writeLarge);
-      }
-    }
-  }
-
-  private record Followers(FollowedRows rows) implements Actor {
-    @Override
-    public void create(Simulation run) {
-      run.schema.create(FollowedRows.KEYSPACE, List.of(FollowedRows.CREATE));
-    }
-
-    @Override
-    public void begin(Simulation run) {
-      rows.follow();
-      run.repeat(400, rows::write);
-      run.repeat(1_500, rows::addColumn);
-      run.repeat(5_000, rows::rebuild);
-    }
-
-    @Override
-    public void check(Simulation run) {
-      run.await(
-          FeedClients.CATCH_UP_SECONDS,
-          () -> rows.behind().isEmpty(),
-          () -> "G5: no complete page in " + rows.behind());
-    }
   }
 
   private record Rivals(List<RivalWriters> all) implements Actor {
@@ -201,24 +156,6 @@ public enum Workload implements Ingredient {
     public void check(Simulation run) {
       all.forEach(RivalWriters::checkAll);
       run.await(Simulation.SETTLE_SECONDS, this::isIdle, () -> "a read fails without faults");
-    }
-  }
-
-  private record LifetimeClients(LivingValues values) implements Actor {
-    @Override
-    public void create(Simulation run) {
-      run.schema.create(LivingValues.KEYSPACE, List.of(LivingValues.CREATE));
-    }
-
-    @Override
-    public void begin(Simulation run) {
-      run.repeat(400, values::write);
-      run.repeat(400, values::read);
-    }
-
-    @Override
-    public void check(Simulation run) {
-      values.check(run.clients.execute(LivingValues.SCAN, ConsistencyLevel.ALL));
     }
   }
 

@@ -30,6 +30,7 @@
  *       {@link io.quorate.simulation.model.History}. {@code Counters}, {@code
  *       ConditionalRegisters}, {@code MetadataRegister}, {@code SchemaClient} and {@code
  *       DeletedRows} have tables of their own. So has {@code LivingValues}.
+ *   <li>{@code AllStatements} sends all kinds of statements, at all levels.
  *   <li>{@code ModelClients} compare answers with a model: {@code QueryClients} those to a {@code
  *       RandomQuery} or a {@code ViewQuery} with a {@code TableModel}, and {@code SearchClients}
  *       those to vector searches.
@@ -39,7 +40,8 @@
  *   <li>{@code UndoClients} write beside a mistaken TRUNCATE or DROP, and undo it.
  *   <li>{@code LongLife} leads a cluster through episodes, while clients write {@code AgingRows}.
  *   <li>{@code FeedClients} write three tables, and each {@code FeedConsumer} follows a {@code
- *       FeedTable}. {@code CellVersions} checks what it receives.
+ *       FeedTable}. {@code CellVersions} checks what it receives. {@code FollowedRows} follows rows
+ *       with a TTL.
  *   <li>{@code BackupClients} and {@code BankRestores} check backups, with {@code SimulatedBackups}
  *       and {@code SimulatedRestore}.
  * </ul>

@@ -33,7 +33,11 @@ class ExcusesTest {
     cluster.settings().timeFactor = 10; // so that no request turns to a second leader
     cluster.filterMessaging(
         (_, real) -> new MessageTap(real, (_, message) -> MessageTap.isToProposer(message)));
-    var checker = new AvailabilityChecker(cluster, _ -> false, _ -> false, _ -> false, () -> false);
+    var checker =
+        new AvailabilityChecker(
+            cluster,
+            new AvailabilityChecker.InjectedFaults(
+                _ -> false, _ -> false, _ -> false, () -> false));
     TransactionClients clients = clientsOfFirstNode(cluster);
     cluster.startAll();
     clients.execute("CREATE KEYSPACE ks" + RaceCluster.replication(3), ConsistencyLevel.ONE);
@@ -63,7 +67,11 @@ class ExcusesTest {
   @Test
   void aRestartedNodeHasForgottenTheClocksThatAgreedWithIt() {
     SimulatedCluster cluster = new SimulatedCluster(new SimulatedWorld(1), 5);
-    var checker = new AvailabilityChecker(cluster, _ -> false, _ -> false, _ -> false, () -> false);
+    var checker =
+        new AvailabilityChecker(
+            cluster,
+            new AvailabilityChecker.InjectedFaults(
+                _ -> false, _ -> false, _ -> false, () -> false));
     TransactionClients clients = clientsOfFirstNode(cluster);
     cluster.startAll();
     clients.execute("CREATE KEYSPACE ks" + RaceCluster.replication(5), ConsistencyLevel.ONE);

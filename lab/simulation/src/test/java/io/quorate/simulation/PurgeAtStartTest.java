@@ -8,13 +8,16 @@ import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.Replication;
+import io.quorate.metadata.schema.TableOptions;
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.cluster.KeyedTables;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SmallRows;
 import io.quorate.simulation.model.History;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +36,8 @@ class PurgeAtStartTest {
   void aRestartPurgesNoTombstoneThatAReplicaLacks() {
     SimulatedWorld world = new SimulatedWorld(1);
     SimulatedCluster cluster = new SimulatedCluster(world, 3);
-    SmallRows rows = new SmallRows(cluster, new UUID(1, 1), "ks", "t", SmallRows.withGrace(10));
+    TableOptions options = KeyedTables.options(Map.of("class", "UnifiedCompactionStrategy"), 10);
+    SmallRows rows = new SmallRows(cluster, new UUID(1, 1), "ks", "t", options);
     cluster.settings().hintWindowMillis = 0;
     cluster.startAll();
     Registers schema = new Registers(cluster, new History());

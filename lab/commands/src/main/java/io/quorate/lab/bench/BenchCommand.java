@@ -13,21 +13,21 @@ import io.quorate.tools.cluster.Contact;
 import io.quorate.tools.cluster.CredentialOptions;
 import io.quorate.tools.cluster.ProfileOption;
 import io.quorate.tools.cluster.Suspension;
+import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -251,7 +251,7 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
       spec.commandLine().getOut().print(measured.text());
       spec.commandLine().getOut().flush();
       resultFile.write(measured.json());
-      if (measured.operations() == 0) {
+      if (measured.whole().operations() == 0) {
         throw new CommandFailed("no request succeeded: " + measured.errors());
       }
     }
@@ -259,27 +259,13 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
   }
 
   private void check() {
-    boolean wrong =
-        keys < 1
-            || valueBytes < 0
-            || compressiblePercent < 0
-            || compressiblePercent > 100
-            || sliceRows < 1
-            || concurrency < 1
-            || connections < 1
-            || stalled < 0
-            || replication < 1
-            || warmupSeconds < 0
-            || (rate != null && rate < 1)
-            || (requests != null && requests < 1)
-            || (seconds != null && seconds < 1)
-            || (everySeconds != null && everySeconds < 1)
-            || (pausePid != null && pausePid < 1);
-    if (wrong) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "counts, sizes, times and process IDs must be positive numbers, percents up to 100");
-    }
+    Usage.require(
+        spec,
+        LongStream.of(keys, sliceRows, concurrency, connections, replication).allMatch(n -> n > 0)
+            && Stream.<@Nullable Number>of(rate, requests, seconds, everySeconds, pausePid).allMatch(n -> n == null || n.longValue() > 0)
+            && LongStream.of(valueBytes, compressiblePercent, stalled, warmupSeconds).allMatch(n -> n >= 0)
+            && compressiblePercent <= 100,
+        "counts, sizes, times and process IDs must be positive numbers, percents up to 100");
     checkKeyspace(keyspace, spec);
   }
 
@@ -315,13 +301,22 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
         (number, random) -> session.executeAsync(workload.next(number, random));
     if (warmupSeconds > 0) {
       LoadGenerator warmup = new LoadGenerator();
-      drive(warmup, null, "warming up", warmupSeconds, Long.MAX_VALUE, seed, source);
+      warmup.start(rate, concurrency, Long.MAX_VALUE, seed, source);
+      follow(warmup, "warming up", warmupSeconds, null);
     }
     LoadGenerator generator = new LoadGenerator();
     try (RepeatedPause _ =
         pausePid == null ? null : RepeatedPause.start(pausePid, generator::stop)) {
       return measure(generator, source);
     }
+  }
+
+  private void load(Session session, BenchWorkload workload) {
+    LoadGenerator loader = new LoadGenerator();
+    long count = BenchWorkload.loadCount(kind, keys, sliceRows);
+    loader.start(null, LOAD_CONCURRENCY, count, seed, (number, _) -> session.executeAsync(workload.load(number)));
+    follow(loader, "writing " + Amounts.count(count) + " rows", Integer.MAX_VALUE, null);
+    loader.requireNoFailure();
   }
 
   private Measurements measure(LoadGenerator generator, LoadGenerator.Source source) {
@@ -333,131 +328,50 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
     ProcessUsage before = ProcessUsage.of(serverPids);
     long cpuBefore = ProcessUsage.cpuMicros(ProcessHandle.current());
     long begin = System.nanoTime();
-    drive(
-        generator,
-        series,
-        "measuring",
-        seconds != null ? seconds : requests != null ? Integer.MAX_VALUE : 10,
-        requests != null ? requests : Long.MAX_VALUE,
-        seed + 1,
-        source);
+    generator.start(rate, concurrency, requests != null ? requests : Long.MAX_VALUE, seed + 1, source);
+    int limitSeconds = seconds != null ? seconds : requests != null ? Integer.MAX_VALUE : 10;
+    follow(generator, "measuring", limitSeconds, series);
     double took = (System.nanoTime() - begin) / 1e9;
     long cpu = ProcessUsage.cpuMicros(ProcessHandle.current()) - cpuBefore;
-    ProcessUsage used = ProcessUsage.of(serverPids).since(before);
+    ProcessUsage used = ProcessUsage.since(before, serverPids);
     if (series != null) {
       series.next();
     }
     return new Measurements(
         title(),
-        took,
-        generator.latencyMicros(),
+        new Interval(took, took, generator.latencyMicros(), generator.failed(), used),
         generator.errors(),
         cpu,
         MachineTime.now().stolenShareSince(machineBefore),
-        serverPids.isEmpty() ? null : used,
         series == null ? List.of() : series.intervals());
   }
 
-  private void load(Session session, BenchWorkload workload) {
-    LoadGenerator loader = new LoadGenerator();
-    long count = BenchWorkload.loadCount(kind, keys, sliceRows);
-    try (Progress _ = new Progress(loader, "writing " + Amounts.count(count) + " rows")) {
-      loader.fill(
-          LOAD_CONCURRENCY,
-          count,
-          seed,
-          (number, random) -> session.executeAsync(workload.load(number)));
-    }
-  }
-
-  private void drive(
-      LoadGenerator generator,
-      @Nullable IntervalSeries series,
-      String what,
-      int forSeconds,
-      long limit,
-      long drawnFrom,
-      LoadGenerator.Source source) {
-    try (Progress progress = new Progress(generator, what)) {
-      progress.stopAfter(forSeconds);
-      if (series != null && everySeconds != null) {
-        progress.divide(series, everySeconds);
-      }
-      if (rate != null) {
-        generator.fixedRate(rate, concurrency, limit, drawnFrom, source);
-      } else {
-        generator.closedLoop(concurrency, limit, drawnFrom, source);
-      }
-    }
-  }
-
   /**
-   * Prints progress once a second when stderr is a terminal, and stops the run when its time is
-   * over.
+   * Waits until a load has ended, and stops it when its time is over. Prints its progress once a
+   * second if stderr is a terminal.
+   *
+   * @param series gets its intervals, except for the last one
    */
-  private final class Progress implements AutoCloseable {
-    private final ScheduledExecutorService timer =
-        Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
-    private final LoadGenerator generator;
-
-    private long last;
-
-    Progress(LoadGenerator generator, String what) {
-      this.generator = generator;
-      if (UserTerminal.isPresent()) {
-        timer.scheduleAtFixedRate(() -> show(what), 1, 1, TimeUnit.SECONDS);
+  private void follow(LoadGenerator generator, String step, int limitSeconds, @Nullable IntervalSeries series) {
+    PrintWriter err = spec.commandLine().getErr();
+    long begin = System.nanoTime();
+    long last = 0;
+    try {
+      for (long second = 1; !generator.endsBy(begin + TimeUnit.SECONDS.toNanos(second)); second++) {
+        if (second >= limitSeconds) {
+          generator.stop();
+        } else if (series != null && everySeconds != null && second % everySeconds == 0) {
+          UserTerminal.showProgress(err, "");
+          series.next();
+        }
+        long done = generator.completed();
+        UserTerminal.showProgress(err,
+            String.format(Locale.ROOT, "%s: %,d ops/s, %,d done, %,d failed", step, done - last, done, generator.failed()));
+        last = done;
       }
-    }
-
-    private void show(String what) {
-      long now = generator.completed();
-      UserTerminal.showProgress(
-          spec.commandLine().getErr(),
-          String.format(
-              Locale.ROOT,
-              "%s: %,d ops/s, %,d done, %,d failed",
-              what,
-              now - last,
-              now,
-              generator.failed()));
-      last = now;
-    }
-
-    void stopAfter(int limitSeconds) {
-      timer.schedule(generator::stop, limitSeconds, TimeUnit.SECONDS);
-    }
-
-    /** Ends an interval again and again. The caller ends the last one, after the last response. */
-    void divide(IntervalSeries series, int lengthSeconds) {
-      timer.scheduleAtFixedRate(
-          () -> {
-            if (!generator.isStopped()) {
-              clear();
-              endInterval(series);
-            }
-          },
-          lengthSeconds,
-          lengthSeconds,
-          TimeUnit.SECONDS);
-    }
-
-    private void endInterval(IntervalSeries series) {
-      try {
-        series.next();
-      } catch (CommandFailed e) {
-        // A server process has ended. The caller gets the same error at the end of the run.
-        generator.stop();
-      }
-    }
-
-    @Override
-    public void close() {
-      timer.shutdownNow();
-      clear();
-    }
-
-    private void clear() {
-      UserTerminal.showProgress(spec.commandLine().getErr(), "");
+    } finally {
+      generator.stop();
+      UserTerminal.showProgress(err, "");
     }
   }
 
@@ -467,9 +381,7 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
         "%s at %s, %s, %,d keys %s, %d-byte values%s, %d connection%s a node%s",
         kind.name().toLowerCase(Locale.ROOT),
         consistency,
-        rate == null
-            ? concurrency + " in flight"
-            : String.format(Locale.ROOT, "%,d requests a second", rate),
+        rate == null ? concurrency + " in flight" : Amounts.count(rate) + " requests a second",
         keys,
         distribution.name().toLowerCase(Locale.ROOT),
         valueBytes,
@@ -478,10 +390,6 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
         connections == 1 ? "" : "s",
         pausePid == null
             ? ""
-            : ", process "
-                + pausePid
-                + " paused for "
-                + RepeatedPause.PAUSE_MILLIS
-                + " ms each second");
+            : ", process %s paused for %s ms each second".formatted(pausePid, RepeatedPause.PAUSE_MILLIS));
   }
 }

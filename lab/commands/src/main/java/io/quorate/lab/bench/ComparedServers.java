@@ -9,6 +9,7 @@ import io.quorate.tools.cli.UserTerminal;
 import io.quorate.tools.cluster.Contact;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Spec;
 /** The options that name one or two servers, and the connections to these servers. */
 final class ComparedServers implements AutoCloseable {
   private static final String DRIVER_CLASS = "com/datastax/oss/driver/api/core/CqlSession.class";
+  private static final int TURNS = 3;
 
   @Option(
       names = {"-h", "--host"},
@@ -116,6 +118,28 @@ final class ComparedServers implements AutoCloseable {
     show("connecting to " + name);
     ApacheClient client = ApacheClient.connect(addresses, credentials, consistency);
     servers.add(new SuiteServer(name, client, pids, plan));
+  }
+
+  /**
+   * Measures the servers in turns, in the order A B, B A, A B and so on. A failure ends the command.
+   *
+   * @param warmUps the number of first turns that do not count
+   * @param requests those of each server
+   */
+  List<SuiteResult> inTurns(String request, int warmUps, int inFlight, double seconds, List<? extends LoadGenerator.Source> requests) {
+    List<SuiteResult> results = new ArrayList<>(Collections.nCopies(servers.size(), SuiteResult.of()));
+    for (int turn = 1 - warmUps; turn <= TURNS; turn++) {
+      for (SuiteServer server : turn % 2 == 0 ? servers.reversed() : servers) {
+        int index = servers.indexOf(server);
+        String step = request + " on " + server.name;
+        show(step + ": " + (turn > 0 ? "turn " + turn : "warm-up"));
+        SuiteResult.Turn measured = server.turn(step, requests.get(index), inFlight, seconds);
+        if (turn > 0) {
+          results.set(index, results.get(index).plus(measured));
+        }
+      }
+    }
+    return results;
   }
 
   void require(boolean isValid, String message) {

@@ -32,7 +32,6 @@ import picocli.CommandLine.Option;
     })
 final class FootprintCommand implements Callable<Integer> {
   private static final int IN_FLIGHT = 64;
-  private static final int TURNS = 3;
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final String LINE = "%-10s %-16s %11s %6s %10s %12s %6s\n";
 
@@ -182,19 +181,12 @@ final class FootprintCommand implements Callable<Integer> {
       return servers.stream().map(_ -> Double.NaN).toList();
     }
     String select = table.select();
-    List<List<SuiteResult.Turn>> turns = new ArrayList<>();
-    servers.forEach(_ -> turns.add(new ArrayList<>()));
-    for (int turn = 0; turn < (2 + TURNS) * servers.size(); turn++) {
-      SuiteServer server = servers.get(turn % servers.size());
-      String step = "reading " + table.name() + " on " + server.name;
-      compared.show(step);
-      LoadGenerator.Source reads =
-          (_, random) ->
-              server.client.send(select, table.key(random.nextInt(table.rows().size()))).rows(1);
-      turns.get(turn % servers.size()).add(server.turn(step, reads, IN_FLIGHT, seconds));
+    List<LoadGenerator.Source> reads = new ArrayList<>();
+    for (SuiteServer server : servers) {
+      reads.add((_, random) -> server.client.send(select, table.key(random.nextInt(table.rows().size()))).rows(1));
     }
-    return turns.stream()
-        .map(all -> new SuiteResult(all.subList(2, all.size()), null).median(Figure.CPU))
+    return compared.inTurns("reading " + table.name(), 2, IN_FLIGHT, seconds, reads).stream()
+        .map(result -> result.median(Figure.CPU))
         .toList();
   }
 

@@ -34,28 +34,14 @@ record Interval(
   private static final double NEARLY_A_TENTH = 0.099;
 
   static String heading(boolean withServers) {
-    String heading =
-        String.format(
-            Locale.ROOT,
-            COLUMNS,
-            "time s",
-            "ops/s",
-            "p50 us",
-            "p99 us",
-            "p99.9 us",
-            "max us",
-            "errors");
-    return withServers
-        ? heading + String.format(Locale.ROOT, SERVER_COLUMNS, "CPU us", "memory")
-        : heading;
+    return COLUMNS.formatted("time s", "ops/s", "p50 us", "p99 us", "p99.9 us", "max us", "errors")
+        + (withServers ? SERVER_COLUMNS.formatted("CPU us", "memory") : "");
   }
 
   /** Returns the line below {@link #heading}. */
   String text() {
     String line =
-        String.format(
-            Locale.ROOT,
-            COLUMNS,
+        COLUMNS.formatted(
             number(Math.round(endSeconds), 6),
             number(Math.round(operationsPerSecond()), 7),
             latency(latencyMicros.getValueAtPercentile(50)),
@@ -66,15 +52,14 @@ record Interval(
     return servers == null
         ? line
         : line
-            + String.format(
-                Locale.ROOT, SERVER_COLUMNS, cpu(servers), Amounts.bytes(servers.residentBytes()));
+            + SERVER_COLUMNS.formatted( cpu(servers), Amounts.bytes(servers.residentBytes()));
   }
 
-  private long operations() {
+  long operations() {
     return latencyMicros.getTotalCount();
   }
 
-  private double operationsPerSecond() {
+  double operationsPerSecond() {
     return seconds <= 0 ? 0 : operations() / seconds;
   }
 
@@ -82,15 +67,15 @@ record Interval(
     return operations() == 0 ? "-" : number(micros, 9);
   }
 
-  private double cpuPerOperation(ProcessUsage usage) {
-    return operations() == 0 ? 0 : (double) usage.cpuMicros() / operations();
+  double perOperation(long micros) {
+    return operations() == 0 ? 0 : (double) micros / operations();
   }
 
   private String cpu(ProcessUsage usage) {
     if (operations() == 0) {
       return "-";
     }
-    double micros = cpuPerOperation(usage);
+    double micros = perOperation(usage.cpuMicros());
     return micros < 1_000
         ? String.format(Locale.ROOT, "%.1f", micros)
         : number(Math.round(micros), 7);
@@ -131,12 +116,22 @@ record Interval(
     json.put("seconds", seconds);
     json.put("operations", operations());
     json.put("operations_per_second", operationsPerSecond());
-    json.put("latency_us", Measurements.latencyJson(latencyMicros));
+    json.put("latency_us", latencyJson());
     json.put("errors", errors);
     if (servers != null) {
-      json.put("server_cpu_us_per_operation", cpuPerOperation(servers));
+      json.put("server_cpu_us_per_operation", perOperation(servers.cpuMicros()));
       json.put("server_resident_bytes", servers.residentBytes());
     }
     return json;
+  }
+
+  private Map<String, Object> latencyJson() {
+    Map<String, Object> latency = new LinkedHashMap<>();
+    latency.put("mean", latencyMicros.getMean());
+    for (String percentile : List.of("50", "90", "95", "99", "99.9", "99.99")) {
+      latency.put("p" + percentile, latencyMicros.getValueAtPercentile(Double.parseDouble(percentile)));
+    }
+    latency.put("max", latencyMicros.getMaxValue());
+    return latency;
   }
 }

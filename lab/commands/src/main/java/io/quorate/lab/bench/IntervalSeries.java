@@ -8,8 +8,7 @@ import org.HdrHistogram.PackedHistogram;
 
 /**
  * Divides a run into intervals without gaps, and prints a line for each.
- *
- * <p>Safe for concurrent use: a timer ends the intervals, the thread of the run ends the last one.
+ * Used by one thread.
  */
 final class IntervalSeries {
   private final LoadGenerator generator;
@@ -33,7 +32,7 @@ final class IntervalSeries {
   }
 
   /** Ends an interval and begins the next one. */
-  synchronized void next() {
+   void next() {
     ProcessUsage usage = ProcessUsage.of(serverPids);
     long nanos = System.nanoTime();
     long errors = generator.failed();
@@ -54,7 +53,7 @@ final class IntervalSeries {
     out.println(ended.text());
   }
 
-  synchronized List<Interval> intervals() {
+   List<Interval> intervals() {
     return List.copyOf(intervals);
   }
 }

@@ -3,11 +3,8 @@ package io.quorate.lab.bench;
 import io.quorate.client.PreparedStatement;
 import io.quorate.client.Session;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +33,6 @@ final class LastingLoad implements AutoCloseable {
   private final PreparedStatement select;
   private final byte[] text = text(TEXT_BYTES);
   private final AtomicLong written = new AtomicLong();
-  private final List<CompletableFuture<?>> senders = new ArrayList<>();
   private LoadGenerator writes = new LoadGenerator();
   private LoadGenerator reads = new LoadGenerator();
   private boolean isFull;
@@ -77,7 +73,9 @@ final class LastingLoad implements AutoCloseable {
 
   /** Writes each slot once. */
   void fill() {
-    new LoadGenerator().fill(Math.min(plan.concurrency(), 64), plan.keys(), -1, this::write);
+    writes.start(null, Math.min(plan.concurrency(), 64), plan.keys(), -1, this::write);
+    writes.awaitEnd();
+    writes.requireNoFailure();
     isFull = true;
   }
 
@@ -91,15 +89,9 @@ final class LastingLoad implements AutoCloseable {
     reads = new LoadGenerator();
     long seed = written.get();
     LoadGenerator.Source next = (_, random) -> write(slot(written.getAndIncrement()), random);
-    senders.add(writes.start(rate, plan.concurrency(), Long.MAX_VALUE, seed, next));
+    writes.start(rate, plan.concurrency(), Long.MAX_VALUE, seed, next);
     if (plan.readRate() > 0) {
-      senders.add(
-          reads.start(
-              plan.readRate(),
-              plan.concurrency(),
-              Long.MAX_VALUE,
-              seed,
-              (_, random) -> read(random)));
+      reads.start(plan.readRate(), plan.concurrency(), Long.MAX_VALUE, seed, (_, random) -> read(random));
     }
   }
 
@@ -142,8 +134,8 @@ final class LastingLoad implements AutoCloseable {
   void stop() {
     writes.stop();
     reads.stop();
-    senders.forEach(CompletableFuture::join);
-    senders.clear();
+    writes.awaitEnd();
+    reads.awaitEnd();
   }
 
   @Override

@@ -106,32 +106,18 @@ record LastingResult(
   }
 
   String text() {
-    StringBuilder out = new StringBuilder(name + ": " + title + "\n");
-    Measurements.line(
-        out,
-        "writes/s",
-        String.format(
-            Locale.ROOT,
-            "mean %,.0f · worst ten seconds %.2f of the mean",
-            whole.writesPerSecond(),
-            worstShare));
+    Summary out = new Summary(name + ": " + title);
+    out.add("writes/s", "mean %,.0f · worst ten seconds %.2f of the mean", whole.writesPerSecond(), worstShare);
     percentile(out, "p50", calm.writeP50Us(), calm.readP50Us());
     percentile(out, "p99", calm.writeP99Us(), calm.readP99Us());
-    Measurements.line(out, "errors", Measurements.errorsText(errors));
+    out.addErrors(errors);
     if (cost != null) {
-      Measurements.line(
-          out,
-          "server CPU",
-          String.format(
-              Locale.ROOT,
-              "%.1f us a write, including %.0f s after the load",
-              cost.cpuUsPerWrite(),
-              cost.settleSeconds()));
+      out.add("server CPU", "%.1f us a write, including %.0f s after the load", cost.cpuUsPerWrite(), cost.settleSeconds());
       if (!cost.isWarm()) {
-        Measurements.line(out, "not warm", "the cost may still have been falling: raise --warmup");
+        out.add("not warm", "the cost may still have been falling: raise --warmup");
       }
       if (!cost.isIdle()) {
-        Measurements.line(out, "not idle", "some compaction may be missing: raise --settle");
+        out.add("not idle", "some compaction may be missing: raise --settle");
       }
     }
     TextTable table =
@@ -151,11 +137,9 @@ record LastingResult(
     return out + (operations.isEmpty() ? "" : "\n" + table);
   }
 
-  private void percentile(StringBuilder out, String percentile, long writeUs, long readUs) {
-    Measurements.line(
-        out,
-        (operations.isEmpty() ? "" : "calm ") + percentile + ", ms",
-        "writes %s · reads %s".formatted(quotient(writeUs, 1_000), quotient(readUs, 1_000)));
+  private void percentile(Summary out, String percentile, long writeUs, long readUs) {
+    String label = (operations.isEmpty() ? "" : "calm ") + percentile + ", ms";
+    out.add(label, "writes %s · reads %s", quotient(writeUs, 1_000), quotient(readUs, 1_000));
   }
 
   private static String quotient(long dividend, long divisor) {

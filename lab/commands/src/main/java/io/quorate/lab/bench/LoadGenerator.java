@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,6 +37,7 @@ final class LoadGenerator {
   private final LongAdder completed = new LongAdder();
   private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
   private final AtomicLong started = new AtomicLong();
+  private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
   private volatile boolean stopped;
   private volatile @Nullable Throwable lastFailure;
 
@@ -80,28 +80,36 @@ final class LoadGenerator {
     stopped = true;
   }
 
-  boolean isStopped() {
-    return stopped;
-  }
 
   /**
    * Sends requests from a new thread, until the limit is reached or {@link #stop} is called.
    *
    * @param rate requests a second; null to send as fast as answers arrive
-   * @return completes when the last request has ended
    */
-  CompletableFuture<?> start(
+  void start(
       @Nullable Integer rate, int concurrency, long limit, long seed, Source source) {
-    return CompletableFuture.runAsync(
+    running = CompletableFuture.runAsync(
         rate == null
             ? () -> closedLoop(concurrency, limit, seed, source)
             : () -> fixedRate(rate, concurrency, limit, seed, source),
         Thread.ofPlatform().daemon()::start);
   }
 
-  /** Writes the rows that exist before a measurement. Fails if a write has failed. */
-  void fill(int concurrency, long count, long seed, Source writes) {
-    closedLoop(concurrency, count, seed, writes);
+  /** Waits until the last request has ended, but not beyond a time of {@link System#nanoTime}. */
+  boolean endsBy(long dueNanos) {
+    return running
+        .thenApply(_ -> true)
+        .completeOnTimeout(false, dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+        .join();
+  }
+
+  /** Waits until the last request has ended. */
+  void awaitEnd() {
+    running.join();
+  }
+
+  /** Checks the writes of the rows that exist before a measurement. */
+  void requireNoFailure() {
     if (failed() > 0) {
       throw new CommandFailed("writing the data failed: " + errors);
     }
@@ -113,13 +121,13 @@ final class LoadGenerator {
    *
    * @param limit number of requests of all chains together
    */
-  void closedLoop(int concurrency, long limit, long seed, Source source) {
-    CountDownLatch ended = new CountDownLatch(concurrency);
+  private void closedLoop(int concurrency, long limit, long seed, Source source) {
+    Semaphore ended = new Semaphore(0);
     SplittableRandom seeds = new SplittableRandom(seed);
     for (int i = 0; i < concurrency; i++) {
-      new Chain(limit, seeds.split(), source, ended).next();
+      sendChain(limit, seeds.split(), source, ended);
     }
-    await(ended);
+    ended.acquireUninterruptibly(concurrency);
   }
 
   /** Sends one request, with any driver. */
@@ -127,43 +135,29 @@ final class LoadGenerator {
     CompletionStage<?> send(long number, SplittableRandom random);
   }
 
-  private final class Chain {
-    private final long limit;
-    private final SplittableRandom random;
-    private final Source source;
-    private final CountDownLatch ended;
-
-    Chain(long limit, SplittableRandom random, Source source, CountDownLatch ended) {
-      this.limit = limit;
-      this.random = random;
-      this.source = source;
-      this.ended = ended;
+  private void sendChain(long limit, SplittableRandom random, Source source, Semaphore ended) {
+    long number = started.getAndIncrement();
+    if (stopped || number >= limit) {
+      ended.release();
+      return;
     }
-
-    void next() {
-      long number = started.getAndIncrement();
-      if (stopped || number >= limit) {
-        ended.countDown();
-        return;
-      }
-      long begin = System.nanoTime();
-      source
-          .send(number, random)
-          .whenComplete((page, failure) -> {
-            record(begin, failure);
-            if (failure == null) {
-              next();
-            } else {
-              // A node may refuse requests at once: do not retry in a busy loop.
-              CompletableFuture.delayedExecutor(RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-                  .execute(this::next);
-            }
-          });
-    }
+    long begin = System.nanoTime();
+    source
+        .send(number, random)
+        .whenComplete((_, failure) -> {
+          record(begin, failure);
+          if (failure == null) {
+            sendChain(limit, random, source, ended);
+          } else {
+            // A node may refuse requests at once: do not retry in a busy loop.
+            CompletableFuture.delayedExecutor(RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
+                .execute(() -> sendChain(limit, random, source, ended));
+          }
+        });
   }
 
   /** Sends requests at a fixed rate, with at most {@code concurrency} in flight. */
-  void fixedRate(long perSecond, int concurrency, long limit, long seed, Source source) {
+  private void fixedRate(long perSecond, int concurrency, long limit, long seed, Source source) {
     Semaphore free = new Semaphore(concurrency);
     SplittableRandom random = new SplittableRandom(seed);
     long begin = System.nanoTime();
@@ -204,11 +198,4 @@ final class LoadGenerator {
     };
   }
 
-  private static void await(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
 }

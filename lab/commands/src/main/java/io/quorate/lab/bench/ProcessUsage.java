@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * CPU time and memory of processes. The memory is from {@code /proc}.
@@ -49,6 +50,11 @@ record ProcessUsage(long cpuMicros, long residentBytes) {
   /** Returns the CPU time since an earlier reading, and the current memory. */
   ProcessUsage since(ProcessUsage before) {
     return new ProcessUsage(cpuMicros - before.cpuMicros, residentBytes);
+  }
+
+  /** Returns the same for some processes now; null if none was named. */
+  static @Nullable ProcessUsage since(ProcessUsage before, List<Long> pids) {
+    return pids.isEmpty() ? null : of(pids).since(before);
   }
 
   static long cpuMicros(ProcessHandle process) {

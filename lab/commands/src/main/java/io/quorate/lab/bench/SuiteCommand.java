@@ -168,11 +168,11 @@ final class SuiteCommand implements Callable<Integer> {
 
   /** The order of the servers is A B, B A, A B and so on, which cancels a drift of the machine. */
   private SuiteReport.Line measure(SuiteShape shape, String step) {
-    Map<SuiteServer, List<SuiteResult.Turn>> measured = new HashMap<>();
-    Map<SuiteServer, SuiteResult> failed = new HashMap<>();
+    Map<SuiteServer, SuiteResult> results = new HashMap<>();
     for (int turn = warmupSeconds.signum() > 0 ? 0 : 1; turn <= turns; turn++) {
       for (SuiteServer server : turn % 2 == 0 ? servers.reversed() : servers) {
-        if (failed.containsKey(server)) {
+        SuiteResult before = results.getOrDefault(server, SuiteResult.of());
+        if (before.error() != null) {
           continue;
         }
         compared.show(
@@ -181,21 +181,14 @@ final class SuiteCommand implements Callable<Integer> {
           if (turn == 0) {
             server.warmUp(shape, nanos(warmupSeconds));
           } else {
-            measured
-                .computeIfAbsent(server, _ -> new ArrayList<>())
-                .add(server.turn(shape, nanos(turnSeconds)));
+            results.put(server, before.plus(server.turn(shape, nanos(turnSeconds))));
           }
         } catch (SuiteServer.TurnFailed e) {
-          failed.put(server, SuiteResult.failed(String.valueOf(e.getMessage())));
+          results.put(server, SuiteResult.failed(String.valueOf(e.getMessage())));
         }
       }
     }
-    List<SuiteResult> results = new ArrayList<>();
-    for (SuiteServer server : servers) {
-      List<SuiteResult.Turn> own = measured.getOrDefault(server, List.of());
-      results.add(failed.getOrDefault(server, new SuiteResult(own, null)));
-    }
-    return new SuiteReport.Line(shape.toString(), results);
+    return new SuiteReport.Line(shape.toString(), servers.stream().map(results::get).toList());
   }
 
   private SuiteReport overTime(SuiteShape shape) {

@@ -3,6 +3,7 @@ package io.quorate.lab.bench;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,14 @@ record SuiteResult(List<Turn> turns, @Nullable String error) {
         case CPU -> cpuMicros;
       };
     }
+  }
+
+  static SuiteResult of(Turn... turns) {
+    return new SuiteResult(List.of(turns), null);
+  }
+
+  SuiteResult plus(Turn next) {
+    return new SuiteResult(Stream.concat(turns.stream(), Stream.of(next)).toList(), null);
   }
 
   static SuiteResult failed(String error) {

@@ -8,9 +8,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -153,7 +151,7 @@ final class SuiteServer implements AutoCloseable {
     LoadGenerator generator = send(step, count, inFlight, writes, progress);
     long nanos = System.nanoTime() - begin;
     settle(nanos);
-    return SuiteResult.Turn.of(generator.latencyMicros(), 1, nanos / 1e9, usedSince(before));
+    return SuiteResult.Turn.of(generator.latencyMicros(), 1, nanos / 1e9, ProcessUsage.since(before, pids));
   }
 
   private LoadGenerator send(
@@ -163,16 +161,14 @@ final class SuiteServer implements AutoCloseable {
       LoadGenerator.Source writes,
       Consumer<String> progress) {
     LoadGenerator loader = new LoadGenerator();
-    CompletableFuture<?> running = loader.start(null, inFlight, count, seeds.nextLong(), writes);
-    while (!running.isDone()) {
+    loader.start(null, inFlight, count, seeds.nextLong(), writes);
+    while (!loader.endsBy(System.nanoTime() + POLL_NANOS)) {
       if (loader.failed() > 0) {
         loader.stop();
       }
       progress.accept(
           "%s on %s: %s%%".formatted(step, name, 100 * loader.completed() / Math.max(1, count)));
-      LockSupport.parkNanos(POLL_NANOS);
     }
-    running.join();
     if (loader.failed() > 0) {
       throw new CommandFailed("%s on %s failed: %s".formatted(step, name, failures(loader)));
     }
@@ -214,12 +210,9 @@ final class SuiteServer implements AutoCloseable {
       throw new TurnFailed(failures(generator));
     }
     return SuiteResult.Turn.of(
-        generator.latencyMicros(), operationsPerRequest, seconds, usedSince(before));
+        generator.latencyMicros(), operationsPerRequest, seconds, ProcessUsage.since(before, pids));
   }
 
-  private @Nullable ProcessUsage usedSince(ProcessUsage before) {
-    return pids.isEmpty() ? null : ProcessUsage.of(pids).since(before);
-  }
 
   /**
    * Measures consecutive intervals, and prints a line for each.
@@ -229,24 +222,23 @@ final class SuiteServer implements AutoCloseable {
   List<SuiteResult> series(
       SuiteShape shape, int intervals, long nanos, @Nullable Integer insertRate, PrintWriter out) {
     LoadGenerator writer = new LoadGenerator();
-    CompletableFuture<?> writing =
-        insertRate == null
-            ? CompletableFuture.completedFuture(null)
-            : startInserts(shape.table, insertRate, writer);
+    if (insertRate != null) {
+      startInserts(shape.table, insertRate, writer);
+    }
     LoadGenerator generator = new LoadGenerator();
     IntervalSeries series = new IntervalSeries(generator, pids, out);
     long begin = System.nanoTime();
-    CompletableFuture<?> running = start(requests(shape), inFlight(shape), generator);
+    start(requests(shape), inFlight(shape), generator);
     for (int i = 1; i <= intervals; i++) {
       Pause.untilNanos(begin + i * nanos);
       if (i == intervals) {
         generator.stop();
         writer.stop();
-        running.join();
+        generator.awaitEnd();
       }
       series.next();
     }
-    writing.join();
+    writer.awaitEnd();
     if (insertRate != null) {
       double seconds = (System.nanoTime() - begin) / 1e9;
       out.println(Amounts.count(Math.round(writer.completed() / seconds)) + " inserts a second");
@@ -263,20 +255,15 @@ final class SuiteServer implements AutoCloseable {
     if (interval.errors() > 0) {
       return SuiteResult.failed(failures(generator));
     }
-    SuiteResult.Turn turn =
-        SuiteResult.Turn.of(
-            interval.latencyMicros(),
-            operationsPerRequest(shape),
-            interval.seconds(),
-            interval.servers());
-    return new SuiteResult(List.of(turn), null);
+    long operations = operationsPerRequest(shape);
+    return SuiteResult.of(SuiteResult.Turn.of(interval.latencyMicros(), operations, interval.seconds(), interval.servers()));
   }
 
-  private CompletableFuture<?> startInserts(SuiteTable table, int rate, LoadGenerator writer) {
+  private void startInserts(SuiteTable table, int rate, LoadGenerator writer) {
     forget(table);
     long first = table.loads(plan.rows());
     LoadGenerator.Source rows = (number, random) -> table.load(client, first + number, random);
-    return writer.start(rate, PACED_IN_FLIGHT, Long.MAX_VALUE, seeds.nextLong(), rows);
+    writer.start(rate, PACED_IN_FLIGHT, Long.MAX_VALUE, seeds.nextLong(), rows);
   }
 
   private long operationsPerRequest(SuiteShape shape) {
@@ -287,13 +274,12 @@ final class SuiteServer implements AutoCloseable {
   private LoadGenerator run(LoadGenerator.Source requests, int inFlight, long nanos) {
     LoadGenerator generator = new LoadGenerator();
     long end = System.nanoTime() + nanos;
-    CompletableFuture<?> running = start(requests, inFlight, generator);
-    Pause.untilNanos(end);
-    while (generator.completed() + generator.failed() == 0 && !running.isDone()) {
-      LockSupport.parkNanos(POLL_NANOS);
+    start(requests, inFlight, generator);
+    while (!generator.endsBy(end) && generator.completed() + generator.failed() == 0) {
+      end = System.nanoTime() + POLL_NANOS;
     }
     generator.stop();
-    running.join();
+    generator.awaitEnd();
     return generator;
   }
 
@@ -308,9 +294,9 @@ final class SuiteServer implements AutoCloseable {
     return plan.inFlight() == null ? shape.inFlight : plan.inFlight();
   }
 
-  private CompletableFuture<?> start(
+  private void start(
       LoadGenerator.Source requests, int inFlight, LoadGenerator generator) {
-    return generator.start(plan.rate(), inFlight, Long.MAX_VALUE, seeds.nextLong(), requests);
+    generator.start(plan.rate(), inFlight, Long.MAX_VALUE, seeds.nextLong(), requests);
   }
 
   /**

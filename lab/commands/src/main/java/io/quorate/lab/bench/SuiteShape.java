@@ -17,7 +17,6 @@ import static io.quorate.lab.bench.SuiteTable.PARTITION_ROWS;
 import static io.quorate.lab.bench.SuiteTable.ROWS_PER_TAG;
 import static io.quorate.lab.bench.SuiteTable.TAGGED;
 import static io.quorate.lab.bench.SuiteTable.USERS;
-import static io.quorate.lab.bench.SuiteTable.USER_COLUMNS;
 import static io.quorate.lab.bench.SuiteTable.VIEWED;
 import static io.quorate.lab.bench.SuiteTable.YCSB;
 import static io.quorate.lab.bench.SuiteTable.bytes;
@@ -81,6 +80,9 @@ enum SuiteShape {
 
   private static final int SLICE_ROWS = 100;
   private static final int IN_KEYS = 10;
+  private static final String SLICE_FROM = "SELECT seq, value FROM events WHERE key = ? AND seq >= ? LIMIT " + SLICE_ROWS;
+  private static final String SLICE_BELOW = "SELECT seq, value FROM events WHERE key = ? AND seq < ? ORDER BY seq DESC LIMIT " + SLICE_ROWS;
+  private static final String FILTER = "SELECT key, name FROM users WHERE bucket = ? ALLOW FILTERING";
 
   final SuiteTable table;
   final int inFlight;
@@ -117,107 +119,49 @@ enum SuiteShape {
   LoadGenerator.Source requests(ApacheClient client, long rows, YcsbMixes ycsb) {
     long loaded = table.loads(rows);
     return switch (this) {
-      case READ ->
-          (_, random) ->
-              client.send("SELECT value FROM pairs WHERE key = ?", anyKey(rows, random)).rows(1);
-      case ROW_READ ->
-          (_, random) ->
-              client.send("SELECT * FROM users WHERE key = ?", anyKey(rows, random)).rows(1);
-      case LITERAL_READ ->
-          (_, random) ->
-              client
-                  .sendUnprepared(
-                      "SELECT name, email, city, visits FROM users WHERE key = "
-                          + anyKey(rows, random))
-                  .rows(1);
-      case JSON_READ ->
-          (_, random) ->
-              client.send("SELECT JSON * FROM users WHERE key = ?", anyKey(rows, random)).rows(1);
       case TXN_1 -> transaction(client, 1, (number, _) -> number % loaded);
       case TXN_2 -> transaction(client, 2, (number, part) -> (2 * number + part) % loaded);
       case TXN_10 -> transaction(client, 10, (number, part) -> (10 * number + part) % loaded);
       case HOT_TXN -> transaction(client, 2, (number, part) -> part * (1 + number % (loaded - 1)));
-      case SLICE ->
-          (_, random) ->
-              client
-                  .send(
-                      "SELECT seq, value FROM events WHERE key = ? AND seq >= ? LIMIT "
-                          + SLICE_ROWS,
-                      anyKey(rows / PARTITION_ROWS, random),
-                      random.nextInt(PARTITION_ROWS - SLICE_ROWS))
-                  .rows(SLICE_ROWS);
-      case REVERSED_SLICE ->
-          (_, random) ->
-              client
-                  .send(
-                      "SELECT seq, value FROM events WHERE key = ? AND seq < ?"
-                          + " ORDER BY seq DESC LIMIT "
-                          + SLICE_ROWS,
-                      anyKey(rows / PARTITION_ROWS, random),
-                      random.nextInt(SLICE_ROWS, PARTITION_ROWS))
-                  .rows(SLICE_ROWS);
-      case IN ->
-          (_, random) ->
-              client
-                  .send("SELECT key, value FROM pairs WHERE key IN ?", distinctKeys(rows, random))
-                  .rows(IN_KEYS);
-      case COUNT ->
-          (_, random) ->
-              client
-                  .send(
-                      "SELECT count(*) FROM events WHERE key = ?",
-                      anyKey(rows / PARTITION_ROWS, random))
-                  .count(PARTITION_ROWS);
-      case INDEX -> byTag(client, "SELECT key, value FROM tagged WHERE tag = ?", rows);
-      case VIEW_READ -> byTag(client, "SELECT key, value FROM viewed_by_tag WHERE tag = ?", rows);
-      case LARGE_READ ->
-          (_, random) ->
-              client.send("SELECT value FROM files WHERE key = ?", anyKey(loaded, random)).rows(1);
-      case SCAN -> (_, _) -> client.send("SELECT key, name, visits, score FROM users").rows(rows);
-      case SCAN_FILTER ->
-          (_, random) ->
-              client
-                  .send(
-                      "SELECT key, name FROM users WHERE bucket = ? ALLOW FILTERING",
-                      random.nextInt(BUCKETS))
-                  .rows(rows / BUCKETS);
-      case SCAN_COUNT -> (_, _) -> client.send("SELECT count(*) FROM users").count(rows);
       case YCSB_A -> mix(50, ycsb::read, ycsb::update);
       case YCSB_B -> mix(95, ycsb::read, ycsb::update);
       case YCSB_C -> (_, random) -> ycsb.read(random);
       case YCSB_D -> mix(95, ycsb::readLatest, ycsb::insert);
       case YCSB_E -> mix(95, ycsb::scan, ycsb::insert);
       case YCSB_F -> mix(50, ycsb::read, ycsb::readModifyWrite);
-      case WRITE,
-          ROW_INSERT,
-          LITERAL_INSERT,
-          JSON_INSERT,
-          COLLECTION,
-          DELETE,
-          COUNTER,
-          CONDITIONAL,
-          HOT_IF,
-          BATCH,
-          LOGGED_BATCH,
-          VIEW_WRITE,
-          NO_VIEW_WRITE,
-          LARGE_WRITE ->
-          (number, random) -> write(client, rows, number, random).applied();
+      default -> (number, random) -> send(client, rows, number, random);
+    };
+  }
+
+  /** Sends the only statement of a request, and checks its answer. */
+  private CompletionStage<?> send(ApacheClient client, long rows, long number, RandomGenerator random) {
+    long partitions = table == FILES ? table.loads(rows) : table == EVENTS ? rows / PARTITION_ROWS : rows;
+    UUID key = anyKey(partitions, random);
+    return switch (this) {
+      case READ -> client.send("SELECT value FROM pairs WHERE key = ?", key).rows(1);
+      case LARGE_READ -> client.send("SELECT value FROM files WHERE key = ?", key).rows(1);
+      case ROW_READ -> client.send("SELECT * FROM users WHERE key = ?", key).rows(1);
+      case JSON_READ -> client.send("SELECT JSON * FROM users WHERE key = ?", key).rows(1);
+      case LITERAL_READ ->
+          client.sendUnprepared("SELECT name, email, city, visits FROM users WHERE key = " + key).rows(1);
+      case SLICE -> client.send(SLICE_FROM, key, random.nextInt(PARTITION_ROWS - SLICE_ROWS)).rows(SLICE_ROWS);
+      case REVERSED_SLICE -> client.send(SLICE_BELOW, key, random.nextInt(SLICE_ROWS, PARTITION_ROWS)).rows(SLICE_ROWS);
+      case IN -> client.send("SELECT key, value FROM pairs WHERE key IN ?", distinctKeys(rows, random)).rows(IN_KEYS);
+      case COUNT -> client.send("SELECT count(*) FROM events WHERE key = ?", key).count(PARTITION_ROWS);
+      case INDEX -> byTag(client, "SELECT key, value FROM tagged WHERE tag = ?", rows, random);
+      case VIEW_READ -> byTag(client, "SELECT key, value FROM viewed_by_tag WHERE tag = ?", rows, random);
+      case SCAN -> client.send("SELECT key, name, visits, score FROM users").rows(rows);
+      case SCAN_FILTER -> client.send(FILTER, random.nextInt(BUCKETS)).rows(rows / BUCKETS);
+      case SCAN_COUNT -> client.send("SELECT count(*) FROM users").count(rows);
+      default -> write(client, rows, number, random).applied();
     };
   }
 
   private ApacheClient.Answer write(
       ApacheClient client, long rows, long number, RandomGenerator random) {
     return switch (this) {
-      case WRITE ->
-          client.send(
-              "INSERT INTO new_pairs (key, value) VALUES (?, ?)", newKey(random), value(random));
-      case ROW_INSERT ->
-          client.send(
-              "INSERT INTO new_users ("
-                  + USER_COLUMNS
-                  + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-              user(random.nextLong(), random));
+      case WRITE -> client.send(table.insert, newKey(random), value(random));
+      case ROW_INSERT -> client.send(table.insert, user(random.nextLong(), random));
       case LITERAL_INSERT -> client.sendUnprepared(literalInsert(random));
       case JSON_INSERT -> client.send("INSERT INTO new_users JSON ?", jsonUser(random));
       case COLLECTION ->
@@ -238,27 +182,24 @@ enum SuiteShape {
       case BATCH ->
           client.sendBatch(
               false,
-              "INSERT INTO new_events (key, seq, value) VALUES (?, ?, ?) USING TTL 86400",
+              table.insert + " USING TTL 86400",
               events(random.nextLong(1L << 48), random));
       case LOGGED_BATCH ->
           client.sendBatch(
               true,
-              "INSERT INTO new_pairs (key, value) VALUES (?, ?)",
+              table.insert,
               Stream.generate(() -> new Object[] {newKey(random), value(random)})
                   .limit(3)
                   .toList());
       case VIEW_WRITE, NO_VIEW_WRITE ->
           client.send(
-              this == VIEW_WRITE
-                  ? "INSERT INTO new_viewed (key, tag, value) VALUES (?, ?, ?)"
-                  : "INSERT INTO new_tagged (key, tag, value) VALUES (?, ?, ?)",
-              newKey(random),
+              table.insert, newKey(random),
               random.nextLong(rows),
               value(random));
       case LARGE_WRITE ->
           // Overwrites, so that repeated runs do not fill the disk.
           client.send(
-              "INSERT INTO new_files (key, value) VALUES (?, ?)",
+              table.insert,
               anyKey(rows / 10, random),
               bytes(FILE_BYTES, random));
       default -> throw new IllegalStateException(this + " is not a write");
@@ -299,8 +240,8 @@ enum SuiteShape {
     };
   }
 
-  private static LoadGenerator.Source byTag(ApacheClient client, String cql, long rows) {
-    return (_, random) -> client.send(cql, random.nextLong(rows / ROWS_PER_TAG)).rows(ROWS_PER_TAG);
+  private static CompletionStage<?> byTag(ApacheClient client, String cql, long rows, RandomGenerator random) {
+    return client.send(cql, random.nextLong(rows / ROWS_PER_TAG)).rows(ROWS_PER_TAG);
   }
 
   private interface Operation {

@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -49,8 +50,6 @@ enum SuiteTable {
     static final String EVENT = "key uuid, seq int, value blob, PRIMARY KEY (key, seq)";
   }
 
-  static final String USER_COLUMNS =
-      "key, name, email, city, bucket, visits, score, active, created, tags, settings, history";
   static final int VALUE_BYTES = 100;
   static final int FILE_BYTES = 100_000;
   static final int BUCKETS = 1_000;
@@ -73,8 +72,14 @@ enum SuiteTable {
 
   private final String columns;
 
+  /** The statement that writes all columns of a row. */
+  final String insert;
+
   SuiteTable(String columns) {
     this.columns = columns;
+    List<String> names = Pattern.compile("(?:^|, )([a-z]\\w*) ").matcher(columns).results().map(each -> each.group(1)).toList();
+    this.insert =
+        "INSERT INTO %s (%s) VALUES (?%s)".formatted(this, String.join(", ", names), ", ?".repeat(names.size() - 1));
   }
 
   @Override
@@ -116,34 +121,14 @@ enum SuiteTable {
     UUID key = key(number);
     ApacheClient.Answer answer =
         switch (this) {
-          case PAIRS ->
-              client.send("INSERT INTO pairs (key, value) VALUES (?, ?)", key, value(random));
-          case LOCKS ->
-              client.send("INSERT INTO locks (key, value) VALUES (?, ?)", key, value(random));
-          case FILES ->
-              client.send(
-                  "INSERT INTO files (key, value) VALUES (?, ?)", key, bytes(FILE_BYTES, random));
-          case USERS ->
-              client.send(
-                  "INSERT INTO users ("
-                      + USER_COLUMNS
-                      + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-                  user(number, random));
-          case EVENTS ->
-              client.sendBatch(
-                  false,
-                  "INSERT INTO events (key, seq, value) VALUES (?, ?, ?)",
-                  events(number, random));
-          case TAGGED, VIEWED ->
-              client.send(
-                  "INSERT INTO " + this + " (key, tag, value) VALUES (?, ?, ?)",
-                  key,
-                  number / ROWS_PER_TAG,
-                  value(random));
+          case PAIRS, LOCKS -> client.send(insert, key, value(random));
+          case FILES -> client.send(insert, key, bytes(FILE_BYTES, random));
+          case USERS -> client.send(insert, user(number, random));
+          case EVENTS -> client.sendBatch(false, insert, events(number, random));
+          case TAGGED, VIEWED -> client.send(insert, key, number / ROWS_PER_TAG, value(random));
           case YCSB ->
               client.send(
-                  "INSERT INTO ycsb (key, field0, field1, field2, field3, field4, field5, field6,"
-                      + " field7, field8, field9) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+                  insert,
                   IntStream.rangeClosed(0, 10)
                       .mapToObj(i -> i == 0 ? ycsbKey(number) : text(VALUE_BYTES, random))
                       .toArray());
@@ -161,7 +146,7 @@ enum SuiteTable {
     return "user" + Long.toUnsignedString(KeyChooser.scatter(number));
   }
 
-  /** Returns the values of {@link #USER_COLUMNS}. */
+  /** Returns the values of a row of {@link #USERS}. */
   static Object[] user(long number, RandomGenerator random) {
     return new Object[] {
       key(number),

@@ -36,7 +36,6 @@ final class VectorsCommand implements Callable<Integer> {
   private static final int QUERIES = 100;
   private static final int SEARCHES_IN_FLIGHT = 4;
   private static final int WRITES_IN_FLIGHT = 32;
-  private static final int TURNS = 3;
   private static final long LARGEST_SET_BYTES = Integer.MAX_VALUE;
   private static final String LINE = "%-20s %-16s %9s %8s %8s %10s\n";
 
@@ -157,7 +156,7 @@ final class VectorsCommand implements Callable<Integer> {
 
   private void write(SuiteServer server, String request, int count, LoadGenerator.Source writes) {
     SuiteResult.Turn turn = server.write(request, count, WRITES_IN_FLIGHT, writes, compared::show);
-    report(request, server, Double.NaN, new SuiteResult(List.of(turn), null));
+    report(request, server, Double.NaN, SuiteResult.of(turn));
   }
 
   private BitSet existingRows(List<SuiteServer> servers) {
@@ -199,16 +198,10 @@ final class VectorsCommand implements Callable<Integer> {
       List<SuiteServer> servers, String request, String cql, List<ExactNeighbours> queries) {
     List<Searches> searches =
         servers.stream().map(server -> new Searches(server, cql, queries)).toList();
-    for (int turn = 0; turn <= TURNS; turn++) {
-      for (Searches next : turn % 2 == 0 ? searches.reversed() : searches) {
-        String step = request + " on " + next.server.name;
-        compared.show(step + ": " + (turn == 0 ? "warm-up" : "turn " + turn));
-        next.turns.add(next.server.turn(step, next, SEARCHES_IN_FLIGHT, seconds));
-      }
-    }
+    List<SuiteResult> measured = compared.inTurns(request, 1, SEARCHES_IN_FLIGHT, seconds, searches);
     for (Searches done : searches) {
-      SuiteResult result = new SuiteResult(done.turns.subList(1, TURNS + 1), null);
-      report(request, done.server, done.found.doubleValue() / done.wanted.sum(), result);
+      double recall = done.found.doubleValue() / done.wanted.sum();
+      report(request, done.server, recall, measured.get(searches.indexOf(done)));
     }
   }
 
@@ -235,7 +228,6 @@ final class VectorsCommand implements Callable<Integer> {
   /** Sends the queries to one server again and again, and counts the neighbours that it finds. */
   private static final class Searches implements LoadGenerator.Source {
     final SuiteServer server;
-    final List<SuiteResult.Turn> turns = new ArrayList<>();
     final LongAdder wanted = new LongAdder();
     final LongAdder found = new LongAdder();
     private final String cql;

@@ -8,7 +8,7 @@
  *   <li>{@link io.quorate.lab.bench.LoadGenerator}: sends requests and measures their latency.
  *   <li>{@link io.quorate.lab.bench.StalledConnections}: clients that never read a response.
  *   <li>{@link io.quorate.lab.bench.Measurements}: the results, as text and JSON. {@code
- *       ResultFile} saves them.
+ *       ResultFile} saves them, and {@code Summary} lays out their text.
  *   <li>{@link io.quorate.lab.bench.IntervalSeries}, {@link io.quorate.lab.bench.Interval}: the
  *       results of each interval of a run.
  *   <li>{@link io.quorate.lab.bench.RepeatedPause}: suspends a server process again and again.

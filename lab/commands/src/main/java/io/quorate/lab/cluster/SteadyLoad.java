@@ -1,7 +1,5 @@
 package io.quorate.lab.cluster;
 
-import io.quorate.admin.api.Json.Named;
-import io.quorate.admin.api.Json.Omitted;
 import io.quorate.client.PreparedStatement;
 import io.quorate.client.ResultPage;
 import io.quorate.client.Row;
@@ -15,15 +13,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.HdrHistogram.ConcurrentHistogram;
-import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +33,6 @@ public final class SteadyLoad implements AutoCloseable {
   /** A successful request that takes longer than this is reported as trouble. */
   private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private static final long HIGHEST_MICROS = TimeUnit.MINUTES.toMicros(5);
 
   /** The size of the random bytes in a {@link Write#LARGE} row. */
   public static final int FILLER_BYTES = 10_000;
@@ -70,17 +63,13 @@ public final class SteadyLoad implements AutoCloseable {
   private final long firstKey;
   private final long everyNanos;
   private final Consumer<String> onTrouble;
-  private final Histogram latencyMicros = new ConcurrentHistogram(1, HIGHEST_MICROS, 3);
+  private final Tally tally = new Tally();
   private final Phaser underWay = new Phaser(1);
   private final Thread thread;
   private volatile boolean stopped;
 
   // Guarded by this.
   private final List<Long> acknowledged = new ArrayList<>();
-  private final Map<String, Integer> errors = new TreeMap<>();
-  private long requests;
-  private long failed;
-  private long unknown;
   private long staleReads;
   private long lastSuccessNanos;
 
@@ -185,12 +174,14 @@ public final class SteadyLoad implements AutoCloseable {
       @Nullable ResultPage page,
       @Nullable Throwable failure) {
     long now = System.nanoTime();
-    requests++;
-    latencyMicros.recordValue(Math.clamp((now - begin) / 1_000, 1, HIGHEST_MICROS));
+    tally.time(begin);
     if (failure != null) {
-      failed(isWrite, failure);
+      Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+      tally.failed(cause, isWrite && isUnknown(cause));
+      onTrouble.accept(ErrorText.describe(cause));
       return;
     }
+    tally.succeeded();
     lastSuccessNanos = now;
     if (isWrite) {
       // The key is new, so an IF that was not applied shows as a lost write.
@@ -212,20 +203,6 @@ public final class SteadyLoad implements AutoCloseable {
     return row != null && value(key).equals(row.getString("v"));
   }
 
-  private void failed(boolean isWrite, Throwable thrown) {
-    Throwable failure =
-        thrown instanceof CompletionException && thrown.getCause() != null
-            ? thrown.getCause()
-            : thrown;
-    if (isWrite && isUnknown(failure)) {
-      unknown++;
-    } else {
-      failed++;
-    }
-    String text = ErrorText.describe(failure);
-    errors.merge(text, 1, Integer::sum);
-    onTrouble.accept(text);
-  }
 
   /** Returns whether a failed write may have been applied. */
   private static boolean isUnknown(Throwable failure) {
@@ -251,7 +228,7 @@ public final class SteadyLoad implements AutoCloseable {
 
   /** Resets the latencies after warming up. */
   public void measure() {
-    latencyMicros.reset();
+    tally.resetLatencies();
   }
 
   /** Stops sending. */
@@ -267,37 +244,8 @@ public final class SteadyLoad implements AutoCloseable {
     underWay.arriveAndAwaitAdvance();
   }
 
-  /**
-   * The results of the load.
-   *
-   * @param failed requests that were refused, and reads without a response
-   * @param unknown writes that may or may not have been applied
-   * @param staleReads reads that did not return an acknowledged write
-   * @param errors number of failures by message
-   */
-  public record Totals(
-      @Named("load") String name,
-      long requests,
-      long failed,
-      long unknown,
-      @Omitted long staleReads,
-      @Named("acknowledged_writes") long acknowledged,
-      @Named("p50_ms") double p50Millis,
-      @Named("p99_ms") double p99Millis,
-      @Named("max_ms") double maxMillis,
-      Map<String, Integer> errors) {}
 
-  public synchronized Totals totals() {
-    return new Totals(
-        name,
-        requests,
-        failed,
-        unknown,
-        staleReads,
-        acknowledged.size(),
-        latencyMicros.getValueAtPercentile(50) / 1e3,
-        latencyMicros.getValueAtPercentile(99) / 1e3,
-        latencyMicros.getMaxValue() / 1e3,
-        Map.copyOf(errors));
+  public synchronized Tally.Totals totals() {
+    return tally.totals(name, staleReads, acknowledged.size());
   }
 }

@@ -5,7 +5,6 @@ import io.quorate.client.Session;
 import io.quorate.client.Statement;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.tools.cli.AtOnce;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntFunction;
@@ -35,18 +34,14 @@ record ContentionChapter(Session session, TourOutput output) {
   private void lock() {
     session.execute("CREATE TABLE demo.locks (name text PRIMARY KEY, owner text)");
     output.print("INSERT INTO demo.locks (name, owner) VALUES ('invoices', …) IF NOT EXISTS");
-    List<Row> answers = new ArrayList<>();
     // The first conditional update of a node loads classes, which takes seconds on a busy machine.
-    for (String worker : List.of("worker 1", "worker 2")) {
-      answers.add(
-          decide(
-              "INSERT INTO demo.locks (name, owner) VALUES ('invoices', '"
-                  + worker
-                  + "') IF NOT EXISTS USING TTL 60 AND TIMEOUT 8s"));
-    }
-    Row refused = answers.get(1);
+    String take =
+        "INSERT INTO demo.locks (name, owner) VALUES ('invoices', '%s') IF NOT EXISTS"
+            + " USING TTL 60 AND TIMEOUT 8s";
+    Row granted = decide(take.formatted("worker 1"));
+    Row refused = decide(take.formatted("worker 2"));
     output.claim(
-        isApplied(answers.get(0))
+        isApplied(granted)
             && !isApplied(refused)
             && "worker 1".equals(refused.getString("owner")),
         "worker 1 gets the lock; worker 2 is told that worker 1 has it");
@@ -57,17 +52,11 @@ record ContentionChapter(Session session, TourOutput output) {
 
   private void uniqueName() {
     session.execute("CREATE TABLE demo.users (name text PRIMARY KEY, email text)");
-    List<Boolean> registered =
-        together(client ->
-            isApplied(
-                decide(
-                    "INSERT INTO demo.users (name, email) VALUES ('anna', 'anna@"
-                        + client
-                        + ".example') IF NOT EXISTS")));
-    long count = registered.stream().filter(applied -> applied).count();
+    String insert = "INSERT INTO demo.users (name, email) VALUES ('anna', 'anna@%s.example') IF NOT EXISTS";
+    long count = together(client -> decide(insert.formatted(client))).stream().filter(ContentionChapter::isApplied).count();
     output.claim(
         count == 1,
-        CLIENTS + " clients register the user name 'anna' at once: " + count + " gets it");
+        "%d clients register the user name 'anna' at once: %d gets it", CLIENTS, count);
   }
 
   private void stock() {
@@ -84,14 +73,7 @@ record ContentionChapter(Session session, TourOutput output) {
     int pieces = left == null ? -1 : left.getInt("pieces");
     output.claim(
         pieces == STOCK - sold,
-        CLIENTS
-            + " clients sell "
-            + sold
-            + " of "
-            + STOCK
-            + " lamps at once: "
-            + pieces
-            + " are left");
+        "%d clients sell %d of %d lamps at once: %d are left", CLIENTS, sold, STOCK, pieces);
   }
 
   /** Sells some lamps, one by one. Returns their number. */

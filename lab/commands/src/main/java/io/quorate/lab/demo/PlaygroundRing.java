@@ -12,6 +12,7 @@ import io.quorate.client.Statement;
 import io.quorate.lab.demo.Playground.Layout;
 import io.quorate.lab.demo.PlaygroundNode.Phase;
 import io.quorate.lab.demo.PlaygroundNode.Version;
+import io.quorate.node.config.NodeConfig;
 import io.quorate.tools.cli.AtOnce;
 import io.quorate.tools.cli.CommandFailed;
 import java.util.HashMap;
@@ -230,17 +231,14 @@ final class PlaygroundRing {
 
   private NodeView view(PlaygroundNode node, @Nullable Placement placed) {
     String name = nameOf(node.address());
+    NodeConfig.Addresses addresses = node.config().addresses();
     Long token = tokens.get(node.address());
     Map<String, Long> hints = new TreeMap<>();
     node.figures().hints().forEach((target, count) -> hints.put(nameOf(target), count));
     return new NodeView(
         name,
         node.config().datacenter(),
-        "http://"
-            + node.config().addresses().listen()
-            + ":"
-            + node.config().addresses().adminPort()
-            + "/",
+        "http://" + addresses.listen() + ":" + addresses.adminPort() + "/",
         token == null ? null : token.toString(),
         node.phase(),
         node.isSlow(),

@@ -72,7 +72,10 @@ final class PlaygroundServer implements AutoCloseable {
           ConsistencyLevel.LOCAL_QUORUM);
 
   private record Reply(int status, String type, String body) {
-    static final Reply DONE = json(true);
+    static Reply after(Runnable action) {
+      action.run();
+      return json(true);
+    }
 
     static Reply error(int status, String message) {
       return new Reply(status, "text/plain", message);
@@ -149,8 +152,7 @@ final class PlaygroundServer implements AutoCloseable {
     PlaygroundRing ring = playground.ring();
     String request = exchange.getRequestMethod() + " " + path;
     if (request.equals("POST /control")) {
-      controllingTab = given.text("tab");
-      return Reply.DONE;
+      return Reply.after(() -> controllingTab = given.text("tab"));
     } else if (request.startsWith("POST") && !given.text("tab").equals(controllingTab)) {
       return Reply.error(409, "another tab controls the cluster");
     }
@@ -159,29 +161,17 @@ final class PlaygroundServer implements AutoCloseable {
       case "GET /state" -> Reply.json(ring.view(given.row(), playground.cuts(), controllingTab));
       case "GET /raft" -> Reply.json(ring.raftViews());
       case "GET /placement" -> Reply.json(ring.place(given.row()));
-      case "POST /cluster" -> {
-        playground.start(given.oneOf("layout", List.of(Layout.values())));
-        yield Reply.DONE;
-      }
-      case "POST /links" -> {
-        playground.cut(given.links());
-        yield Reply.DONE;
-      }
-      case "POST /node" -> {
-        playground.apply(given.node(), given.oneOf("action", List.of(Action.values())));
-        yield Reply.DONE;
-      }
-      case "POST /lead" -> {
-        ring.transferLeadership(ring.node(given.node()));
-        yield Reply.DONE;
-      }
+      case "POST /cluster" -> Reply.after(() -> playground.start(given.oneOf("layout", List.of(Layout.values()))));
+      case "POST /links" -> Reply.after(() -> playground.cut(given.links()));
+      case "POST /node" -> Reply.after(() -> playground.apply(given.node(), given.oneOf("action", List.of(Action.values()))));
+      case "POST /lead" -> Reply.after(() -> ring.transferLeadership(ring.node(given.node())));
       case "POST /write" ->
           Reply.json(requests.write(given.node(), given.row(), given.value(), given.level()));
       case "POST /read" -> Reply.json(requests.read(given.node(), given.row(), given.level()));
       case "POST /create-table" -> Reply.json(requests.createTable(given.node(), given.table()));
       case "POST /lose-hints" -> Reply.json(ring.deleteHints());
-      case "POST /deposits" -> Reply.json(new LostUpdate(ring.running(), given.safely()).run());
-      case "POST /transfers" -> Reply.json(new Transfers(ring.running()).run(given.safely()));
+      case "POST /deposits" -> Reply.json(new Accounts(ring.running(), given.safely()).deposit());
+      case "POST /transfers" -> Reply.json(new Accounts(ring.running(), given.safely()).transfer());
       default -> file(path);
     };
   }

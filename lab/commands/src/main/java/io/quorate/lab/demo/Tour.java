@@ -12,6 +12,7 @@ import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
 import io.quorate.lab.cluster.SteadyLoad;
+import io.quorate.lab.cluster.Tally;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorDetails;
 import io.quorate.tools.cli.CommandFailed;
@@ -21,7 +22,6 @@ import io.quorate.tools.cluster.LocalCluster;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -96,14 +96,7 @@ final class Tour implements AutoCloseable {
         double millis = (System.nanoTime() - begin) / 1e6;
         boolean read =
             ("written at " + level).equals(text(everywhere, readable(level), level.code()));
-        output.claim(
-            read,
-            String.format(
-                Locale.ROOT,
-                "%-12s acknowledged in %.1f ms, read back at %s",
-                level,
-                millis,
-                readable(level)));
+        output.claim(read, "%-12s acknowledged in %.1f ms, read back at %s", level, millis, readable(level));
       }
     }
   }
@@ -139,30 +132,22 @@ final class Tour implements AutoCloseable {
       boolean seen = await(() -> upCount(first) == NODES - 1 && upCount(second) == NODES - 1);
       double seconds = (System.nanoTime() - killed) / 1e9;
       output.claim(
-          seen, String.format(Locale.ROOT, "the others see it down after %.1f s", seconds));
+          seen, "the others see it down after %.1f s", seconds);
       Pause.millis(1_000);
     }
-    SteadyLoad.Totals totals = load.totals();
-    long failed = totals.failed() + totals.unknown() + totals.staleReads();
+    Tally.Totals totals = load.totals();
+    long failed = totals.unsuccessful() + totals.staleReads();
     totals.errors().keySet().stream().limit(3).forEach(output::print);
     if (totals.staleReads() > 0) {
       output.print("a read did not return an acknowledged write");
     }
     output.claim(
         failed == 0 && totals.requests() > before,
-        String.format(
-            Locale.ROOT,
-            "QUORUM kept working: %,d requests before the kill, %,d after it, %d failed",
-            before,
-            totals.requests() - before,
-            failed));
+        "QUORUM kept working: %,d requests before the kill, %,d after it, %d failed", before, totals.requests() - before, failed);
     Outcome all = attempt(() -> write(everywhere, ConsistencyLevel.ALL, 1, "to all"));
     output.print("a write at ALL: " + all);
     output.claim(
-        all.error() != null
-            && all.error().details() instanceof ErrorDetails.Unavailable counts
-            && counts.required() == 3
-            && counts.alive() == 2,
+        all.lacksReplicas(3, 2),
         "ALL is refused with exact counts: 3 required, 2 alive");
   }
 
@@ -173,16 +158,12 @@ final class Tour implements AutoCloseable {
     }
     boolean kept = await(() -> hints(HintCounts::pending) >= MISSED_WRITES);
     output.claim(
-        kept, "hints for node 3, at nodes 1 and 2: " + hints(HintCounts::pending) + " pending");
+        kept, "hints for node 3, at nodes 1 and 2: %d pending", hints(HintCounts::pending));
     cluster.start(List.of(third), START_LIMIT);
     boolean delivered = await(() -> hints(HintCounts::pending) == 0);
     output.claim(
         delivered,
-        "node 3 is back: "
-            + hints(HintCounts::delivered)
-            + " delivered, "
-            + hints(HintCounts::pending)
-            + " pending");
+        "node 3 is back: %d delivered, %d pending", hints(HintCounts::delivered), hints(HintCounts::pending));
     try (Session asked = third.session().build()) {
       int there = 0;
       for (int id = 0; id < MISSED_WRITES; id++) {
@@ -190,7 +171,7 @@ final class Tour implements AutoCloseable {
       }
       output.claim(
           there == MISSED_WRITES,
-          there + " of " + MISSED_WRITES + " missed writes are read from node 3 at ONE");
+          "%d of %d missed writes are read from node 3 at ONE", there, MISSED_WRITES);
     }
   }
 
@@ -216,15 +197,15 @@ final class Tour implements AutoCloseable {
     cluster.start(List.of(third), START_LIMIT);
     try (Session asked = third.session().build()) {
       String before = text(asked, ConsistencyLevel.ONE, id);
-      output.claim("old".equals(before), "node 3 at ONE reads '" + before + "': it is stale");
+      output.claim("old".equals(before), "node 3 at ONE reads '%s': it is stale", before);
       long repairs = third.admin(START_LIMIT).send(NodeAnswers.INFO).readRepairs();
       String quorum = text(asked, ConsistencyLevel.QUORUM, id);
-      output.claim("new".equals(quorum), "node 3 at QUORUM reads '" + quorum + "'");
+      output.claim("new".equals(quorum), "node 3 at QUORUM reads '%s'", quorum);
       long repaired = third.admin(START_LIMIT).send(NodeAnswers.INFO).readRepairs() - repairs;
       String after = text(asked, ConsistencyLevel.ONE, id);
       output.claim(
           "new".equals(after) && repaired > 0,
-          "node 3 at ONE now reads '" + after + "'; read repairs: " + repaired + " more");
+          "node 3 at ONE now reads '" + after + "'; read repairs: %d more", repaired);
 
       output.chapter("Rows that nobody reads: the replicas compare them automatically");
       output.print("node 3 has also missed a deletion and a change; this takes up to a minute");
@@ -235,12 +216,8 @@ final class Tour implements AutoCloseable {
               () ->
                   text(asked, ConsistencyLevel.ONE, deleted) == null
                       && "new".equals(text(asked, ConsistencyLevel.ONE, changed)));
-      output.claim(
-          equal,
-          String.format(
-              Locale.ROOT,
-              "after %.0f s, node 3 at ONE has the deletion and the change",
-              (System.nanoTime() - begin) / 1e9));
+      double seconds = (System.nanoTime() - begin) / 1e9;
+      output.claim(equal, "after %.0f s, node 3 at ONE has the deletion and the change", seconds);
     }
   }
 
@@ -261,10 +238,7 @@ final class Tour implements AutoCloseable {
       Outcome quorum = attempt(() -> write(asked, ConsistencyLevel.QUORUM, 900, "to two"));
       output.print("a write at QUORUM: " + quorum);
       output.claim(
-          quorum.error() != null
-              && quorum.error().details() instanceof ErrorDetails.Unavailable counts
-              && counts.required() == 2
-              && counts.alive() == 1,
+          quorum.lacksReplicas(2, 1),
           "QUORUM is refused with exact counts: 2 required, 1 alive");
       Outcome one = attempt(() -> write(asked, ConsistencyLevel.ONE, 900, "to one"));
       output.claim(
@@ -272,17 +246,20 @@ final class Tour implements AutoCloseable {
           "writes and reads at ONE still work");
     }
     cluster.start(List.of(second, third), START_LIMIT);
-    boolean accepted =
-        await(() ->
-            attempt(() ->
-                    everywhere.execute("CREATE TABLE IF NOT EXISTS demo.more (id int PRIMARY KEY)"))
-                    .error()
-                == null);
+    String create = "CREATE TABLE IF NOT EXISTS demo.more (id int PRIMARY KEY)";
+    boolean accepted = await(() -> attempt(() -> everywhere.execute(create)).error() == null);
     output.claim(accepted, "with the majority back and a leader elected, CREATE TABLE succeeds");
   }
 
   /** The result of a request; {@code error} is null if it succeeded. */
   record Outcome(@Nullable ServerException error, String text) {
+    boolean lacksReplicas(int required, int alive) {
+      return error != null
+          && error.details() instanceof ErrorDetails.Unavailable counts
+          && counts.required() == required
+          && counts.alive() == alive;
+    }
+
     @Override
     public String toString() {
       return text;

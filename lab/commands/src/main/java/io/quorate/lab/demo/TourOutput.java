@@ -3,6 +3,8 @@ package io.quorate.lab.demo;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Prints the tour and collects the claims that did not hold. Used by one thread. */
 final class TourOutput {
@@ -24,7 +26,9 @@ final class TourOutput {
   }
 
   /** Prints a claim of the tour, and records it as a failure if it does not hold. */
-  void claim(boolean holds, String claim) {
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
+  void claim(boolean holds, String format, @Nullable Object... values) {
+    String claim = String.format(Locale.ROOT, format, values);
     out.println((holds ? " ✓ " : " ✗ ") + claim);
     if (!holds) {
       failures.add(claim);

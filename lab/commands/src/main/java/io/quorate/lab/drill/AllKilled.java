@@ -4,12 +4,14 @@ import io.quorate.admin.api.ClusterAnswers;
 import io.quorate.admin.api.ClusterAnswers.Description;
 import io.quorate.admin.api.ClusterAnswers.RingToken;
 import io.quorate.lab.cluster.SteadyLoad;
+import io.quorate.lab.drill.EventLog.Event;
 import io.quorate.lab.drill.EventLog.EventType;
 import io.quorate.tools.cli.AdminClient;
 import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Kills all nodes at once with SIGKILL. Checks that all acknowledged writes survive, and the schema
@@ -34,23 +36,14 @@ final class AllKilled extends Drill {
     long started = System.nanoTime();
     stage.start(stage.nodes());
     report.step("healthy", (System.nanoTime() - started) / 1e9, "all are ready and see each other");
-    report.step(
-        "elect",
-        started,
-        stage
-            .eventLog()
-            .await(started, event -> event.type() == EventType.LEADS, Stage.TIMEOUT_SECONDS),
-        "the metadata ring has a leader");
+    Optional<Event> elected =
+        stage.eventLog().await(started, event -> event.type() == EventType.LEADS, Stage.TIMEOUT_SECONDS);
+    report.step("elect", started, elected, "the metadata ring has a leader");
     boolean serves = Stage.await(() -> load.lastSuccessNanos() - started > 0);
     report.stepUntilNow("route", started, serves, "the existing driver session gets answers again");
     stage.hold();
     stage.stepHints(started, "the start");
-    List<String> changed = new ArrayList<>();
-    for (NodeDirectory node : stage.nodes()) {
-      if (!metadata(node).equals(before)) {
-        changed.add(node.name());
-      }
-    }
+    List<String> changed = Stage.names(stage.nodes().stream().filter(node -> !metadata(node).equals(before)).toList());
     stage.verifyWrites(started);
     report.promise(
         changed.isEmpty(),

@@ -6,20 +6,16 @@ import io.quorate.client.Row;
 import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.Statement;
-import io.quorate.lab.cluster.SteadyLoad;
+import io.quorate.lab.cluster.Tally;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.Pause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.StringJoiner;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.HdrHistogram.Histogram;
 
 /**
  * Clients of a bank. A transfer is a transaction over three partitions in two tables: it changes
@@ -47,12 +43,10 @@ final class BankWorkload implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopped;
 
+  private final Tally tally = new Tally();
+
   // Guarded by this.
-  private final Histogram latencyMicros = new Histogram(3);
-  private final Map<String, Integer> errors = new TreeMap<>();
   private long acknowledged;
-  private long unknown;
-  private long failed;
   private long audits;
   private long wrongAudits;
   private long acknowledgedNanos;
@@ -134,10 +128,11 @@ final class BankWorkload implements AutoCloseable {
         } else {
           check();
         }
+        tally.succeeded();
       } catch (ServerException | ConnectionException failure) {
-        failed(transfers, failure);
+        tally.failed(failure, transfers);
       }
-      ended(begin);
+      tally.time(begin);
       Pause.millis(pauseMillis);
     }
   }
@@ -166,18 +161,7 @@ final class BankWorkload implements AutoCloseable {
     }
   }
 
-  private synchronized void failed(boolean isTransfer, RuntimeException failure) {
-    if (isTransfer) {
-      unknown++;
-    } else {
-      failed++;
-    }
-    errors.merge(ErrorText.describe(failure), 1, Integer::sum);
-  }
 
-  private synchronized void ended(long begin) {
-    latencyMicros.recordValue((System.nanoTime() - begin) / 1_000);
-  }
 
   /** Returns the number of acknowledged transfers. */
   synchronized long acknowledged() {
@@ -194,18 +178,8 @@ final class BankWorkload implements AutoCloseable {
   /** Audits the bank a last time, and adds the results. The clients must have stopped. */
   synchronized void report(Report report) {
     report.step("stall", longestStallNanos / 1e9, "the longest time without a transfer");
-    report.load(
-        new SteadyLoad.Totals(
-            "bank",
-            latencyMicros.getTotalCount(),
-            failed,
-            unknown,
-            wrongAudits,
-            acknowledged,
-            latencyMicros.getValueAtPercentile(50) / 1e3,
-            latencyMicros.getValueAtPercentile(99) / 1e3,
-            latencyMicros.getMaxValue() / 1e3,
-            Map.copyOf(errors)));
+    Tally.Totals totals = tally.totals("bank", wrongAudits, acknowledged);
+    report.load(totals);
     report.promise(
         wrongAudits == 0 && audits > 0,
         "%,d of %,d read-only transactions had a wrong total or missed a transfer",
@@ -216,10 +190,9 @@ final class BankWorkload implements AutoCloseable {
     report.promise(
         last.isRight()
             && last.transfers() >= acknowledged
-            && last.transfers() <= acknowledged + unknown,
+            && last.transfers() <= acknowledged + totals.unknown(),
         "the bank has %s; %,d were acknowledged, %,d are unknown",
         last,
-        acknowledged,
-        unknown);
+        acknowledged, totals.unknown());
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.client.Statement;
 import io.quorate.lab.cluster.FaultProxy;
 import io.quorate.lab.cluster.FaultProxy.Link;
 import io.quorate.lab.cluster.SteadyLoad;
+import io.quorate.lab.cluster.Tally;
 import io.quorate.lab.drill.EventLog.EventType;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
@@ -82,8 +83,7 @@ final class Cut extends Drill {
     report.progress("the cut is healed");
     long healed = System.nanoTime();
     cutRoutes.clear();
-    stage.stepBack(cut, healed, "the heal");
-    Double back = report.seconds("back");
+    Double back = stage.stepBack(cut, healed, "the heal");
     stage.stepHints(healed, "the heal");
 
     NodeDirectory receiver = majority.getFirst();
@@ -99,11 +99,11 @@ final class Cut extends Drill {
     Pause.millis(2_000);
     stage.stepHints(healedAgain, "the second heal");
     stage.verifyWrites(healedAgain);
-    SteadyLoad.Totals totals = inMajority.totals();
+    Tally.Totals totals = inMajority.totals();
     report.promise(
-        totals.failed() + totals.unknown() == 0,
+        totals.unsuccessful() == 0,
         "%,d of %,d requests to the majority failed",
-        totals.failed() + totals.unknown(),
+        totals.unsuccessful(),
         totals.requests());
     if (back == null) {
       report.promise(false, "the other nodes did not report it UP after the heal");
@@ -117,15 +117,8 @@ final class Cut extends Drill {
   /** Waits until the isolated node reports both other nodes as DOWN. */
   private static boolean awaitIsolation(
       Stage stage, NodeDirectory cut, List<NodeDirectory> others, long begin) {
-    boolean knows = true;
-    for (NodeDirectory other : others) {
-      knows &=
-          stage
-              .eventLog()
-              .awaitAll(begin, List.of(cut.name()), other.name(), EventType.DOWN, 30)
-              .isPresent();
-    }
-    return knows;
+    EventLog log = stage.eventLog();
+    return others.stream().allMatch(other -> log.awaitAll(begin, List.of(cut.name()), other.name(), EventType.DOWN, 30).isPresent());
   }
 
   /** Sends requests at QUORUM to the isolated node; they must be refused at once. */
@@ -142,10 +135,8 @@ final class Cut extends Drill {
             Statement.of("SELECT v FROM " + Stage.TABLE + " WHERE id = " + i)
                 .withConsistency(ConsistencyLevel.QUORUM));
         said = "an answer";
-      } catch (ServerException e) {
-        refused += e.code() == ErrorCode.UNAVAILABLE ? 1 : 0;
-        said = ErrorText.describe(e);
-      } catch (ConnectionException e) {
+      } catch (ServerException | ConnectionException e) {
+        refused += e instanceof ServerException error && error.code() == ErrorCode.UNAVAILABLE ? 1 : 0;
         said = ErrorText.describe(e);
       }
       longestMillis = Math.max(longestMillis, (System.nanoTime() - begin) / 1e6);

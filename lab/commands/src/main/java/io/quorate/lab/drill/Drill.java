@@ -3,6 +3,7 @@ package io.quorate.lab.drill;
 import io.quorate.lab.cluster.FaultProxy;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ abstract class Drill {
 
   /** Returns the settings of each node of the cluster. */
   List<Map<String, String>> nodes() {
-    return Stage.THREE_NODES;
+    return Collections.nCopies(3, Map.of());
   }
 
   /** Prepares the configured nodes before they start. */

@@ -3,7 +3,7 @@ package io.quorate.lab.drill;
 import io.quorate.admin.api.Json;
 import io.quorate.client.ConnectionException;
 import io.quorate.client.ServerException;
-import io.quorate.lab.cluster.SteadyLoad;
+import io.quorate.lab.cluster.Tally;
 import io.quorate.tools.cli.CommandFailed;
 import io.quorate.tools.cli.ErrorText;
 import io.quorate.tools.cli.OutputOption;
@@ -201,9 +201,9 @@ public final class DrillCommand implements Callable<Integer> {
     for (Report report : reports) {
       table.row(
           report.drill(),
-          report.total(SteadyLoad.Totals::requests),
-          report.total(SteadyLoad.Totals::failed),
-          report.total(SteadyLoad.Totals::unknown),
+          report.total(Tally.Totals::requests),
+          report.total(Tally.Totals::failed),
+          report.total(Tally.Totals::unknown),
           report.isSkipped() ? "" : report.lost(),
           report.verdict());
     }

@@ -1,5 +1,6 @@
 package io.quorate.lab.drill;
 
+import io.quorate.tools.cli.Pause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,17 +37,12 @@ final class EventLog {
    */
   record Event(long nanos, String by, String subject, EventType type, String text) {}
 
-  synchronized void add(Event event) {
-    events.add(event);
-    notifyAll();
-  }
-
-  void add(String by, String subject, EventType type, String text) {
-    add(new Event(System.nanoTime(), by, subject, type, text));
+  synchronized void add(String by, String subject, EventType type, String text) {
+    events.add(new Event(System.nanoTime(), by, subject, type, text));
   }
 
   /** Returns the first matching event at or after a time. */
-  synchronized Optional<Event> first(long sinceNanos, Predicate<Event> kind) {
+  private synchronized Optional<Event> first(long sinceNanos, Predicate<Event> kind) {
     return events.stream()
         .filter(event -> event.nanos() - sinceNanos >= 0 && kind.test(event))
         .findFirst();
@@ -70,21 +66,16 @@ final class EventLog {
     return all(fromNanos, toNanos, event -> event.type() == EventType.DOWN).size();
   }
 
+  /** Returns the number of terms in which a node has reported a leader in a period. */
+  long terms(long fromNanos, long toNanos) {
+    List<Event> leaders = all(fromNanos, toNanos, event -> event.type() == EventType.LEADS);
+    return leaders.stream().map(Event::text).distinct().count();
+  }
+
   /** Waits for the first matching event; empty on timeout. */
-  synchronized Optional<Event> await(long sinceNanos, Predicate<Event> kind, long limitSeconds) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(limitSeconds);
-    Optional<Event> found = first(sinceNanos, kind);
-    long left;
-    while (found.isEmpty() && (left = deadline - System.nanoTime()) > 0) {
-      try {
-        TimeUnit.NANOSECONDS.timedWait(this, Math.max(left, 1_000_000));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return Optional.empty();
-      }
-      found = first(sinceNanos, kind);
-    }
-    return found;
+  Optional<Event> await(long sinceNanos, Predicate<Event> kind, long limitSeconds) {
+    Pause.until(TimeUnit.SECONDS.toNanos(limitSeconds), () -> first(sinceNanos, kind).isPresent());
+    return first(sinceNanos, kind);
   }
 
   /**

@@ -11,7 +11,7 @@ import io.quorate.client.ServerException;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
 import io.quorate.client.Statement;
-import io.quorate.lab.cluster.SteadyLoad;
+import io.quorate.lab.cluster.Tally;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.ErrorCode;
 import io.quorate.protocol.Response;
@@ -20,7 +20,6 @@ import io.quorate.tools.cli.Pause;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -113,11 +112,10 @@ final class MixedWorkload implements AutoCloseable {
   /** The copy of {@code carts}. Owned by the consumer until it has ended. */
   private final NavigableMap<PrimaryKey, List<Integer>> copy = new TreeMap<>();
 
+  private final Tally tally = new Tally();
+
   // Guarded by this.
-  private final Histogram latencyMicros = new Histogram(3);
   private final Histogram recentMicros = new Histogram(3);
-  private final Map<String, Integer> errors = new TreeMap<>();
-  private long failed;
   private long bugs;
 
   /** Creates the tables and starts the clients, which send at most {@code perSecond} requests. */
@@ -156,10 +154,10 @@ final class MixedWorkload implements AutoCloseable {
         text.chars().filter(c -> c == '?').mapToObj(_ -> random.nextInt(KEYS)).toArray();
     long begin = System.nanoTime();
     session.execute(Statement.of(text, keys).withConsistency(ConsistencyLevel.QUORUM));
-    long micros = (System.nanoTime() - begin) / 1_000;
+    tally.time(begin);
+    tally.succeeded();
     synchronized (this) {
-      latencyMicros.recordValue(micros);
-      recentMicros.recordValue(micros);
+      recentMicros.recordValue((System.nanoTime() - begin) / 1_000);
     }
   }
 
@@ -193,7 +191,7 @@ final class MixedWorkload implements AutoCloseable {
   }
 
   private synchronized void failed(RuntimeException failure) {
-    failed++;
+    tally.failed(failure, false);
     recentMicros.recordValue(FAILED_MICROS);
     boolean isBug =
         failure instanceof ServerException error
@@ -201,7 +199,6 @@ final class MixedWorkload implements AutoCloseable {
                 && !ErrorText.describe(error).contains(Response.Failure.OLD_METADATA)
             : !(failure instanceof ConnectionException);
     bugs += isBug ? 1 : 0;
-    errors.merge(ErrorText.describe(failure), 1, Integer::sum);
   }
 
   /** Returns the median latency of the requests since the last call. */
@@ -221,19 +218,9 @@ final class MixedWorkload implements AutoCloseable {
   /** Compares the copy with its table, and adds the results. The clients must have stopped. */
   synchronized void report(Report report) {
     boolean hasCaughtUp = awaitEqualCopy();
-    long served = latencyMicros.getTotalCount();
-    report.load(
-        new SteadyLoad.Totals(
-            "mixed",
-            served + failed,
-            failed,
-            0,
-            0,
-            0,
-            latencyMicros.getValueAtPercentile(50) / 1e3,
-            latencyMicros.getValueAtPercentile(99) / 1e3,
-            latencyMicros.getMaxValue() / 1e3,
-            Map.copyOf(errors)));
+    Tally.Totals totals = tally.totals("mixed", 0, 0);
+    long served = totals.requests() - totals.failed();
+    report.load(totals);
     report.promise(
         bugs == 0 && served > 0, "%,d of %,d requests were invalid or met a bug", bugs, served);
     report.promise(hasCaughtUp, "the consumer's %,d rows equal their table", copy.size());

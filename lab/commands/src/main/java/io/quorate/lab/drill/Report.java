@@ -1,7 +1,7 @@
 package io.quorate.lab.drill;
 
 import io.quorate.admin.api.Json.Named;
-import io.quorate.lab.cluster.SteadyLoad;
+import io.quorate.lab.cluster.Tally;
 import io.quorate.lab.drill.EventLog.Event;
 import io.quorate.tools.cli.Amounts;
 import io.quorate.tools.cli.TextTable;
@@ -26,7 +26,7 @@ final class Report {
   private final long beginNanos = System.nanoTime();
   private final List<Step> steps = new ArrayList<>();
   private final List<Promise> promises = new ArrayList<>();
-  private final List<SteadyLoad.Totals> loads = new ArrayList<>();
+  private final List<Tally.Totals> loads = new ArrayList<>();
   private final Map<String, Object> facts = new LinkedHashMap<>();
   private @Nullable String skipped;
 
@@ -70,9 +70,11 @@ final class Report {
     progress(String.format(Locale.ROOT, format, values));
   }
 
-  /** Adds an entry to the timeline: the time from a moment to an event. */
-  void step(String name, long sinceNanos, Optional<Event> seen, String text) {
-    step(name, seen.map(event -> (event.nanos() - sinceNanos) / 1e9).orElse(null), text);
+  /** Adds the time from a moment to an event to the timeline, and returns it; null if unseen. */
+  @Nullable Double step(String name, long sinceNanos, Optional<Event> seen, String text) {
+    Double seconds = seen.map(event -> (event.nanos() - sinceNanos) / 1e9).orElse(null);
+    step(name, seconds, text);
+    return seconds;
   }
 
   void step(String name, @Nullable Double seconds, String text) {
@@ -104,7 +106,7 @@ final class Report {
     timeLimit(isKept, String.format(Locale.ROOT, format, values));
   }
 
-  void load(SteadyLoad.Totals totals) {
+  void load(Tally.Totals totals) {
     loads.add(totals);
   }
 
@@ -121,14 +123,6 @@ final class Report {
     return skipped != null;
   }
 
-  /** Returns the duration of a step; null if it timed out or does not exist. */
-  @Nullable Double seconds(String step) {
-    return steps.stream()
-        .filter(one -> one.name().equals(step))
-        .findFirst()
-        .map(Step::seconds)
-        .orElse(null);
-  }
 
   /** The guarantees that did not hold. */
   List<String> broken() {
@@ -160,7 +154,7 @@ final class Report {
     return !broken().isEmpty() ? "BROKEN" : missed().isEmpty() ? "held" : "held, but slow";
   }
 
-  long total(ToLongFunction<SteadyLoad.Totals> metric) {
+  long total(ToLongFunction<Tally.Totals> metric) {
     return loads.stream().mapToLong(metric).sum();
   }
 
@@ -180,7 +174,7 @@ final class Report {
     text.append('\n').append(timeline);
     TextTable table =
         new TextTable("load", "requests", "failed", "unknown", "p50 ms", "p99 ms", "max ms");
-    for (SteadyLoad.Totals load : loads) {
+    for (Tally.Totals load : loads) {
       table.row(
           load.name(),
           Amounts.count(load.requests()),

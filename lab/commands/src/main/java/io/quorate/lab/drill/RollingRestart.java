@@ -2,7 +2,6 @@ package io.quorate.lab.drill;
 
 import io.quorate.admin.api.NodeAnswers;
 import io.quorate.lab.cluster.SteadyLoad;
-import io.quorate.lab.drill.EventLog.EventType;
 import io.quorate.tools.cluster.NodeDirectory;
 import java.util.List;
 import java.util.Locale;
@@ -44,15 +43,7 @@ final class RollingRestart extends Drill {
     }
     long end = System.nanoTime();
     report.step("restarted", (end - begin) / 1e9, "all three, one at a time");
-    long elections =
-        stage
-            .eventLog()
-            .all(begin, end, event -> event.type() == EventType.LEADS && !event.text().isEmpty())
-            .stream()
-            .map(event -> event.text())
-            .distinct()
-            .count();
-    report.fact("terms", elections);
+    report.fact("terms", stage.eventLog().terms(begin, end));
     stage.hold();
     stage.stepRoute(load, begin);
     stage.stepHints(end, "the last start");

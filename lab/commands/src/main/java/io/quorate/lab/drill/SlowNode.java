@@ -1,11 +1,8 @@
 package io.quorate.lab.drill;
 
 import io.quorate.lab.cluster.SteadyLoad;
-import io.quorate.lab.drill.EventLog.Event;
-import io.quorate.lab.drill.EventLog.EventType;
 import io.quorate.tools.cli.Pause;
 import io.quorate.tools.cluster.NodeDirectory;
-import java.util.List;
 
 /**
  * Suspends the leader of the metadata ring for 100 ms each second, as short garbage collections
@@ -83,14 +80,9 @@ final class SlowNode extends Drill {
     long begin = System.nanoTime();
     suspendRepeatedly(stage, slow, STOPPED_MILLIS, RUNNING_MILLIS);
     double p99 = others.totals().p99Millis();
-    List<Event> seen = stage.eventLog().all(begin, System.nanoTime(), event -> true);
-    long downs = seen.stream().filter(event -> event.type() == EventType.DOWN).count();
-    long terms =
-        seen.stream()
-            .filter(event -> event.type() == EventType.LEADS)
-            .map(Event::text)
-            .distinct()
-            .count();
+    long end = System.nanoTime();
+    long downs = stage.eventLog().downs(begin, end);
+    long terms = stage.eventLog().terms(begin, end);
     stage.stepRoute(driver, begin);
     report.fact("others_p99_ms", p99);
     report.timeLimit(

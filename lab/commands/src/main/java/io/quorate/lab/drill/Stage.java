@@ -7,12 +7,11 @@ import io.quorate.admin.api.RingAnswers;
 import io.quorate.admin.api.RingAnswers.RaftState;
 import io.quorate.client.NodeListener;
 import io.quorate.client.PreparedStatement;
-import io.quorate.client.ResultPage;
 import io.quorate.client.Session;
 import io.quorate.client.SessionBuilder;
-import io.quorate.client.Statement;
 import io.quorate.lab.cluster.SteadyLoad;
 import io.quorate.lab.cluster.SteadyLoad.Write;
+import io.quorate.lab.cluster.Tally;
 import io.quorate.lab.drill.EventLog.Event;
 import io.quorate.lab.drill.EventLog.EventType;
 import io.quorate.protocol.ConsistencyLevel;
@@ -24,14 +23,15 @@ import io.quorate.tools.cluster.NodeDirectory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,6 @@ final class Stage implements AutoCloseable {
   static final String TABLE = "drill.rows";
 
   static final Map<String, String> SETTINGS = Map.of("allow_anonymous", "true");
-  static final List<Map<String, String>> THREE_NODES = Collections.nCopies(3, Map.of());
 
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final int CONCURRENT_READS = 64;
@@ -91,15 +90,10 @@ final class Stage implements AutoCloseable {
     SessionBuilder builder = Session.builder();
     nodes().forEach(node -> builder.contactPoint(node.cqlAddress()));
     this.driver = open(builder);
+    String factors =
+        nodes().stream().map(node -> "'" + node.config().datacenter() + "': 3").distinct().collect(Collectors.joining(", "));
     driver.execute(
-        nodes().stream()
-            .map(node -> ", '" + node.config().datacenter() + "': 3")
-            .distinct()
-            .collect(
-                Collectors.joining(
-                    "",
-                    "CREATE KEYSPACE drill WITH replication = {'class': 'NetworkTopologyStrategy'",
-                    "}")));
+        "CREATE KEYSPACE drill WITH replication = {'class': 'NetworkTopologyStrategy', " + factors + "}");
     driver.execute("CREATE TABLE " + TABLE + " " + SteadyLoad.COLUMNS);
     driver.addListener(
         new NodeListener() {
@@ -269,18 +263,9 @@ final class Stage implements AutoCloseable {
   /** Starts a load with its own kind of write, consistency level and requests a second. */
   SteadyLoad load(String name, List<Session> by, Write write, ConsistencyLevel level, int rate) {
     long firstKey = (loads.size() + 1) * 1_000_000_000L;
-    SteadyLoad load =
-        new SteadyLoad(
-            name,
-            TABLE,
-            by,
-            write,
-            level,
-            rate,
-            firstKey,
-            text -> eventLog.add(name, "", EventType.TROUBLE, text));
-    loads.add(load);
-    return load;
+    Consumer<String> onTrouble = text -> eventLog.add(name, "", EventType.TROUBLE, text);
+    loads.add(new SteadyLoad(name, TABLE, by, write, level, rate, firstKey, onTrouble));
+    return loads.getLast();
   }
 
   /** Stops all loads at once, and waits for their requests. */
@@ -291,10 +276,7 @@ final class Stage implements AutoCloseable {
 
   /** Returns the requests of all loads so far that have failed, or whose outcome is unknown. */
   long failures() {
-    return loads.stream()
-        .map(SteadyLoad::totals)
-        .mapToLong(totals -> totals.failed() + totals.unknown())
-        .sum();
+    return loads.stream().mapToLong(load -> load.totals().unsuccessful()).sum();
   }
 
   int perSecond() {
@@ -419,9 +401,9 @@ final class Stage implements AutoCloseable {
             : "the last of " + trouble.size() + " requests that failed or took over 500 ms");
   }
 
-  /** Records the step "back": all other nodes see the node UP again. */
-  void stepBack(NodeDirectory back, long sinceNanos, String since) {
-    report.step(
+  /** Records the step "back": all other nodes see the node UP again. Returns its seconds. */
+  @Nullable Double stepBack(NodeDirectory back, long sinceNanos, String since) {
+    return report.step(
         "back",
         sinceNanos,
         eventLog.awaitAll(
@@ -488,7 +470,7 @@ final class Stage implements AutoCloseable {
     report.fact("lost_writes", lost);
     report.promise(
         lost == 0 && !keys.isEmpty(), "%,d acknowledged writes, %,d lost", keys.size(), lost);
-    long staleReads = report.total(SteadyLoad.Totals::staleReads);
+    long staleReads = report.total(Tally.Totals::staleReads);
     report.promise(staleReads == 0, "%,d reads did not return an acknowledged write", staleReads);
   }
 
@@ -504,37 +486,21 @@ final class Stage implements AutoCloseable {
 
   private static List<Long> missing(Session session, ConsistencyLevel level, List<Long> keys) {
     PreparedStatement read = session.prepare("SELECT v FROM " + TABLE + " WHERE id = ?");
-    List<Long> missing = new ArrayList<>();
-    Semaphore free = new Semaphore(CONCURRENT_READS);
-    for (long key : keys) {
-      free.acquireUninterruptibly();
-      Statement statement = read.bind(key).withConsistency(level);
-      session
-          .executeAsync(statement)
-          .whenComplete((@Nullable ResultPage page, @Nullable Throwable failure) -> {
-            if (failure != null || !SteadyLoad.hasRow(page, key)) {
-              synchronized (missing) {
-                missing.add(key);
-              }
-            }
-            free.release();
-          });
-    }
-    free.acquireUninterruptibly(CONCURRENT_READS);
-    synchronized (missing) {
-      return List.copyOf(missing);
-    }
+    Function<Long, Optional<Long>> unlessFound =
+        key -> session.executeAsync(read.bind(key).withConsistency(level))
+                .handle((page, _) -> SteadyLoad.hasRow(page, key) ? Optional.<Long>empty() : Optional.of(key))
+                .join();
+    return keys.stream().gather(Gatherers.mapConcurrent(CONCURRENT_READS, unlessFound)).flatMap(Optional::stream).toList();
   }
 
   /** Adds the guarantee that no request failed. */
   void promiseNoFailure() {
-    long failed =
-        report.total(SteadyLoad.Totals::failed) + report.total(SteadyLoad.Totals::unknown);
+    long failed = report.total(Tally.Totals::unsuccessful);
     report.promise(
         failed == 0,
         "%,d of %,d requests at QUORUM failed",
         failed,
-        report.total(SteadyLoad.Totals::requests));
+        report.total(Tally.Totals::requests));
   }
 
   @Override

@@ -1,10 +1,9 @@
 package io.quorate.lab.sim;
 
 import io.quorate.admin.api.Json;
+import io.quorate.simulation.lab.CutReport;
 import io.quorate.simulation.lab.DatacenterLab;
-import io.quorate.simulation.lab.DatacenterReport;
 import io.quorate.simulation.lab.Lab;
-import io.quorate.simulation.lab.LabReport;
 import io.quorate.tools.cli.CommandFailed;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -35,8 +34,14 @@ public final class LabCommand implements Callable<Integer> {
   }
 
   private enum Scenario {
-    NODES,
-    DATACENTERS
+    NODES("Three nodes, cut into two and one"),
+    DATACENTERS("Two data centres without their link");
+
+    final String title;
+
+    Scenario(String title) {
+      this.title = title;
+    }
   }
 
   @Option(
@@ -75,44 +80,28 @@ public final class LabCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     SimCommand.silenceNodes(); // they complain about the faults of the scenario
-    return switch (scenario) {
-      case NODES -> {
-        LabReport report = Lab.run(seed, breakQuorum, this::progress);
-        String title = "Three nodes, cut into two and one";
-        yield show(
-            report, new LabPage(title, seed, report.strips(), report.broken(), report.text()));
-      }
-      case DATACENTERS -> {
-        DatacenterReport report = DatacenterLab.run(seed, breakQuorum, this::progress);
-        String title = "Two data centres without their link";
-        yield show(
-            report, new LabPage(title, seed, report.strips(), report.broken(), report.text()));
-      }
-    };
-  }
-
-  private void progress(String phase) {
-    PrintWriter err = spec.commandLine().getErr();
-    err.println("  " + phase);
-  }
-
-  private void write(LabPage page) {
-    if (html == null) {
-      return;
+    CutReport report =
+        switch (scenario) {
+          case NODES -> Lab.run(seed, breakQuorum, this::progress);
+          case DATACENTERS -> DatacenterLab.run(seed, breakQuorum, this::progress);
+        };
+    if (html != null) {
+      Path file = html;
+      LabPage page = new LabPage(scenario.title, seed, report.strips(), report.broken(), report.text());
+      CommandFailed.run("cannot write the page", () -> Files.writeString(file, page.html()));
+      progress("the page is in " + file);
     }
-    CommandFailed.run("cannot write the page", () -> Files.writeString(html, page.html()));
-    progress("the page is in " + html);
-  }
-
-  private int show(Record report, LabPage page) {
-    write(page);
     PrintWriter out = spec.commandLine().getOut();
     if (output == Output.JSON) {
       out.println(Json.write(report));
     } else {
-      out.print(page.report());
+      out.print(report.text());
     }
     out.flush();
-    return page.broken().isEmpty() ? 0 : 1;
+    return report.broken().isEmpty() ? 0 : 1;
+  }
+
+  private void progress(String phase) {
+    spec.commandLine().getErr().println("  " + phase);
   }
 }

@@ -149,12 +149,7 @@ public final class SimCommand implements Callable<Integer> {
     if (isGiven("--runs") && seconds != null) {
       throw new CommandFailed("--runs cannot be combined with --seconds");
     }
-    if (history != null
-        && !(isAlone()
-            && scenarios()
-                .getFirst()
-                .recipe(seed)
-                .has(Workload.LISTS, Workload.CONDITIONAL_UPDATES))) {
+    if (history != null && !(isAlone() && hasHistory(scenarios().getFirst().recipe(seed)))) {
       throw new CommandFailed(
           "--history is for a single run of the scenario CHANGING or TRANSACTIONS");
     }
@@ -167,6 +162,10 @@ public final class SimCommand implements Callable<Integer> {
       measure(nodes);
     }
     return 0;
+  }
+
+  private static boolean hasHistory(Recipe recipe) {
+    return recipe.has(Workload.LISTS, Workload.CONDITIONAL_UPDATES);
   }
 
   static void silenceNodes() {
@@ -236,11 +235,8 @@ public final class SimCommand implements Callable<Integer> {
       print(output == Output.JSON ? Json.write(summary) : summary.table());
     }
     if (summary.total().failures() > 0) {
-      throw new CommandFailed(
-          summary.total().failures()
-              + " of "
-              + summary.total().seeds()
-              + " runs violated a guarantee");
+      SimSearch.Line total = summary.total();
+      throw new CommandFailed(total.failures() + " of " + total.seeds() + " runs violated a guarantee");
     }
   }
 
@@ -308,8 +304,7 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private void print(String text) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(text);
+    spec.commandLine().getOut().println(text);
   }
 
   private void measure(int count) {

@@ -82,32 +82,25 @@ final class SimSearch {
       String format = "%-26s %8s %14s %16s";
       StringJoiner text = new StringJoiner("\n");
       text.add(format.formatted("irreversible step", "seeds", "then a crash", "then an absence"));
-      steps.stream()
-          .filter(each -> each.seeds > 0)
-          .forEach(each ->
-              text.add(
-                  format.formatted(each.name(), each.seeds, each.thenCrash, each.thenAbsence)));
-      steps.stream()
-          .filter(each -> each.seeds == 0)
-          .forEach(each ->
-              text.add(
-                  "never reached: "
-                      + each.name()
-                      + (each.test == null ? "" : "; see " + each.test)));
-      return text.toString();
+      StringBuilder unreached = new StringBuilder();
+      for (Step each : steps) {
+        if (each.seeds > 0) {
+          text.add(format.formatted(each.name(), each.seeds, each.thenCrash, each.thenAbsence));
+        } else {
+          unreached.append("\nnever reached: " + each.name() + (each.test == null ? "" : "; see " + each.test));
+        }
+      }
+      return text.toString() + unreached;
     }
 
     private String tableOfScenarios() {
-      return Stream.concat(scenarios.stream(), Stream.of(total))
-          .map(line ->
-              String.format(
-                  Locale.ROOT,
-                  "%n%-12s %8d %16d %10d",
-                  line.scenario,
-                  line.seeds,
-                  line.seedsPerMinute,
-                  line.failures))
-          .collect(Collectors.joining("", "scenario        seeds   seeds a minute   failures", ""));
+      String format = "%-12s %8s %16s %10s";
+      StringJoiner text = new StringJoiner("\n");
+      text.add(format.formatted("scenario", "seeds", "seeds a minute", "failures"));
+      for (Line line : Stream.concat(scenarios.stream(), Stream.of(total)).toList()) {
+        text.add(format.formatted(line.scenario, line.seeds, line.seedsPerMinute, line.failures));
+      }
+      return text.toString();
     }
   }
 

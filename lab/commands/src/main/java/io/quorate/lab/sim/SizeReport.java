@@ -18,26 +18,26 @@ final class SizeReport {
     List<String> lines = new ArrayList<>();
     Costs idle = measured.costs().get(Phase.IDLE);
     if (idle != null) {
-      lines.add(String.format(Locale.ROOT, "An idle node, one of %,d:", nodes));
-      lines.add(
+      double seconds = idle.seconds();
+      String text =
           String.format(
               Locale.ROOT,
-              "  CPU        %.2f %% of a core",
-              idle.cpuMillis() / idle.seconds() / 10));
-      lines.add(String.format(Locale.ROOT, "  heap       %.1f MB", measured.heapBytes() / 1e6));
-      lines.add(
-          String.format(
-              Locale.ROOT,
-              "  allocates  %,.0f kB/s",
-              idle.allocatedBytes() / idle.seconds() / 1e3));
-      lines.add(
-          String.format(
-              Locale.ROOT,
-              "  sends      %,.0f messages/s, %,.1f kB/s; the busiest node %,.0f messages/s",
-              idle.messages() / idle.seconds(),
-              idle.sentBytes() / idle.seconds() / 1e3,
-              idle.busiestMessages() / idle.seconds()));
-      lines.add("");
+              """
+              An idle node, one of %,d:
+                CPU        %.2f %% of a core
+                heap       %.1f MB
+                allocates  %,.0f kB/s
+                sends      %,.0f messages/s, %,.1f kB/s; the busiest node %,.0f messages/s
+
+              """,
+              nodes,
+              idle.cpuMillis() / seconds / 10,
+              measured.heapBytes() / 1e6,
+              idle.allocatedBytes() / seconds / 1e3,
+              idle.messages() / seconds,
+              idle.sentBytes() / seconds / 1e3,
+              idle.busiestMessages() / seconds);
+      lines.addAll(text.lines().toList());
     }
     lines.add("The phases, in simulated time, with the average costs of a node:");
     lines.add(

@@ -123,15 +123,12 @@ class BenchTest {
     }
     Measurements measured =
         new Measurements(
-            "write",
-            2,
-            latency,
+            "write", new Interval(2, 2, latency, 3, new ProcessUsage(9_000, 1 << 20)),
             Map.of("UNAVAILABLE", 3L),
             5_000,
             OptionalDouble.of(0.034),
-            new ProcessUsage(9_000, 1 << 20),
             List.of());
-    assertThat(measured.operationsPerSecond()).isEqualTo(500);
+    assertThat(measured.whole().operationsPerSecond()).isEqualTo(500);
     assertThat(measured.text().lines().toList())
         .isEqualTo(
             List.of(
@@ -181,7 +178,7 @@ class BenchTest {
     assertThat(Interval.lastTenth(growing).getMinValue()).isEqualTo(370);
     Measurements measured =
         new Measurements(
-            "write", 40, latencies(1, 1), Map.of(), 0, OptionalDouble.empty(), null, growing);
+            "write", new Interval(40, 40, latencies(1, 1), 0, null), Map.of(), 0, OptionalDouble.empty(), growing);
     assertThat(measured.text())
         .endsWith("  p99, us        first tenth of the run 40 · last tenth 400\n");
     assertThat(measured.json())

@@ -221,9 +221,7 @@ final class Allowance {
   }
 
   private static Set<UUID> ids(List<NodeInfo> nodes) {
-    Set<UUID> ids = new HashSet<>();
-    nodes.forEach(node -> ids.add(node.hostId()));
-    return ids;
+    return nodes.stream().map(NodeInfo::hostId).collect(Collectors.toSet());
   }
 
   /**

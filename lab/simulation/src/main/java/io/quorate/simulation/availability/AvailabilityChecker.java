@@ -84,21 +84,24 @@ public final class AvailabilityChecker implements RequestWatch {
   }
 
   /**
-   * @param cluster its nodes must not have started yet
+   * The faults that the simulated machines do not show.
+   *
    * @param isDamaged tells whether a host has a damaged file, or has yet to restore its rows
    * @param hasDamagedFeed tells the same for its change feed, which no other request needs
    * @param isRaftSilent tells whether a fault keeps nodes from exchanging their metadata
    */
-  public AvailabilityChecker(
-      SimulatedCluster cluster,
+  public record InjectedFaults(
       Predicate<SimulatedHost> isDamaged,
       Predicate<SimulatedHost> hasDamagedFeed,
       Predicate<SimulatedHost> isHalfAlive,
-      BooleanSupplier isRaftSilent) {
+      BooleanSupplier isRaftSilent) {}
+
+  /** The nodes of the cluster must not have started yet. */
+  public AvailabilityChecker(SimulatedCluster cluster, InjectedFaults faults) {
     this.cluster = cluster;
     this.world = cluster.world();
     this.story = cluster.story();
-    this.health = new TrueHealth(cluster, isDamaged, hasDamagedFeed, isHalfAlive, isRaftSilent);
+    this.health = new TrueHealth(cluster, faults);
     cluster.filterMessaging((host, real) ->
         new MessageTap(
             real,

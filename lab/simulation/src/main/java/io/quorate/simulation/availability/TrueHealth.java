@@ -19,8 +19,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,10 +49,7 @@ final class TrueHealth {
 
   private final SimulatedCluster cluster;
   private final SimulatedWorld world;
-  private final Predicate<SimulatedHost> isDamaged;
-  private final Predicate<SimulatedHost> hasDamagedFeed;
-  private final Predicate<SimulatedHost> isHalfAlive;
-  private final BooleanSupplier isRaftSilent;
+  private final AvailabilityChecker.InjectedFaults faults;
   private final Map<String, HostState> states = new LinkedHashMap<>();
 
   /** The last period in which a node or a link did not work. */
@@ -131,18 +126,10 @@ final class TrueHealth {
     }
   }
 
-  TrueHealth(
-      SimulatedCluster cluster,
-      Predicate<SimulatedHost> isDamaged,
-      Predicate<SimulatedHost> hasDamagedFeed,
-      Predicate<SimulatedHost> isHalfAlive,
-      BooleanSupplier isRaftSilent) {
-    this.isRaftSilent = isRaftSilent;
+  TrueHealth(SimulatedCluster cluster, AvailabilityChecker.InjectedFaults faults) {
     this.cluster = cluster;
     this.world = cluster.world();
-    this.isDamaged = isDamaged;
-    this.hasDamagedFeed = hasDamagedFeed;
-    this.isHalfAlive = isHalfAlive;
+    this.faults = faults;
   }
 
   void start() {
@@ -161,13 +148,13 @@ final class TrueHealth {
         state.outage.forgottenNanos = now + RETURN_NANOS;
       }
       state.outage.note(process == null || host.pausedUntilNanos() > now, now);
-      state.halfAlive.note(isHalfAlive.test(host), now);
+      state.halfAlive.note(faults.isHalfAlive().test(host), now);
       boolean isRunning = host.isUp() && host.pausedUntilNanos() <= now && !state.halfAlive.lasts;
       if (isRunning && cluster.state(host) == NodeState.JOINING) {
         state.joiningAtNanos = now;
       }
       state.stepNanos.put(
-          isDamaged.test(host) || state.halfAlive.lasts
+          faults.isDamaged().test(host) || state.halfAlive.lasts
               ? NEVER
               : processorNanos(host) + 2 * host.longestWriteNanos(),
           now);
@@ -178,7 +165,7 @@ final class TrueHealth {
         state.slowDiskAtNanos = now;
       }
       long epoch = process == null ? 0 : process.coordinator().metadata().epoch();
-      if (epoch != state.epoch || isRaftSilent.getAsBoolean()) {
+      if (epoch != state.epoch || faults.isRaftSilent().getAsBoolean()) {
         state.epoch = epoch;
         state.lagsSinceNanos.clear();
       }
@@ -254,7 +241,7 @@ final class TrueHealth {
   }
 
   boolean hasDamagedFeed(SimulatedHost host) {
-    return hasDamagedFeed.test(host);
+    return faults.hasDamagedFeed().test(host);
   }
 
   SimulatedHost host(NodeInfo node) {

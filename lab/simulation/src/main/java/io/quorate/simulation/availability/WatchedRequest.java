@@ -141,14 +141,7 @@ final class WatchedRequest {
   }
 
   boolean meets(WatchedRequest other) {
-    for (Rows own : rows) {
-      for (Rows theirs : other.rows) {
-        if (own.meets(theirs)) {
-          return true;
-        }
-      }
-    }
-    return false;
+    return rows.stream().anyMatch(own -> other.rows.stream().anyMatch(own::meets));
   }
 
   @Override

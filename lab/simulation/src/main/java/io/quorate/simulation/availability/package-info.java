@@ -7,7 +7,6 @@
  *   <li>{@code TrueHealth}: the faults that nodes and links really have.
  *   <li>{@code Allowance}: the time that the healthy replicas of a request need.
  *   <li>{@link Exemption}: all exceptions to the promise.
- *   <li>{@link AllStatements}: a workload with all kinds of statements, levels and tables.
  * </ul>
  *
  * <p>The checker draws no random number and schedules no event, so it changes no run. Everything is

@@ -13,9 +13,9 @@ import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -111,17 +111,13 @@ public final class Chores {
   public void truncateHints() {
     cluster.story().tell(host.name() + " deletes its hints");
     this.<Long>complete(answer ->
-        cluster
-            .shard(host, 0)
-            .execute(() -> node.parts().data().hints().truncate(null, answer::succeeded)));
+        cluster.execute(host, () -> node.parts().data().hints().truncate(null, answer::succeeded)));
   }
 
   private <T> T complete(Consumer<Callback<T, IOException>> command) {
-    List<T> results = new ArrayList<>();
-    command.accept(Callback.of(results::add, cluster.story()::violate));
-    if (!cluster.world().runUntil(() -> !results.isEmpty(), LIMIT_NANOS)) {
-      throw new IllegalStateException("a command does not succeed at " + host.name());
-    }
-    return results.getFirst();
+    T result =
+        cluster.result(
+            LIMIT_NANOS, then -> command.accept(Callback.of(then, cluster.story()::violate)));
+    return Objects.requireNonNull(result, () -> "a command does not succeed at " + host.name());
   }
 }

@@ -102,7 +102,7 @@ public final class CqlClient {
   }
 
   /** Sends a statement if there is a host, and ignores a failure. */
-  void attempt(
+  public void attempt(
       @Nullable SimulatedHost host, String cql, ConsistencyLevel level, Runnable succeeded) {
     if (host != null) {
       send(

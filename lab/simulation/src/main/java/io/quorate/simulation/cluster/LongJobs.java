@@ -11,7 +11,6 @@ import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;
 import io.quorate.node.data.HintedHandoff;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.protocol.QueryParameters;
 import io.quorate.sstable.table.StorageTask;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -154,12 +153,8 @@ public final class LongJobs {
 
   private boolean buildIndex(SimulatedHost via) {
     if (table(via).indexes().isEmpty()) {
-      new CqlClient(cluster)
-          .send(
-              via,
-              "CREATE INDEX IF NOT EXISTS ON bulk.t (v) USING 'sai'",
-              QueryParameters.of(ConsistencyLevel.ONE),
-              _ -> {});
+      String cql = "CREATE INDEX IF NOT EXISTS ON bulk.t (v) USING 'sai'";
+      new CqlClient(cluster).attempt(via, cql, ConsistencyLevel.ONE, () -> {});
     }
     return cluster.dataHosts().stream().allMatch(host -> cluster.serves(host) && hasIndex(host));
   }

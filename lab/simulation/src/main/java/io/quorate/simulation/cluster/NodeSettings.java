@@ -13,7 +13,6 @@ import io.quorate.node.config.Machine;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.OwnershipPolicy;
 import io.quorate.node.config.SecurityConfig;
-import io.quorate.node.config.TlsConfig;
 import io.quorate.node.config.VoterPolicy;
 import io.quorate.sstable.EngineOptions;
 import io.quorate.sstable.commitlog.SyncMode;
@@ -197,7 +196,7 @@ public final class NodeSettings {
         new SecurityConfig(
             new AccessConfig(
                 !requiresLogins, null, audit, open.queryEditor(), open.minPasswordLength()),
-            TlsConfig.OFF,
+            SecurityConfig.OPEN.tls(),
             encryptionKeys),
         new NodeConfig.Monitoring(/* slowQueryMillis= */ 0, canaryIntervalMillis),
         new Diagnostics(0, staleReadProbability, Diagnostics.DEFAULT.logLevels()),

@@ -715,18 +715,17 @@ public final class Operator {
         if (removed.contains(now.host().name())) {
           finish(now, "given up"); // an earlier removal of this node was completed after all
         } else if (node != null && cluster.serves(now.host())) {
-          NodeInfo moved =
-              node.movedTo(
-                  now.rack,
-                  TokenAllocation.chooseForWeight(
-                      metadata.nodes(),
-                      node,
-                      now.tokens,
-                      metadata.placement().allocationGoal(node.datacenter())));
+          NodeInfo moved = node.movedTo(now.rack, tokensForWeight(metadata, node, now.tokens));
           propose(via, MetadataChange.BeginTransition.of(Transition.Kind.MOVE, moved, false));
         }
       }
     }
+  }
+
+  /** Returns the tokens that a server would choose for a node that gets another number of them. */
+  public static List<Long> tokensForWeight(ClusterMetadata metadata, NodeInfo node, int count) {
+    return TokenAllocation.chooseForWeight(
+        metadata.nodes(), node, count, metadata.placement().allocationGoal(node.datacenter()));
   }
 
   /** Restarts a node whose join was cancelled, or abandons the plan. */

@@ -27,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ public final class Registers {
   private static final long CLIENT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final int READ_ATTEMPTS = 20;
   public static final String KEYSPACE = "registers";
 
   private final SimulatedCluster cluster;
@@ -87,10 +89,9 @@ public final class Registers {
 
   /** Changes the metadata through the first node, or throws an exception. */
   public void change(MetadataChange change) {
-    boolean[] done = new boolean[1];
     SimulatedHost host = cluster.hosts().getFirst();
-    attempt(host, change, outcome -> done[0] = outcome == Outcome.OK);
-    if (!world.runUntil(() -> done[0], cluster.limit(TimeUnit.SECONDS.toNanos(30)))) {
+    if (cluster.<Outcome>result(2 * CLIENT_TIMEOUT_NANOS, done -> attempt(host, change, done))
+        != Outcome.OK) {
       throw new IllegalStateException("seed " + world.seed() + ": " + change + " failed");
     }
   }
@@ -117,9 +118,9 @@ public final class Registers {
   public void truncate(SimulatedHost host, Consumer<Outcome> done) {
     RingCoordinator coordinator = cluster.node(host).coordinator();
     Once<Outcome> once = new Once<>(done);
-    cluster
-        .shard(host, 0)
-        .execute(() ->
+    cluster.execute(
+        host,
+        () ->
             coordinator.truncate(
                 SimulatedCluster.current(table, coordinator.metadata()),
                 Requester.NODE,
@@ -164,12 +165,7 @@ public final class Registers {
       return;
     }
     TableMetadata known = SimulatedCluster.current(table, cluster.metadata(host));
-    byte[] mutation =
-        KeyedTables.row(known, register)
-            .rowLiveness(micros)
-            .cell(1, null, micros, KeyedTables.bigint(value))
-            .endRow()
-            .finish();
+    byte[] mutation = SmallRows.insertion(known, register, value, micros).finish();
     cluster.request(
         host,
         coordinator ->
@@ -226,43 +222,47 @@ public final class Registers {
 
   /** Reads a register from all its replicas. Returns -1 if twenty attempts fail. */
   public long readAtAll(int register) {
-    long[] found = {-1};
-    for (int attempt = 0; attempt < 20 && found[0] < 0; attempt++) {
-      boolean[] ended = new boolean[1];
-      read(
-          -1,
-          cluster.hosts().getFirst(),
-          register,
-          ConsistencyLevel.ALL,
-          operation -> {
-            ended[0] = true;
-            if (operation.outcome() == Outcome.OK) {
-              found[0] = operation.value();
-            }
-          });
-      world.runUntil(() -> ended[0], cluster.limit(TimeUnit.SECONDS.toNanos(10)));
+    SimulatedHost host = cluster.hosts().getFirst();
+    return insist(
+        cluster,
+        (found, _) ->
+            read(
+                -1,
+                host,
+                register,
+                ConsistencyLevel.ALL,
+                read -> {
+                  if (read.outcome() == Outcome.OK) {
+                    found.accept(read.value());
+                  }
+                }));
+  }
+
+  /**
+   * Repeats the read of a number until it has an answer. Returns -1 if twenty attempts fail.
+   *
+   * @param read gets the receiver of the answer, and the number of earlier attempts
+   */
+  public static long insist(SimulatedCluster cluster, ObjIntConsumer<Consumer<Long>> read) {
+    for (int attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+      int earlier = attempt;
+      Long value = cluster.result(CLIENT_TIMEOUT_NANOS, found -> read.accept(found, earlier));
+      if (value != null) {
+        return value;
+      }
     }
-    return found[0];
+    return -1;
   }
 
   public static long value(byte[] fragment) {
     FragmentReader entries = new FragmentReader().reset(fragment);
     RowReader row = new RowReader();
-    while (true) {
-      switch (entries.next()) {
-        case END -> {
-          return 0;
-        }
-        case ROW -> {
-          if (entries.row(row).nextCell() && !row.isTombstone()) {
-            return ByteBuffer.wrap(row.bytes()).getLong(row.valueOffset());
-          }
-        }
-        case RANGE_TOMBSTONE -> {
-          // These tests delete nothing.
-        }
+    for (var entry = entries.next(); entry != FragmentReader.Entry.END; entry = entries.next()) {
+      if (entry == FragmentReader.Entry.ROW && entries.row(row).nextCell() && !row.isTombstone()) {
+        return ByteBuffer.wrap(row.bytes()).getLong(row.valueOffset());
       }
     }
+    return 0;
   }
 
   /** Returns an answer that passes on only the outcome of a request. */

@@ -38,6 +38,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** The commands for the backups of a cluster, their simulated bucket, and a table to back up. */
 public class SimulatedBackups {
@@ -60,6 +61,13 @@ public class SimulatedBackups {
     return new BackupConfig(Path.of("/backups"), ADDRESS, bytesPerSecond);
   }
 
+  /** Gives a command to a node that serves, and does not wait. */
+  protected static void give(
+      SimulatedCluster cluster, SimulatedHost via, Consumer<BackupCommands> command) {
+    BackupCommands control = commands(cluster.node(via));
+    cluster.execute(via, () -> command.accept(control));
+  }
+
   protected static BackupCommands commands(RunningNode node) {
     return BackupFeature.of(node.parts()).backup().control().commands(Requester.NODE);
   }
@@ -70,9 +78,11 @@ public class SimulatedBackups {
 
   /** Asks a node for a backup of all keyspaces, and ignores the answer. */
   public static void request(SimulatedCluster cluster, SimulatedHost via, String name) {
-    BackupCommands control = commands(cluster.node(via));
-    BackupRequest request = new BackupRequest(name, "", "", false, false);
-    cluster.shard(via, 0).execute(() -> control.begin(request, Callback.ended(() -> {})));
+    give(cluster, via, control -> control.begin(ofAll(name), Callback.ended(() -> {})));
+  }
+
+  private static BackupRequest ofAll(String name) {
+    return new BackupRequest(name, "", "", false, false);
   }
 
   public void change(MetadataChange change) {
@@ -102,20 +112,16 @@ public class SimulatedBackups {
   public String command(
       SimulatedHost via, BiConsumer<BackupCommands, Callback<Done, String>> command) {
     List<String> answers = new ArrayList<>();
-    BackupCommands control = commands(cluster.node(via));
-    cluster
-        .shard(via, 0)
-        .execute(() -> command.accept(control, Callback.of(done -> answers.add(""), answers::add)));
+    give(
+        cluster,
+        via,
+        control -> command.accept(control, Callback.of(_ -> answers.add(""), answers::add)));
     await(() -> !answers.isEmpty());
     return answers.getFirst();
   }
 
   public void begin(SimulatedHost via, String name) {
-    String refusal =
-        command(
-            via,
-            (control, answer) ->
-                control.begin(new BackupRequest(name, "", "", false, false), answer));
+    String refusal = command(via, (control, answer) -> control.begin(ofAll(name), answer));
     if (!refusal.isEmpty()) {
       throw new IllegalStateException(refusal);
     }

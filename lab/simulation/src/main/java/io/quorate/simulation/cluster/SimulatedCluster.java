@@ -162,6 +162,11 @@ public final class SimulatedCluster {
     return world.links().hostOf(node.address());
   }
 
+  /** Returns the host with a name; null if it was retired. */
+  public @Nullable SimulatedHost hostNamed(String name) {
+    return hosts.stream().filter(host -> host.name().equals(name)).findFirst().orElse(null);
+  }
+
   /** Replaces the disk of a host that is down. Its next node replaces the old one. */
   public void replaceDisk(SimulatedHost host) {
     settings(host).replacedNode = nameForOperators(host);
@@ -448,6 +453,20 @@ public final class SimulatedCluster {
     return environment(host).shards().get(index);
   }
 
+  /** Runs a task on the first shard of a host's process, which makes the decisions of a node. */
+  public void execute(SimulatedHost host, Runnable task) {
+    shard(host, 0).execute(task);
+  }
+
+  /** Starts an operation, and runs until it has a result. Returns null after the time limit. */
+  public <T> @Nullable T result(long usualLimitNanos, Consumer<Consumer<T>> operation) {
+    List<T> results = new ArrayList<>();
+    operation.accept(results::add);
+    return world.runUntil(() -> !results.isEmpty(), limit(usualLimitNanos))
+        ? results.getFirst()
+        : null;
+  }
+
   /** Returns the end of a time limit that begins now. */
   public long deadline(long usualNanos) {
     return world.nowNanos() + limit(usualNanos);
@@ -472,7 +491,7 @@ public final class SimulatedCluster {
       long timeoutNanos,
       Callback<ChangeOutcome, RequestFailure> answer) {
     RingCoordinator coordinator = node(via).coordinator();
-    shard(via, 0).execute(() -> coordinator.change(change, deadline(timeoutNanos), answer));
+    execute(via, () -> coordinator.change(change, deadline(timeoutNanos), answer));
   }
 
   /** Returns the time on the wall clock of a host's process. */

@@ -6,17 +6,17 @@ import io.quorate.backup.restore.RestoreSource;
 import io.quorate.backup.undo.Retention;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Procedure;
-import io.quorate.environment.Shard;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.backup.Restore;
 import io.quorate.metadata.backup.RestoreRequest;
+import io.quorate.metadata.backup.RestoreRequest.PresentRows;
 import io.quorate.metadata.backup.RestoreScope;
 import io.quorate.metadata.retired.Removal;
 import io.quorate.metadata.roles.Requester;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Orders a restore in a simulated cluster, as {@code nodetool restore} does. */
@@ -34,51 +34,35 @@ public final class SimulatedRestore {
    * @throws IllegalStateException if the restore fails
    */
   public static void run(SimulatedCluster cluster, RestoreSource source, boolean isPartial) {
-    RestoreRequest request =
-        new RestoreRequest(
-            source.backup(),
-            Objects.toString(source.time(), ""),
-            "",
-            source.scope(),
-            RestoreRequest.PresentRows.KEEP,
-            false,
-            isPartial,
-            RestoreRequest.Wish.NO,
-            RestoreRequest.Wish.NO,
-            "");
-    run(cluster, request);
+    String time = Objects.toString(source.time(), "");
+    run(cluster, order(source.backup(), time, "", source.scope(), PresentRows.KEEP, isPartial));
   }
 
   /** Like the method above, for the state of a backup and tables that may have rows. */
   public static void run(
-      SimulatedCluster cluster,
-      String backup,
-      RestoreScope scope,
-      RestoreRequest.PresentRows rows) {
-    RestoreRequest.Wish no = RestoreRequest.Wish.NO;
-    run(cluster, new RestoreRequest(backup, "", "", scope, rows, false, false, no, no, ""));
+      SimulatedCluster cluster, String backup, RestoreScope scope, PresentRows rows) {
+    run(cluster, order(backup, "", "", scope, rows, false));
   }
 
   /** Returns the order to restore an auto snapshot. The present rows stay. */
   public static RestoreRequest ofUndo(String snapshot, boolean isPartial) {
-    return ofUndo(snapshot, isPartial, RestoreRequest.PresentRows.KEEP);
+    return ofUndo(snapshot, isPartial, PresentRows.KEEP);
   }
 
   /** Like the method above, with a choice about the present rows. */
-  public static RestoreRequest ofUndo(
-      String snapshot, boolean isPartial, RestoreRequest.PresentRows present) {
+  public static RestoreRequest ofUndo(String snapshot, boolean isPartial, PresentRows present) {
+    return order(snapshot, "", RestoreRequest.AUTO_SNAPSHOTS, RestoreScope.ALL, present, isPartial);
+  }
+
+  private static RestoreRequest order(
+      String backup,
+      String time,
+      String from,
+      RestoreScope scope,
+      PresentRows rows,
+      boolean isPartial) {
     RestoreRequest.Wish no = RestoreRequest.Wish.NO;
-    return new RestoreRequest(
-        snapshot,
-        "",
-        RestoreRequest.AUTO_SNAPSHOTS,
-        RestoreScope.ALL,
-        present,
-        false,
-        isPartial,
-        no,
-        no,
-        "");
+    return new RestoreRequest(backup, time, from, scope, rows, false, isPartial, no, no, "");
   }
 
   /** Like the methods above, for any order. */
@@ -103,17 +87,13 @@ public final class SimulatedRestore {
    * @throws IllegalStateException if the node refuses
    */
   public static void begin(SimulatedCluster cluster, SimulatedHost via, RestoreRequest request) {
-    List<String> answers = new ArrayList<>();
     RestoreControl control = BackupFeature.of(cluster.node(via).parts()).restore().control();
-    cluster
-        .shard(via, 0)
-        .execute(() ->
-            control.begin(
-                request, Requester.NODE, Callback.of(begun -> answers.add(""), answers::add)));
-    cluster.world().runUntil(() -> !answers.isEmpty(), cluster.limit(LIMIT_NANOS));
-    if (!answers.equals(List.of(""))) {
-      throw new IllegalStateException("the restore does not begin: " + answers);
-    }
+    demand(
+        cluster,
+        via,
+        "the restore does not begin",
+        answer ->
+            control.begin(request, Requester.NODE, Callback.of(_ -> answer.accept(""), answer)));
   }
 
   /** Returns the names of the auto snapshots, oldest first. */
@@ -129,20 +109,33 @@ public final class SimulatedRestore {
   public static void clear(SimulatedCluster cluster, Predicate<Removal> isChosen) {
     SimulatedHost via = cluster.serving().getFirst();
     Retention retention = BackupFeature.of(cluster.node(via).parts()).restore().retention();
-    List<String> answers = new ArrayList<>();
-    Shard shard = cluster.shard(via, 0);
     Procedure clearing =
         Procedure.steps()
             .forEach(
                 cluster.metadata().retired().all().stream().filter(isChosen).toList(),
                 each -> retention.clear(each, Requester.NODE, "an operator has cleared it"))
-            .attempt(MAX_CLEARINGS, () -> TimeUnit.SECONDS.toNanos(1))
-            .run(() -> answers.add(""))
-            .ifFailed(answers::add);
-    shard.execute(() -> clearing.start(shard));
-    cluster.world().runUntil(() -> !answers.isEmpty(), cluster.limit(LIMIT_NANOS));
-    if (!answers.equals(List.of(""))) {
-      throw new IllegalStateException("an auto snapshot is not cleared: " + answers);
+            .attempt(MAX_CLEARINGS, () -> TimeUnit.SECONDS.toNanos(1));
+    demand(
+        cluster,
+        via,
+        "an auto snapshot is not cleared",
+        answer ->
+            clearing
+                .run(() -> answer.accept(""))
+                .ifFailed(answer::accept)
+                .start(cluster.shard(via, 0)));
+  }
+
+  /** Runs a command at a node until it answers with an empty text, or with a failure. */
+  private static void demand(
+      SimulatedCluster cluster,
+      SimulatedHost via,
+      String otherwise,
+      Consumer<Consumer<String>> command) {
+    String failure =
+        cluster.result(LIMIT_NANOS, answer -> cluster.execute(via, () -> command.accept(answer)));
+    if (!"".equals(failure)) {
+      throw new IllegalStateException(otherwise + ": " + Objects.toString(failure, "no answer"));
     }
   }
 

@@ -52,11 +52,6 @@ public final class SmallRows {
     return without("only_purge_repaired_tombstones", graceSeconds);
   }
 
-  /** Returns the default options, with another {@code gc_grace_seconds}. */
-  public static TableOptions withGrace(int graceSeconds) {
-    return without("unchecked_tombstone_compaction", graceSeconds); // it is off by default
-  }
-
   /** Returns the default options, except that compactions run only on request. */
   public static TableOptions compactedOnRequest() {
     return without("enabled", TableOptions.DEFAULT.gcGraceSeconds());
@@ -123,14 +118,20 @@ public final class SmallRows {
     if (value == 0) {
       return KeyedTables.partition(table, key).partitionDeletion(micros, nowSeconds);
     }
-    FragmentWriter row = KeyedTables.row(table, key);
-    byte[] encoded = KeyedTables.bigint(value);
     if (ttlSeconds == 0) {
-      return row.rowLiveness(micros).cell(1, null, micros, encoded).endRow();
+      return insertion(table, key, value, micros);
     }
     long expiry = nowSeconds + ttlSeconds;
-    return row.rowLiveness(micros, ttlSeconds, expiry)
-        .expiringCell(1, null, micros, ttlSeconds, expiry, encoded)
+    return KeyedTables.row(table, key)
+        .rowLiveness(micros, ttlSeconds, expiry)
+        .expiringCell(1, null, micros, ttlSeconds, expiry, KeyedTables.bigint(value))
+        .endRow();
+  }
+
+  static FragmentWriter insertion(TableMetadata table, int key, long value, long micros) {
+    return KeyedTables.row(table, key)
+        .rowLiveness(micros)
+        .cell(1, null, micros, KeyedTables.bigint(value))
         .endRow();
   }
 

@@ -5,9 +5,9 @@
  *   <li>{@link SimulatedCluster}: the nodes, with their {@link NodeSettings}. Its {@link Story}
  *       tells what has happened to them.
  *   <li>{@link CqlClient}: sends statements. {@link Registers} and {@link SmallRows} read and write
- *       the tables of workloads. {@link FollowedRows} follows a feed. {@link LoggedBatches} meet
- *       the cuts of backups, and {@link BatchCopies} knows their logs. {@link RivalWriters} meet in
- *       one row. A {@link RequestWatch} sees all their requests.
+ *       the tables of workloads. {@link LoggedBatches} meet the cuts of backups, and {@link
+ *       BatchCopies} knows their logs. {@link RivalWriters} meet in one row. A {@link RequestWatch}
+ *       sees all their requests.
  *   <li>{@link Operator}: adds, removes and replaces nodes. {@link SimulatedBackups} and {@link
  *       SimulatedRestore} take and restore backups. {@link SnapshotImports} imports at single
  *       nodes.
@@ -15,8 +15,7 @@
  *   <li>{@link ReachedSteps}: counts the steps that destroy data.
  *   <li>{@link BulkRows}: a load that never pauses. {@link LongJobs} run beside it.
  *   <li>{@link MessageTap}: sees and loses single messages. {@link StalledFetches} uses it.
- *   <li>{@link MetadataChecker}: checks each epoch of each node. {@link Convergence} checks that
- *       the replicas become equal.
+ *   <li>{@link MetadataChecker}: checks each epoch of each node.
  * </ul>
  *
  * <p>Everything is single-threaded.

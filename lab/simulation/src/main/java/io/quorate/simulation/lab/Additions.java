@@ -2,15 +2,14 @@ package io.quorate.simulation.lab;
 
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
-import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.simulation.ConditionalRegisters;
 import io.quorate.simulation.Counters;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Outcome;
 import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -19,20 +18,27 @@ import java.util.function.Consumer;
  * lost.
  */
 public final class Additions {
-  static final int NUMBERS = 2;
+  private static final int NUMBERS = 2;
 
   /** The way in which a client adds. */
   public enum Way {
     /** Reads the number at QUORUM, and writes the next one at QUORUM. */
-    READ_AND_WRITE,
+    READ_AND_WRITE("QUORUM", "read, write"),
     /** {@code UPDATE … SET n = 8 … IF n = 7}, repeated with the found number if that differs. */
-    CONDITIONAL,
+    CONDITIONAL("IF", "IF n = 7"),
     /** {@code UPDATE … SET n = n + 1} with a counter. */
-    COUNTER
+    COUNTER("counter", "n = n + 1");
+
+    final String label;
+    final String statement;
+
+    Way(String label, String statement) {
+      this.label = label;
+      this.statement = statement;
+    }
   }
 
   private final SimulatedCluster cluster;
-  private final SimulatedWorld world;
   private final Way way;
   private final Registers registers;
   private final int firstRegister;
@@ -41,19 +47,18 @@ public final class Additions {
   private final long[] unknown = new long[NUMBERS];
 
   /**
-   * @param registers the table for {@link Way#READ_AND_WRITE}
-   * @param firstRegister the first of its registers that no one else uses
+   * @param firstRegister for {@link Way#READ_AND_WRITE}, the first register that no one else uses
    */
-  Additions(SimulatedCluster cluster, Way way, Registers registers, int firstRegister) {
+  Additions(SimulatedCluster cluster, Way way, int firstRegister) {
     this.cluster = cluster;
-    this.world = cluster.world();
     this.way = way;
-    this.registers = registers;
+    this.registers = new Registers(cluster, new History());
     this.firstRegister = firstRegister;
   }
 
-  /** Adds 1 to a number through one node. */
-  void add(SimulatedHost host, int number, Consumer<Outcome> done) {
+  /** Adds 1 to a random number through one node. */
+  void add(SimulatedHost host, Consumer<Outcome> done) {
+    int number = cluster.world().random().nextInt(NUMBERS);
     Consumer<Outcome> counted =
         outcome -> {
           acknowledged[number] += outcome == Outcome.OK ? 1 : 0;
@@ -104,52 +109,31 @@ public final class Additions {
             failure -> done.accept(Registers.outcome(failure))));
   }
 
-  long acknowledged() {
-    return Arrays.stream(acknowledged).sum();
-  }
-
-  /** Returns how many acknowledged additions are missing, from all replicas together. */
-  long lost() {
+  /** Compares the acknowledged additions with the numbers that all replicas together have. */
+  LabReport.Sum report(LabReport.Side majority, LabReport.Side minority) {
     long lost = 0;
     for (int number = 0; number < NUMBERS; number++) {
       lost += Math.max(0, acknowledged[number] - read(number));
     }
-    return lost;
-  }
-
-  /** Returns how many additions counted that no client has sent, or that counted twice. */
-  long surplus() {
     long surplus = 0;
     for (int number = 0; number < NUMBERS; number++) {
       surplus += Math.max(0, read(number) - acknowledged[number] - unknown[number]);
     }
-    return surplus;
+    return new LabReport.Sum(
+        way, majority, minority, Arrays.stream(acknowledged).sum(), lost, surplus);
   }
 
   private long read(int number) {
-    if (way == Way.COUNTER) {
-      return Counters.read(cluster, number);
-    }
-    long[] found = {-1};
     SimulatedHost host = cluster.hosts().getFirst();
-    for (int attempt = 0; attempt < 20 && found[0] < 0; attempt++) {
-      if (way == Way.CONDITIONAL) {
-        ConditionalRegisters.read(
-            cluster,
-            host,
-            number,
-            ConsistencyLevel.SERIAL,
-            Callback.of(value -> found[0] = value, failure -> {}));
-      } else {
-        registers.read(
-            -1,
-            host,
-            firstRegister + number,
-            ConsistencyLevel.ALL,
-            read -> found[0] = read.outcome() == Outcome.OK ? read.value() : -1);
-      }
-      world.runUntil(() -> found[0] >= 0, cluster.limit(TimeUnit.SECONDS.toNanos(3)));
-    }
-    return found[0];
+    return switch (way) {
+      case READ_AND_WRITE -> registers.readAtAll(firstRegister + number);
+      case CONDITIONAL ->
+          Registers.insist(
+              cluster,
+              (found, _) ->
+                  ConditionalRegisters.read(
+                      cluster, host, number, ConsistencyLevel.SERIAL, Callback.of(found, _ -> {})));
+      case COUNTER -> Counters.read(cluster, number);
+    };
   }
 }

@@ -3,17 +3,20 @@ package io.quorate.simulation.lab;
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.protocol.ConsistencyLevel;
-import io.quorate.simulation.cluster.Convergence;
 import io.quorate.simulation.cluster.Registers;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.model.History;
 import io.quorate.simulation.model.History.Operation;
+import io.quorate.simulation.model.History.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The clients of a lab that use the same consistency levels. Each writes its own registers, and
@@ -34,7 +37,7 @@ final class ClientGroup {
   private final long[] written;
 
   private boolean isWorking = true;
-  private @Nullable Convergence convergence;
+  private long convergedAfterMillis = -1;
 
   /**
    * @param number the position among the groups of a lab, which have equally many clients
@@ -92,15 +95,43 @@ final class ClientGroup {
     return (register - firstRegister) / REGISTERS_PER_CLIENT;
   }
 
-  /** Begins to measure when all replicas have the writes that are acknowledged now. */
-  Convergence measureConvergence() {
-    convergence = new Convergence(cluster, registers, history);
-    return convergence;
+  /**
+   * Begins to measure when all replicas have the writes that are acknowledged now. Each node is a
+   * replica of all rows. So a read at ONE returns the rows of the node itself, without a read
+   * repair.
+   */
+  void measureConvergence() {
+    awaitValues(history.acknowledged(), world.nowNanos());
+  }
+
+  /** Reads the first of the missing registers at all nodes, and goes on when all have its value. */
+  private void awaitValues(SortedMap<Integer, Long> missing, long beginNanos) {
+    if (missing.isEmpty()) {
+      convergedAfterMillis = TimeUnit.NANOSECONDS.toMillis(world.nowNanos() - beginNanos);
+      return;
+    }
+    Map.Entry<Integer, Long> wanted = missing.firstEntry();
+    List<Boolean> answers = new ArrayList<>();
+    Consumer<Operation> answered =
+        read -> {
+          answers.add(read.outcome() == Outcome.OK && read.value() >= wanted.getValue());
+          if (answers.size() < cluster.hosts().size()) {
+            return;
+          } else if (answers.contains(false)) {
+            world.after(TimeUnit.MILLISECONDS.toNanos(20), () -> awaitValues(missing, beginNanos));
+          } else {
+            missing.pollFirstEntry();
+            awaitValues(missing, beginNanos);
+          }
+        };
+    for (SimulatedHost host : cluster.hosts()) {
+      registers.read(-1, host, wanted.getKey(), ConsistencyLevel.ONE, answered);
+    }
   }
 
   /** Returns the measured time; -1 until all replicas have the writes. */
   long convergedAfterMillis() {
-    return convergence == null ? -1 : convergence.afterMillis();
+    return convergedAfterMillis;
   }
 
   Set<Operation> staleReads() {

@@ -5,13 +5,9 @@ import io.quorate.protocol.ConsistencyLevel;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The results of the lab with two data centres.
- *
- * @param broken descriptions of broken promises; empty when all promises were kept
- */
-public record DatacenterReport(
-    long seed, List<Level> levels, List<String> broken, String traceHash) {
+/** The results of the lab with two data centres. */
+public record DatacenterReport(long seed, List<Level> levels, List<String> broken, String traceHash)
+    implements CutReport {
   /** The requests in one data centre that began while the link was cut. */
   public record Site(LabReport.Side writes, LabReport.Side reads) {}
 
@@ -79,7 +75,7 @@ public record DatacenterReport(
     }
   }
 
-  /** Formats the report as a table of at most 80 columns, with the availability over time. */
+  @Override
   public String text() {
     List<String> lines = new ArrayList<>();
     lines.add("Two data centres with three replicas each: " + Timeline.phases("cut") + ".");
@@ -106,11 +102,8 @@ public record DatacenterReport(
     lines.add("");
     lines.add("own DC: rows that are written in the reader's data centre");
     lines.add("other DC: rows that are written in the other data centre");
-    lines.add("");
-    lines.addAll(Strip.draw(strips()));
-    return ReportText.of(
+    return text(
         lines,
-        broken,
         """
         As promised: each data centre serves the LOCAL_ levels while the link is cut. At
         LOCAL_QUORUM, a read sees all writes of its own data centre. A write at
@@ -124,6 +117,7 @@ public record DatacenterReport(
   }
 
   /** Returns the requests over time, by the level of the writes, and by data centre. */
+  @Override
   public List<Strip> strips() {
     List<Strip> strips = new ArrayList<>();
     for (Level level : levels) {

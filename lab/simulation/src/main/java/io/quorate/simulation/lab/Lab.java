@@ -16,10 +16,16 @@ import io.quorate.simulation.model.History.Kind;
 import io.quorate.simulation.model.History.Operation;
 import io.quorate.simulation.model.History.Outcome;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Compares consistency levels and the metadata ring in a simulated network partition. Clients write
@@ -42,18 +48,11 @@ public final class Lab {
   private final boolean breakQuorum;
   private final SimulatedCluster cluster;
   private final List<ClientGroup> groups = new ArrayList<>();
-  private final List<Attempt> metadataAttempts = new ArrayList<>();
-  private final List<Adders> adders = new ArrayList<>();
-
-  /** Clients without a causal context, and clients with one. */
-  private final List<CausalClients> causalClients = new ArrayList<>();
+  private final Map<Additions, Requests> adders = new LinkedHashMap<>();
 
   private boolean working = true;
   private int keyspaces;
   private Timeline timeline = new Timeline(0);
-
-  /** An attempt to change the metadata, or to add 1. */
-  private record Attempt(boolean inMinority, long beginNanos, long endNanos, Outcome outcome) {}
 
   private Lab(long seed, boolean breakQuorum) {
     this.world = new SimulatedWorld(seed);
@@ -84,47 +83,47 @@ public final class Lab {
     groups.forEach(group -> group.begin(client -> host(isInMinority(client))));
     registers.change(ConditionalRegisters.creation());
     registers.change(Counters.creation());
+    int firstRegister = groups.size() * CLIENTS_PER_LEVEL * ClientGroup.REGISTERS_PER_CLIENT;
     for (Additions.Way way : Additions.Way.values()) {
-      Adders group = new Adders(way);
-      adders.add(group);
-      for (int client = 0; client < CLIENTS_PER_LEVEL; client++) {
-        group.work(isInMinority(client));
-      }
+      Additions additions = new Additions(cluster, way, firstRegister);
+      Requests requests = new Requests(additions::add, () -> 5 + world.random().nextInt(30));
+      adders.put(additions, requests);
+      IntStream.range(0, CLIENTS_PER_LEVEL).forEach(client -> requests.work(isInMinority(client)));
     }
-    for (boolean haveContexts : new boolean[] {false, true}) {
-      causalClients.add(causalClients(haveContexts));
-    }
+    List<CausalClients> causalClients = List.of(causalClients(false), causalClients(true));
     causalClients.forEach(CausalClients::begin);
-    changeMetadata(false);
-    changeMetadata(true);
+    Requests changes = new Requests(this::changeMetadata, () -> 200);
+    changes.work(false);
+    changes.work(true);
     timeline = new Timeline(world.nowNanos());
     Timeline.run(
         world,
         progress,
         groups,
         () -> world.links().partition(List.of("10.0.0.1", "10.0.0.2"), List.of("10.0.0.3")),
-        this::endOtherClients);
+        () -> {
+          working = false;
+          causalClients.forEach(CausalClients::end);
+        });
 
     List<LabReport.Level> levels = new ArrayList<>();
     for (int i = 0; i < groups.size(); i++) {
       levels.add(report(LEVELS.get(i), groups.get(i)));
     }
-    List<LabReport.Sum> sums = adders.stream().map(Adders::report).toList();
+    List<LabReport.Sum> sums = new ArrayList<>();
+    adders.forEach(
+        (additions, sent) -> sums.add(additions.report(sent.side(false), sent.side(true))));
     List<LabReport.Expectations> expectations = causalClients.stream().map(this::report).toList();
-    return LabReport.of(world.seed(), levels, sums, expectations, metadata(), world.traceHash());
-  }
-
-  private void endOtherClients() {
-    working = false;
-    causalClients.forEach(CausalClients::end);
+    LabReport.Metadata metadata =
+        new LabReport.Metadata(
+            changes.side(false), changes.side(true), changes.slowestRefusalMillis());
+    return LabReport.of(world.seed(), levels, sums, expectations, metadata, world.traceHash());
   }
 
   private CausalClients causalClients(boolean haveContexts) {
-    Registers registers = new Registers(cluster, new History());
     int firstRegister = CAUSAL_REGISTERS * (haveContexts ? 2 : 1);
     return new CausalClients(
-        world,
-        registers,
+        cluster,
         firstRegister,
         CLIENTS_PER_LEVEL,
         haveContexts,
@@ -137,9 +136,7 @@ public final class Lab {
         clients.haveContexts(),
         side(operations, Set.of(), false),
         side(operations, Set.of(), true),
-        operations.stream()
-            .filter(done -> done.kind() == Kind.READ && done.outcome() == Outcome.OK)
-            .count(),
+        operations.stream().filter(done -> done.is(Kind.READ, Outcome.OK)).count(),
         clients.violations().size());
   }
 
@@ -155,23 +152,11 @@ public final class Lab {
     return breakQuorum && level == ConsistencyLevel.QUORUM ? ConsistencyLevel.ONE : level;
   }
 
-  private void changeMetadata(boolean inMinority) {
-    if (!working) {
-      return;
-    }
-    long begin = world.nowNanos();
+  private void changeMetadata(SimulatedHost via, Consumer<Outcome> done) {
     KeyspaceMetadata keyspace =
         new KeyspaceMetadata("lab" + keyspaces++, new Replication.Simple(1), true);
-    groups
-        .getFirst()
-        .registers
-        .attempt(
-            host(inMinority),
-            new MetadataChange.CreateKeyspace(keyspace, true),
-            outcome -> {
-              metadataAttempts.add(new Attempt(inMinority, begin, world.nowNanos(), outcome));
-              world.after(TimeUnit.MILLISECONDS.toNanos(200), () -> changeMetadata(inMinority));
-            });
+    Registers registers = groups.getFirst().registers;
+    registers.attempt(via, new MetadataChange.CreateKeyspace(keyspace, true), done);
   }
 
   private LabReport.Level report(ConsistencyLevel level, ClientGroup group) {
@@ -193,65 +178,44 @@ public final class Lab {
     return timeline.side(operations, stale, each -> each.node().equals("10.0.0.3") == inMinority);
   }
 
-  private LabReport.Metadata metadata() {
-    long slowestRefusalNanos =
-        metadataAttempts.stream()
-            .filter(attempt -> timeline.isCut(attempt.beginNanos()))
-            .filter(attempt -> attempt.outcome() == Outcome.REFUSED)
-            .mapToLong(attempt -> attempt.endNanos() - attempt.beginNanos())
-            .max()
-            .orElse(0);
-    return new LabReport.Metadata(
-        sideOf(metadataAttempts, false),
-        sideOf(metadataAttempts, true),
-        TimeUnit.NANOSECONDS.toMillis(slowestRefusalNanos));
-  }
+  /** The clients that repeat one kind of request, and their attempts on each side of the cut. */
+  private final class Requests {
+    private final BiConsumer<SimulatedHost, Consumer<Outcome>> request;
+    private final IntSupplier pauseMillis;
+    private final List<Timeline.Attempt> ofMajority = new ArrayList<>();
+    private final List<Timeline.Attempt> ofMinority = new ArrayList<>();
 
-  private LabReport.Side sideOf(List<Attempt> attempts, boolean inMinority) {
-    return timeline.side(
-        attempts.stream()
-            .filter(attempt -> attempt.inMinority() == inMinority)
-            .map(attempt ->
-                new Timeline.Attempt(attempt.beginNanos, attempt.endNanos, attempt.outcome, false))
-            .toList());
-  }
-
-  /** The clients that add 1 in one way. */
-  private final class Adders {
-    private final Additions.Way way;
-    private final Additions additions;
-    private final List<Attempt> attempts = new ArrayList<>();
-
-    Adders(Additions.Way way) {
-      this.way = way;
-      int firstRegister = groups.size() * CLIENTS_PER_LEVEL * ClientGroup.REGISTERS_PER_CLIENT;
-      Registers registers = new Registers(cluster, new History());
-      this.additions = new Additions(cluster, way, registers, firstRegister);
+    Requests(BiConsumer<SimulatedHost, Consumer<Outcome>> request, IntSupplier pauseMillis) {
+      this.request = request;
+      this.pauseMillis = pauseMillis;
     }
 
+    /** Starts a client. */
     void work(boolean inMinority) {
       if (!working) {
         return;
       }
       long begin = world.nowNanos();
-      additions.add(
+      request.accept(
           host(inMinority),
-          world.random().nextInt(Additions.NUMBERS),
           outcome -> {
-            attempts.add(new Attempt(inMinority, begin, world.nowNanos(), outcome));
-            int pauseMillis = 5 + world.random().nextInt(30);
-            world.after(TimeUnit.MILLISECONDS.toNanos(pauseMillis), () -> work(inMinority));
+            (inMinority ? ofMinority : ofMajority)
+                .add(new Timeline.Attempt(begin, world.nowNanos(), outcome, false));
+            world.after(
+                TimeUnit.MILLISECONDS.toNanos(pauseMillis.getAsInt()), () -> work(inMinority));
           });
     }
 
-    LabReport.Sum report() {
-      return new LabReport.Sum(
-          way,
-          sideOf(attempts, false),
-          sideOf(attempts, true),
-          additions.acknowledged(),
-          additions.lost(),
-          additions.surplus());
+    LabReport.Side side(boolean inMinority) {
+      return timeline.side(inMinority ? ofMinority : ofMajority);
+    }
+
+    long slowestRefusalMillis() {
+      return Stream.concat(ofMajority.stream(), ofMinority.stream())
+          .filter(each -> timeline.isCut(each.beginNanos()) && each.outcome() == Outcome.REFUSED)
+          .mapToLong(each -> TimeUnit.NANOSECONDS.toMillis(each.endNanos() - each.beginNanos()))
+          .max()
+          .orElse(0);
     }
   }
 }

@@ -8,8 +8,6 @@ import java.util.List;
 /**
  * The results of the lab. The counts of the two sides are for requests that began during the
  * partition.
- *
- * @param broken descriptions of broken promises; empty when all promises were kept
  */
 public record LabReport(
     long seed,
@@ -18,7 +16,8 @@ public record LabReport(
     List<Expectations> expectations,
     Metadata metadata,
     List<String> broken,
-    String traceHash) {
+    String traceHash)
+    implements CutReport {
   private static final String LEVEL_ROW = "%-9s %20s %20s %7s %6s %10s";
   private static final String COUNTS_ROW = "%-9s %20s %20s %9s %5s";
 
@@ -73,11 +72,7 @@ public record LabReport(
       @Named("surplus_additions") long surplus) {
     /** The name of the way in the report. */
     public String name() {
-      return switch (way) {
-        case READ_AND_WRITE -> "QUORUM";
-        case CONDITIONAL -> "IF";
-        case COUNTER -> "counter";
-      };
+      return way.label;
     }
   }
 
@@ -166,7 +161,7 @@ public record LabReport(
     }
   }
 
-  /** Returns the requests over time, by clients and side of the cut. */
+  @Override
   public List<Strip> strips() {
     List<Strip> strips = new ArrayList<>();
     levels.forEach(level -> add(strips, level.name, level.majority, level.minority));
@@ -181,7 +176,7 @@ public record LabReport(
     strips.add(new Strip(clients, "minority", minority.seconds));
   }
 
-  /** Formats the report as a table of at most 80 columns, with the availability over time. */
+  @Override
   public String text() {
     List<String> lines = new ArrayList<>();
     lines.add("Three nodes, RF 3: %s. Seed %d.".formatted(Timeline.phases("cut 2|1"), seed));
@@ -214,7 +209,7 @@ public record LabReport(
                   percent(sum.minority),
                   sum.acknowledged,
                   sum.lost,
-                  statement(sum.way)));
+                  sum.way.statement));
     }
     lines.add("");
     lines.add("Users at ONE expect to find their own writes, and nothing older than before:");
@@ -228,11 +223,8 @@ public record LabReport(
               clients.reads,
               clients.violations));
     }
-    lines.add("");
-    lines.addAll(Strip.draw(strips()));
-    return ReportText.of(
+    return text(
         lines,
-        broken,
         """
         As promised: QUORUM is never stale and loses nothing; ONE serves both sides, may
         be stale, and converges; the metadata ring serves the majority only (a refusal
@@ -243,14 +235,6 @@ public record LabReport(
         need a node on the other side of the cut fail.
         """
             .formatted(metadata.slowestRefusalMillis));
-  }
-
-  private static String statement(Additions.Way way) {
-    return switch (way) {
-      case READ_AND_WRITE -> "read, write";
-      case CONDITIONAL -> "IF n = 7";
-      case COUNTER -> "n = n + 1";
-    };
   }
 
   private static String percent(Side side) {

@@ -1,7 +1,6 @@
 package io.quorate.simulation.lab;
 
 import io.quorate.environment.simulated.SimulatedWorld;
-import io.quorate.simulation.cluster.Convergence;
 import io.quorate.simulation.lab.Strip.Second;
 import io.quorate.simulation.model.History.Operation;
 import io.quorate.simulation.model.History.Outcome;
@@ -41,12 +40,14 @@ record Timeline(long beginNanos) {
     world.runFor(TimeUnit.SECONDS.toNanos(CUT_SECONDS));
     progress.accept("the network is healed");
     world.links().heal();
-    List<Convergence> convergences = groups.stream().map(ClientGroup::measureConvergence).toList();
+    groups.forEach(ClientGroup::measureConvergence);
     world.runFor(TimeUnit.SECONDS.toNanos(HEALED_SECONDS));
     groups.forEach(ClientGroup::end);
     endOthers.run();
     world.runFor(TimeUnit.SECONDS.toNanos(4));
-    world.runUntil(() -> convergences.stream().allMatch(Convergence::isOver), CONVERGE_LIMIT_NANOS);
+    world.runUntil(
+        () -> groups.stream().allMatch(group -> group.convergedAfterMillis() >= 0),
+        CONVERGE_LIMIT_NANOS);
   }
 
   /** Describes the phases, with a name for the second one. */

@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The operations of all clients, with their times and results. Each register has a single writer,
@@ -49,7 +50,11 @@ public final class History {
       String node,
       long beginNanos,
       long endNanos,
-      Outcome outcome) {}
+      Outcome outcome) {
+    public boolean is(Kind wantedKind, Outcome wantedOutcome) {
+      return kind == wantedKind && outcome == wantedOutcome;
+    }
+  }
 
   public void add(Operation operation) {
     operations.add(operation);
@@ -75,19 +80,14 @@ public final class History {
    * read of a value that was not written yet.
    */
   public List<String> anomalies(Set<ConsistencyLevel> strong) {
-    Map<Integer, List<Operation>> byRegister = new TreeMap<>();
-    for (Operation operation : operations) {
-      byRegister.computeIfAbsent(operation.register(), r -> new ArrayList<>()).add(operation);
-    }
+    Map<Integer, List<Operation>> byRegister =
+        operations.stream()
+            .collect(Collectors.groupingBy(Operation::register, TreeMap::new, Collectors.toList()));
     List<String> anomalies = new ArrayList<>();
     for (List<Operation> ofOne : byRegister.values()) {
-      for (Operation read : ofOne) {
-        if (read.kind() == Kind.READ
-            && read.outcome() == Outcome.OK
-            && strong.contains(read.level())) {
-          anomalies.addAll(anomalies(read, ofOne, strong));
-        }
-      }
+      ofOne.stream()
+          .filter(read -> read.is(Kind.READ, Outcome.OK) && strong.contains(read.level()))
+          .forEach(read -> anomalies.addAll(anomalies(read, ofOne, strong)));
     }
     return anomalies;
   }
@@ -105,11 +105,8 @@ public final class History {
               && other.outcome() == Outcome.OK
               && other.endNanos() < read.beginNanos();
       if (mustBeSeen && other.value() > read.value()) {
-        anomalies.add(
-            (isWrite ? "stale read: " : "a read returned an older value: ")
-                + read
-                + " after "
-                + other);
+        String symptom = isWrite ? "stale read: " : "a read returned an older value: ";
+        anomalies.add(symptom + read + " after " + other);
       }
     }
     if (!wasWritten) {
@@ -122,7 +119,7 @@ public final class History {
   private Map<Integer, NavigableMap<Long, Long>> newestAcknowledged(ConsistencyLevel level) {
     Map<Integer, NavigableMap<Long, Long>> byRegister = new TreeMap<>();
     for (Operation write : operations) {
-      if (write.kind() == Kind.WRITE && write.level() == level && write.outcome() == Outcome.OK) {
+      if (write.is(Kind.WRITE, Outcome.OK) && write.level() == level) {
         byRegister
             .computeIfAbsent(write.register(), r -> new TreeMap<>())
             .merge(write.endNanos(), write.value(), Math::max);
@@ -154,9 +151,7 @@ public final class History {
   public SortedMap<Integer, Long> acknowledged(Set<ConsistencyLevel> levels) {
     SortedMap<Integer, Long> newest = new TreeMap<>();
     for (Operation write : operations) {
-      if (write.kind() == Kind.WRITE
-          && write.outcome() == Outcome.OK
-          && levels.contains(write.level())) {
+      if (write.is(Kind.WRITE, Outcome.OK) && levels.contains(write.level())) {
         newest.merge(write.register(), write.value(), Math::max);
       }
     }
@@ -165,8 +160,6 @@ public final class History {
 
   /** The number of operations with these properties. */
   public long count(Kind kind, Outcome outcome) {
-    return operations.stream()
-        .filter(o -> o.client() >= 0 && o.kind() == kind && o.outcome() == outcome)
-        .count();
+    return operations.stream().filter(o -> o.client() >= 0 && o.is(kind, outcome)).count();
   }
 }

@@ -5,6 +5,7 @@ import io.quorate.environment.simulated.Linearizability.Action;
 import io.quorate.environment.simulated.Linearizability.Operation;
 import io.quorate.environment.simulated.SimulatedWorld;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +16,14 @@ public final class RecordedOperation {
   private final long beginNanos;
   private final List<Operation> history;
   private final String client;
-  private final Runnable then;
+  private final Consumer<@Nullable Action> then;
   private boolean ended;
 
   public RecordedOperation(
-      SimulatedWorld world, List<Operation> history, String client, Runnable then) {
+      SimulatedWorld world,
+      List<Operation> history,
+      String client,
+      Consumer<@Nullable Action> then) {
     this.world = world;
     this.beginNanos = world.nowNanos();
     this.history = history;
@@ -45,6 +49,6 @@ public final class RecordedOperation {
       history.add(new Operation(client, action, beginNanos, endNanos));
       world.mix(action.hashCode());
     }
-    then.run();
+    then.accept(action);
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.simulation.availability;
+package io.quorate.simulation;
 
 import io.quorate.environment.Randomness;
 import io.quorate.environment.simulated.SimulatedHost;
@@ -9,6 +9,7 @@ import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
 import io.quorate.simulation.cluster.CqlClient;
 import io.quorate.simulation.cluster.SimulatedCluster;
+import io.quorate.simulation.cluster.Story;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -16,11 +17,11 @@ import java.util.stream.Collectors;
 
 /**
  * Sends all kinds of statements at all levels through all nodes, to tables with random options. It
- * waits for no answer, so a fault does not thin the requests out. The {@link AvailabilityChecker}
+ * waits for no answer, so a fault does not thin the requests out. The {@code AvailabilityChecker}
  * judges them; other workloads check the rows.
  */
-public final class AllStatements {
-  public static final String KEYSPACE = "every";
+final class AllStatements implements Actor {
+  static final String KEYSPACE = "every";
   private static final int KEYS = 8;
   private static final int COUNTERS = 6;
 
@@ -101,19 +102,37 @@ public final class AllStatements {
   private static final Pattern PLACEHOLDER = Pattern.compile("#(using|k|n|s)");
 
   private final SimulatedCluster cluster;
+  private final Story story;
   private final CqlClient client;
   private final Randomness random;
 
   private int otherTables;
 
-  public AllStatements(SimulatedCluster cluster, Randomness random) {
-    this.cluster = cluster;
+  AllStatements(Simulation run) {
+    this.cluster = run.cluster;
+    this.story = run.story;
     this.client = new CqlClient(cluster);
-    this.random = random;
+    this.random = run.stream("statements");
+  }
+
+  @Override
+  public void create(Simulation run) {
+    List<String> definition = definition();
+    definition.forEach(run.story::tell);
+    run.schema.create(KEYSPACE, definition);
+  }
+
+  @Override
+  public void begin(Simulation run) {
+    run.repeat(70 * run.crowd(), this::send);
+    run.repeat(6_000, this::createOtherTable);
+    if (run.has(Fault.BACKLOG)) {
+      run.repeat(150, this::writeLarge);
+    }
   }
 
   /** Returns the statements that create the tables, and admit one of them to transactions. */
-  public List<String> definition() {
+  private List<String> definition() {
     return List.of(
         "CREATE TABLE every.plain (k int, c int, v int, s int STATIC, l list<int>, PRIMARY KEY (k, c))"
             + options(),
@@ -139,22 +158,19 @@ public final class AllStatements {
   }
 
   /** Sends one statement. */
-  public void send() {
+  private void send() {
     int percentile = random.nextInt(100);
     if (percentile < 35) {
-      send(any(WRITES), percentile < 4 ? ConsistencyLevel.ANY : any(LEVELS), BoundValues.NONE);
+      send(any(WRITES), percentile < 4 ? ConsistencyLevel.ANY : any(LEVELS));
     } else if (percentile < 97) {
-      send(
-          any(percentile < 80 ? BY_KEY : percentile < 90 ? SEARCHES : SERIAL),
-          any(LEVELS),
-          BoundValues.NONE);
+      send(any(percentile < 80 ? BY_KEY : percentile < 90 ? SEARCHES : SERIAL), any(LEVELS));
     } else {
-      send("SELECT v FROM every.decided WHERE k = #s", serialLevel(), BoundValues.NONE);
+      send("SELECT v FROM every.decided WHERE k = #s", serialLevel());
     }
   }
 
   /** Writes a value that is large enough for a replica with a backlog to slow its writer down. */
-  public void writeLarge() {
+  private void writeLarge() {
     send(
         "UPDATE every.large SET v = ? WHERE k = #k",
         any(LEVELS),
@@ -162,11 +178,14 @@ public final class AllStatements {
   }
 
   /** Changes the metadata in a way that concerns no request. */
-  public void createOtherTable() {
+  private void createOtherTable() {
     send(
         "CREATE TABLE IF NOT EXISTS every.other" + otherTables++ + " (k int PRIMARY KEY)",
-        ConsistencyLevel.ONE,
-        BoundValues.NONE);
+        ConsistencyLevel.ONE);
+  }
+
+  private void send(String template, ConsistencyLevel level) {
+    send(template, level, BoundValues.NONE);
   }
 
   private void send(String template, ConsistencyLevel level, BoundValues values) {
@@ -182,17 +201,11 @@ public final class AllStatements {
         QueryParameters.of(level, serialLevel(), QueryParameters.NO_NOW, null).withValues(values),
         response -> {
           if (!(response instanceof Response.Failure failure)) {
-            cluster.story().count("statements");
+            story.count("statements");
           } else if (!CqlClient.isExplainedByFaults(failure)) {
-            cluster
-                .story()
-                .violate(
-                    "a valid statement is refused: "
-                        + cql
-                        + " at "
-                        + level
-                        + ": "
-                        + failure.message());
+            story.violate(
+                "a valid statement is refused: %s at %s: %s"
+                    .formatted(cql, level, failure.message()));
           }
         });
   }

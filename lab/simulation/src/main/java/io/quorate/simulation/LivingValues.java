@@ -1,29 +1,41 @@
-package io.quorate.simulation.cluster;
+package io.quorate.simulation;
 
 import io.quorate.protocol.ConsistencyLevel;
+import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Writes values whose TTL outlasts the run, and checks that none of them is lost. */
-public final class LivingValues {
-  public static final int TTL_SECONDS = 7_200;
-  public static final String KEYSPACE = "living";
-  public static final String CREATE =
-      "CREATE TABLE IF NOT EXISTS living.t (k int PRIMARY KEY, v int)";
-  public static final String SCAN = "SELECT v FROM living.t";
+final class LivingValues implements Actor {
+  static final int TTL_SECONDS = 7_200;
+  private static final String KEYSPACE = "living";
+  private static final String SCAN = "SELECT v FROM living.t";
 
   private final SimulatedCluster cluster;
   private final CqlClient client;
   private final List<Integer> acknowledged = new ArrayList<>();
   private int keys;
 
-  public LivingValues(SimulatedCluster cluster) {
+  LivingValues(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.client = new CqlClient(cluster);
   }
 
+  @Override
+  public void create(Simulation run) {
+    run.schema.create(
+        KEYSPACE, List.of("CREATE TABLE IF NOT EXISTS living.t (k int PRIMARY KEY, v int)"));
+  }
+
+  @Override
+  public void begin(Simulation run) {
+    run.repeat(400, this::write);
+    run.repeat(400, this::read);
+  }
+
   /** Writes a new row, whose value is its key. */
-  public void write() {
+  private void write() {
     int key = keys++;
     send(
         "UPDATE living.t USING TTL %d SET v = %d WHERE k = %d".formatted(TTL_SECONDS, key, key),
@@ -37,7 +49,7 @@ public final class LivingValues {
    * Provokes a read repair. The answer is not checked: a node that has heard no other clock yet may
    * take the value for expired.
    */
-  public void read() {
+  private void read() {
     send(SCAN + " WHERE k = " + cluster.world().random().nextInt(keys + 1), () -> {});
   }
 
@@ -45,8 +57,9 @@ public final class LivingValues {
     client.attempt(client.anyWith(KEYSPACE, "t"), cql, ConsistencyLevel.QUORUM, succeeded);
   }
 
-  /** Checks the rows of {@link #SCAN} after the faults. */
-  public void check(List<List<String>> rows) {
+  @Override
+  public void check(Simulation run) {
+    List<List<String>> rows = run.clients.execute(SCAN, ConsistencyLevel.ALL);
     List<Integer> lost =
         acknowledged.stream().filter(key -> !rows.contains(List.of(key.toString()))).toList();
     if (!lost.isEmpty()) {

@@ -1,4 +1,4 @@
-package io.quorate.simulation.cluster;
+package io.quorate.simulation;
 
 import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.node.ownership.Rebuild;
@@ -6,6 +6,8 @@ import io.quorate.protocol.BoundValues;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Response;
+import io.quorate.simulation.cluster.CqlClient;
+import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.sstable.table.StorageTask;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -29,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * another one when all nodes there have ended a rebuild that began later. No page may delete a due
  * row, and after a complete page the copy must have it.
  */
-public final class FollowedRows {
-  public static final String KEYSPACE = "followed";
-  public static final String CREATE =
+final class FollowedRows implements Actor {
+  private static final String KEYSPACE = "followed";
+  private static final String CREATE =
       "CREATE TABLE IF NOT EXISTS followed.t (k int PRIMARY KEY, v0 int) WITH cdc = true";
 
   private static final String HOME = "datacenter1";
@@ -51,7 +53,7 @@ public final class FollowedRows {
   private int keys;
   private int newestColumn;
 
-  public FollowedRows(SimulatedCluster cluster) {
+  FollowedRows(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.client = new CqlClient(cluster);
     this.followers =
@@ -62,13 +64,29 @@ public final class FollowedRows {
             .toList();
   }
 
-  /** Starts the consumers. */
-  public void follow() {
+  @Override
+  public void create(Simulation run) {
+    run.schema.create(KEYSPACE, List.of(CREATE));
+  }
+
+  @Override
+  public void begin(Simulation run) {
     followers.forEach(Follower::poll);
+    run.repeat(400, this::write);
+    run.repeat(1_500, this::addColumn);
+    run.repeat(5_000, this::rebuild);
+  }
+
+  @Override
+  public void check(Simulation run) {
+    run.await(
+        FeedClients.CATCH_UP_SECONDS,
+        () -> behind().isEmpty(),
+        () -> "G5: no complete page in " + behind());
   }
 
   /** Writes a new row, which has its key in the newest column. */
-  public void write() {
+  private void write() {
     int key = keys++;
     send(
         "UPDATE followed.t USING TTL %d SET v%d = %d WHERE k = %3$d"
@@ -80,7 +98,7 @@ public final class FollowedRows {
   }
 
   /** Adds a column, and uses it at once. */
-  public void addColumn() {
+  private void addColumn() {
     int column = Math.min(newestColumn + 1, MAX_COLUMNS);
     send(
         "ALTER TABLE followed.t ADD IF NOT EXISTS v" + column + " int",
@@ -91,7 +109,7 @@ public final class FollowedRows {
   }
 
   /** Lets the nodes of the other data centres fetch the rows once more. */
-  public void rebuild() {
+  private void rebuild() {
     int rows = acknowledged.size();
     for (SimulatedHost host : cluster.serving()) {
       if (!cluster.datacenter(host).equals(HOME)) {
@@ -104,15 +122,13 @@ public final class FollowedRows {
               rebuilt.put(host, Objects.requireNonNull(begun.remove(host)));
             };
         Consumer<StorageTask> started = _ -> begun.putIfAbsent(host, rows);
-        cluster
-            .shard(host, 0)
-            .execute(() -> rebuild.start(HOME, KEYSPACE, started, refused, finished));
+        cluster.execute(host, () -> rebuild.start(HOME, KEYSPACE, started, refused, finished));
       }
     }
   }
 
   /** Returns the consumers that have had no complete page with all due rows. */
-  public List<String> behind() {
+  private List<String> behind() {
     return followers.stream()
         .filter(follower -> follower.checkedRows < follower.dueRows())
         .map(follower -> follower.datacenter + ": " + follower.lastError)
