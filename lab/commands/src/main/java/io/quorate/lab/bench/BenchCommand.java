@@ -262,8 +262,10 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
     Usage.require(
         spec,
         LongStream.of(keys, sliceRows, concurrency, connections, replication).allMatch(n -> n > 0)
-            && Stream.<@Nullable Number>of(rate, requests, seconds, everySeconds, pausePid).allMatch(n -> n == null || n.longValue() > 0)
-            && LongStream.of(valueBytes, compressiblePercent, stalled, warmupSeconds).allMatch(n -> n >= 0)
+            && Stream.<@Nullable Number>of(rate, requests, seconds, everySeconds, pausePid)
+                .allMatch(n -> n == null || n.longValue() > 0)
+            && LongStream.of(valueBytes, compressiblePercent, stalled, warmupSeconds)
+                .allMatch(n -> n >= 0)
             && compressiblePercent <= 100,
         "counts, sizes, times and process IDs must be positive numbers, percents up to 100");
     checkKeyspace(keyspace, spec);
@@ -314,7 +316,12 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
   private void load(Session session, BenchWorkload workload) {
     LoadGenerator loader = new LoadGenerator();
     long count = BenchWorkload.loadCount(kind, keys, sliceRows);
-    loader.start(null, LOAD_CONCURRENCY, count, seed, (number, _) -> session.executeAsync(workload.load(number)));
+    loader.start(
+        null,
+        LOAD_CONCURRENCY,
+        count,
+        seed,
+        (number, _) -> session.executeAsync(workload.load(number)));
     follow(loader, "writing " + Amounts.count(count) + " rows", Integer.MAX_VALUE, null);
     loader.requireNoFailure();
   }
@@ -328,7 +335,8 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
     ProcessUsage before = ProcessUsage.of(serverPids);
     long cpuBefore = ProcessUsage.cpuMicros(ProcessHandle.current());
     long begin = System.nanoTime();
-    generator.start(rate, concurrency, requests != null ? requests : Long.MAX_VALUE, seed + 1, source);
+    generator.start(
+        rate, concurrency, requests != null ? requests : Long.MAX_VALUE, seed + 1, source);
     int limitSeconds = seconds != null ? seconds : requests != null ? Integer.MAX_VALUE : 10;
     follow(generator, "measuring", limitSeconds, series);
     double took = (System.nanoTime() - begin) / 1e9;
@@ -352,7 +360,8 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
    *
    * @param series gets its intervals, except for the last one
    */
-  private void follow(LoadGenerator generator, String step, int limitSeconds, @Nullable IntervalSeries series) {
+  private void follow(
+      LoadGenerator generator, String step, int limitSeconds, @Nullable IntervalSeries series) {
     PrintWriter err = spec.commandLine().getErr();
     long begin = System.nanoTime();
     long last = 0;
@@ -365,8 +374,15 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
           series.next();
         }
         long done = generator.completed();
-        UserTerminal.showProgress(err,
-            String.format(Locale.ROOT, "%s: %,d ops/s, %,d done, %,d failed", step, done - last, done, generator.failed()));
+        UserTerminal.showProgress(
+            err,
+            String.format(
+                Locale.ROOT,
+                "%s: %,d ops/s, %,d done, %,d failed",
+                step,
+                done - last,
+                done,
+                generator.failed()));
         last = done;
       }
     } finally {
@@ -390,6 +406,7 @@ public final class BenchCommand implements Callable<Integer>, SeparateSubcommand
         connections == 1 ? "" : "s",
         pausePid == null
             ? ""
-            : ", process %s paused for %s ms each second".formatted(pausePid, RepeatedPause.PAUSE_MILLIS));
+            : ", process %s paused for %s ms each second"
+                .formatted(pausePid, RepeatedPause.PAUSE_MILLIS));
   }
 }

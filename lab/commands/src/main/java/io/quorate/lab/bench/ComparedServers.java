@@ -121,13 +121,20 @@ final class ComparedServers implements AutoCloseable {
   }
 
   /**
-   * Measures the servers in turns, in the order A B, B A, A B and so on. A failure ends the command.
+   * Measures the servers in turns, in the order A B, B A, A B and so on. A failure ends the
+   * command.
    *
    * @param warmUps the number of first turns that do not count
    * @param requests those of each server
    */
-  List<SuiteResult> inTurns(String request, int warmUps, int inFlight, double seconds, List<? extends LoadGenerator.Source> requests) {
-    List<SuiteResult> results = new ArrayList<>(Collections.nCopies(servers.size(), SuiteResult.of()));
+  List<SuiteResult> inTurns(
+      String request,
+      int warmUps,
+      int inFlight,
+      double seconds,
+      List<? extends LoadGenerator.Source> requests) {
+    List<SuiteResult> results =
+        new ArrayList<>(Collections.nCopies(servers.size(), SuiteResult.of()));
     for (int turn = 1 - warmUps; turn <= TURNS; turn++) {
       for (SuiteServer server : turn % 2 == 0 ? servers.reversed() : servers) {
         int index = servers.indexOf(server);

@@ -183,7 +183,8 @@ final class FootprintCommand implements Callable<Integer> {
     String select = table.select();
     List<LoadGenerator.Source> reads = new ArrayList<>();
     for (SuiteServer server : servers) {
-      reads.add((_, random) -> server.client.send(select, table.key(random.nextInt(table.rows().size()))).rows(1));
+      reads.add((_, random) ->
+          server.client.send(select, table.key(random.nextInt(table.rows().size()))).rows(1));
     }
     return compared.inTurns("reading " + table.name(), 2, IN_FLIGHT, seconds, reads).stream()
         .map(result -> result.median(Figure.CPU))

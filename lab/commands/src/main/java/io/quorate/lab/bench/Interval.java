@@ -51,8 +51,7 @@ record Interval(
             number(errors, 7));
     return servers == null
         ? line
-        : line
-            + SERVER_COLUMNS.formatted( cpu(servers), Amounts.bytes(servers.residentBytes()));
+        : line + SERVER_COLUMNS.formatted(cpu(servers), Amounts.bytes(servers.residentBytes()));
   }
 
   long operations() {
@@ -129,7 +128,8 @@ record Interval(
     Map<String, Object> latency = new LinkedHashMap<>();
     latency.put("mean", latencyMicros.getMean());
     for (String percentile : List.of("50", "90", "95", "99", "99.9", "99.99")) {
-      latency.put("p" + percentile, latencyMicros.getValueAtPercentile(Double.parseDouble(percentile)));
+      latency.put(
+          "p" + percentile, latencyMicros.getValueAtPercentile(Double.parseDouble(percentile)));
     }
     latency.put("max", latencyMicros.getMaxValue());
     return latency;

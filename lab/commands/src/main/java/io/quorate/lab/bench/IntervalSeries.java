@@ -6,10 +6,7 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.PackedHistogram;
 
-/**
- * Divides a run into intervals without gaps, and prints a line for each.
- * Used by one thread.
- */
+/** Divides a run into intervals without gaps, and prints a line for each. Used by one thread. */
 final class IntervalSeries {
   private final LoadGenerator generator;
   private final List<Long> serverPids;
@@ -32,7 +29,7 @@ final class IntervalSeries {
   }
 
   /** Ends an interval and begins the next one. */
-   void next() {
+  void next() {
     ProcessUsage usage = ProcessUsage.of(serverPids);
     long nanos = System.nanoTime();
     long errors = generator.failed();
@@ -53,7 +50,7 @@ final class IntervalSeries {
     out.println(ended.text());
   }
 
-   List<Interval> intervals() {
+  List<Interval> intervals() {
     return List.copyOf(intervals);
   }
 }

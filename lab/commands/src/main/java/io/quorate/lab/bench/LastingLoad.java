@@ -91,7 +91,8 @@ final class LastingLoad implements AutoCloseable {
     LoadGenerator.Source next = (_, random) -> write(slot(written.getAndIncrement()), random);
     writes.start(rate, plan.concurrency(), Long.MAX_VALUE, seed, next);
     if (plan.readRate() > 0) {
-      reads.start(plan.readRate(), plan.concurrency(), Long.MAX_VALUE, seed, (_, random) -> read(random));
+      reads.start(
+          plan.readRate(), plan.concurrency(), Long.MAX_VALUE, seed, (_, random) -> read(random));
     }
   }
 

@@ -107,12 +107,20 @@ record LastingResult(
 
   String text() {
     Summary out = new Summary(name + ": " + title);
-    out.add("writes/s", "mean %,.0f · worst ten seconds %.2f of the mean", whole.writesPerSecond(), worstShare);
+    out.add(
+        "writes/s",
+        "mean %,.0f · worst ten seconds %.2f of the mean",
+        whole.writesPerSecond(),
+        worstShare);
     percentile(out, "p50", calm.writeP50Us(), calm.readP50Us());
     percentile(out, "p99", calm.writeP99Us(), calm.readP99Us());
     out.addErrors(errors);
     if (cost != null) {
-      out.add("server CPU", "%.1f us a write, including %.0f s after the load", cost.cpuUsPerWrite(), cost.settleSeconds());
+      out.add(
+          "server CPU",
+          "%.1f us a write, including %.0f s after the load",
+          cost.cpuUsPerWrite(),
+          cost.settleSeconds());
       if (!cost.isWarm()) {
         out.add("not warm", "the cost may still have been falling: raise --warmup");
       }

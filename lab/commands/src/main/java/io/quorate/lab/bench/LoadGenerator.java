@@ -80,19 +80,18 @@ final class LoadGenerator {
     stopped = true;
   }
 
-
   /**
    * Sends requests from a new thread, until the limit is reached or {@link #stop} is called.
    *
    * @param rate requests a second; null to send as fast as answers arrive
    */
-  void start(
-      @Nullable Integer rate, int concurrency, long limit, long seed, Source source) {
-    running = CompletableFuture.runAsync(
-        rate == null
-            ? () -> closedLoop(concurrency, limit, seed, source)
-            : () -> fixedRate(rate, concurrency, limit, seed, source),
-        Thread.ofPlatform().daemon()::start);
+  void start(@Nullable Integer rate, int concurrency, long limit, long seed, Source source) {
+    running =
+        CompletableFuture.runAsync(
+            rate == null
+                ? () -> closedLoop(concurrency, limit, seed, source)
+                : () -> fixedRate(rate, concurrency, limit, seed, source),
+            Thread.ofPlatform().daemon()::start);
   }
 
   /** Waits until the last request has ended, but not beyond a time of {@link System#nanoTime}. */
@@ -197,5 +196,4 @@ final class LoadGenerator {
       default -> cause.getClass().getSimpleName();
     };
   }
-
 }

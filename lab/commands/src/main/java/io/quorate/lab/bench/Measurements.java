@@ -30,16 +30,21 @@ record Measurements(
 
   String text() {
     Summary summary = new Summary(title);
-    summary.add("throughput", "%,.0f ops/s (%,d in %.1f s)", whole.operationsPerSecond(), whole.operations(), whole.seconds());
+    summary.add(
+        "throughput",
+        "%,.0f ops/s (%,d in %.1f s)",
+        whole.operationsPerSecond(),
+        whole.operations(),
+        whole.seconds());
     Histogram micros = whole.latencyMicros();
     summary.add(
         "latency, us",
-            "p50 %,d · p90 %,d · p99 %,d · p99.9 %,d · max %,d",
-            micros.getValueAtPercentile(50),
-            micros.getValueAtPercentile(90),
-            micros.getValueAtPercentile(99),
-            micros.getValueAtPercentile(99.9),
-            micros.getMaxValue());
+        "p50 %,d · p90 %,d · p99 %,d · p99.9 %,d · max %,d",
+        micros.getValueAtPercentile(50),
+        micros.getValueAtPercentile(90),
+        micros.getValueAtPercentile(99),
+        micros.getValueAtPercentile(99.9),
+        micros.getMaxValue());
     summary.addErrors(errors);
     summary.add("client CPU", "%.1f us an operation", whole.perOperation(clientCpuMicros));
     ProcessUsage servers = whole.servers();
@@ -49,14 +54,15 @@ record Measurements(
     }
     double stolen = stolenShare.orElse(0);
     if (stolen >= DISTURBING_SHARE) {
-      summary.add("disturbed", "the host withheld %.0f %% of this machine's CPU time", 100 * stolen);
+      summary.add(
+          "disturbed", "the host withheld %.0f %% of this machine's CPU time", 100 * stolen);
     }
     if (!intervals.isEmpty()) {
       summary.add(
           "p99, us",
-              "first tenth of the run %,d · last tenth %,d",
-              Interval.firstTenth(intervals).getValueAtPercentile(99),
-              Interval.lastTenth(intervals).getValueAtPercentile(99));
+          "first tenth of the run %,d · last tenth %,d",
+          Interval.firstTenth(intervals).getValueAtPercentile(99),
+          Interval.lastTenth(intervals).getValueAtPercentile(99));
     }
     return summary.toString();
   }
@@ -77,5 +83,4 @@ record Measurements(
     }
     return json;
   }
-
 }

@@ -151,7 +151,8 @@ final class SuiteServer implements AutoCloseable {
     LoadGenerator generator = send(step, count, inFlight, writes, progress);
     long nanos = System.nanoTime() - begin;
     settle(nanos);
-    return SuiteResult.Turn.of(generator.latencyMicros(), 1, nanos / 1e9, ProcessUsage.since(before, pids));
+    return SuiteResult.Turn.of(
+        generator.latencyMicros(), 1, nanos / 1e9, ProcessUsage.since(before, pids));
   }
 
   private LoadGenerator send(
@@ -213,7 +214,6 @@ final class SuiteServer implements AutoCloseable {
         generator.latencyMicros(), operationsPerRequest, seconds, ProcessUsage.since(before, pids));
   }
 
-
   /**
    * Measures consecutive intervals, and prints a line for each.
    *
@@ -256,7 +256,9 @@ final class SuiteServer implements AutoCloseable {
       return SuiteResult.failed(failures(generator));
     }
     long operations = operationsPerRequest(shape);
-    return SuiteResult.of(SuiteResult.Turn.of(interval.latencyMicros(), operations, interval.seconds(), interval.servers()));
+    return SuiteResult.of(
+        SuiteResult.Turn.of(
+            interval.latencyMicros(), operations, interval.seconds(), interval.servers()));
   }
 
   private void startInserts(SuiteTable table, int rate, LoadGenerator writer) {
@@ -294,8 +296,7 @@ final class SuiteServer implements AutoCloseable {
     return plan.inFlight() == null ? shape.inFlight : plan.inFlight();
   }
 
-  private void start(
-      LoadGenerator.Source requests, int inFlight, LoadGenerator generator) {
+  private void start(LoadGenerator.Source requests, int inFlight, LoadGenerator generator) {
     generator.start(plan.rate(), inFlight, Long.MAX_VALUE, seeds.nextLong(), requests);
   }
 

@@ -80,9 +80,13 @@ enum SuiteShape {
 
   private static final int SLICE_ROWS = 100;
   private static final int IN_KEYS = 10;
-  private static final String SLICE_FROM = "SELECT seq, value FROM events WHERE key = ? AND seq >= ? LIMIT " + SLICE_ROWS;
-  private static final String SLICE_BELOW = "SELECT seq, value FROM events WHERE key = ? AND seq < ? ORDER BY seq DESC LIMIT " + SLICE_ROWS;
-  private static final String FILTER = "SELECT key, name FROM users WHERE bucket = ? ALLOW FILTERING";
+  private static final String SLICE_FROM =
+      "SELECT seq, value FROM events WHERE key = ? AND seq >= ? LIMIT " + SLICE_ROWS;
+  private static final String SLICE_BELOW =
+      "SELECT seq, value FROM events WHERE key = ? AND seq < ? ORDER BY seq DESC LIMIT "
+          + SLICE_ROWS;
+  private static final String FILTER =
+      "SELECT key, name FROM users WHERE bucket = ? ALLOW FILTERING";
 
   final SuiteTable table;
   final int inFlight;
@@ -134,8 +138,10 @@ enum SuiteShape {
   }
 
   /** Sends the only statement of a request, and checks its answer. */
-  private CompletionStage<?> send(ApacheClient client, long rows, long number, RandomGenerator random) {
-    long partitions = table == FILES ? table.loads(rows) : table == EVENTS ? rows / PARTITION_ROWS : rows;
+  private CompletionStage<?> send(
+      ApacheClient client, long rows, long number, RandomGenerator random) {
+    long partitions =
+        table == FILES ? table.loads(rows) : table == EVENTS ? rows / PARTITION_ROWS : rows;
     UUID key = anyKey(partitions, random);
     return switch (this) {
       case READ -> client.send("SELECT value FROM pairs WHERE key = ?", key).rows(1);
@@ -143,13 +149,26 @@ enum SuiteShape {
       case ROW_READ -> client.send("SELECT * FROM users WHERE key = ?", key).rows(1);
       case JSON_READ -> client.send("SELECT JSON * FROM users WHERE key = ?", key).rows(1);
       case LITERAL_READ ->
-          client.sendUnprepared("SELECT name, email, city, visits FROM users WHERE key = " + key).rows(1);
-      case SLICE -> client.send(SLICE_FROM, key, random.nextInt(PARTITION_ROWS - SLICE_ROWS)).rows(SLICE_ROWS);
-      case REVERSED_SLICE -> client.send(SLICE_BELOW, key, random.nextInt(SLICE_ROWS, PARTITION_ROWS)).rows(SLICE_ROWS);
-      case IN -> client.send("SELECT key, value FROM pairs WHERE key IN ?", distinctKeys(rows, random)).rows(IN_KEYS);
-      case COUNT -> client.send("SELECT count(*) FROM events WHERE key = ?", key).count(PARTITION_ROWS);
+          client
+              .sendUnprepared("SELECT name, email, city, visits FROM users WHERE key = " + key)
+              .rows(1);
+      case SLICE ->
+          client
+              .send(SLICE_FROM, key, random.nextInt(PARTITION_ROWS - SLICE_ROWS))
+              .rows(SLICE_ROWS);
+      case REVERSED_SLICE ->
+          client
+              .send(SLICE_BELOW, key, random.nextInt(SLICE_ROWS, PARTITION_ROWS))
+              .rows(SLICE_ROWS);
+      case IN ->
+          client
+              .send("SELECT key, value FROM pairs WHERE key IN ?", distinctKeys(rows, random))
+              .rows(IN_KEYS);
+      case COUNT ->
+          client.send("SELECT count(*) FROM events WHERE key = ?", key).count(PARTITION_ROWS);
       case INDEX -> byTag(client, "SELECT key, value FROM tagged WHERE tag = ?", rows, random);
-      case VIEW_READ -> byTag(client, "SELECT key, value FROM viewed_by_tag WHERE tag = ?", rows, random);
+      case VIEW_READ ->
+          byTag(client, "SELECT key, value FROM viewed_by_tag WHERE tag = ?", rows, random);
       case SCAN -> client.send("SELECT key, name, visits, score FROM users").rows(rows);
       case SCAN_FILTER -> client.send(FILTER, random.nextInt(BUCKETS)).rows(rows / BUCKETS);
       case SCAN_COUNT -> client.send("SELECT count(*) FROM users").count(rows);
@@ -181,9 +200,7 @@ enum SuiteShape {
               key(this == HOT_IF ? 0 : number % table.loads(rows)));
       case BATCH ->
           client.sendBatch(
-              false,
-              table.insert + " USING TTL 86400",
-              events(random.nextLong(1L << 48), random));
+              false, table.insert + " USING TTL 86400", events(random.nextLong(1L << 48), random));
       case LOGGED_BATCH ->
           client.sendBatch(
               true,
@@ -192,16 +209,10 @@ enum SuiteShape {
                   .limit(3)
                   .toList());
       case VIEW_WRITE, NO_VIEW_WRITE ->
-          client.send(
-              table.insert, newKey(random),
-              random.nextLong(rows),
-              value(random));
+          client.send(table.insert, newKey(random), random.nextLong(rows), value(random));
       case LARGE_WRITE ->
           // Overwrites, so that repeated runs do not fill the disk.
-          client.send(
-              table.insert,
-              anyKey(rows / 10, random),
-              bytes(FILE_BYTES, random));
+          client.send(table.insert, anyKey(rows / 10, random), bytes(FILE_BYTES, random));
       default -> throw new IllegalStateException(this + " is not a write");
     };
   }
@@ -240,7 +251,8 @@ enum SuiteShape {
     };
   }
 
-  private static CompletionStage<?> byTag(ApacheClient client, String cql, long rows, RandomGenerator random) {
+  private static CompletionStage<?> byTag(
+      ApacheClient client, String cql, long rows, RandomGenerator random) {
     return client.send(cql, random.nextLong(rows / ROWS_PER_TAG)).rows(ROWS_PER_TAG);
   }
 

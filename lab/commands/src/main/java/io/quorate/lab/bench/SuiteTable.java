@@ -77,9 +77,15 @@ enum SuiteTable {
 
   SuiteTable(String columns) {
     this.columns = columns;
-    List<String> names = Pattern.compile("(?:^|, )([a-z]\\w*) ").matcher(columns).results().map(each -> each.group(1)).toList();
+    List<String> names =
+        Pattern.compile("(?:^|, )([a-z]\\w*) ")
+            .matcher(columns)
+            .results()
+            .map(each -> each.group(1))
+            .toList();
     this.insert =
-        "INSERT INTO %s (%s) VALUES (?%s)".formatted(this, String.join(", ", names), ", ?".repeat(names.size() - 1));
+        "INSERT INTO %s (%s) VALUES (?%s)"
+            .formatted(this, String.join(", ", names), ", ?".repeat(names.size() - 1));
   }
 
   @Override

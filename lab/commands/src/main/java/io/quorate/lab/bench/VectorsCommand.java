@@ -198,7 +198,8 @@ final class VectorsCommand implements Callable<Integer> {
       List<SuiteServer> servers, String request, String cql, List<ExactNeighbours> queries) {
     List<Searches> searches =
         servers.stream().map(server -> new Searches(server, cql, queries)).toList();
-    List<SuiteResult> measured = compared.inTurns(request, 1, SEARCHES_IN_FLIGHT, seconds, searches);
+    List<SuiteResult> measured =
+        compared.inTurns(request, 1, SEARCHES_IN_FLIGHT, seconds, searches);
     for (Searches done : searches) {
       double recall = done.found.doubleValue() / done.wanted.sum();
       report(request, done.server, recall, measured.get(searches.indexOf(done)));

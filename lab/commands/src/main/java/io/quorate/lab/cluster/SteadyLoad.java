@@ -33,7 +33,6 @@ public final class SteadyLoad implements AutoCloseable {
   /** A successful request that takes longer than this is reported as trouble. */
   private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-
   /** The size of the random bytes in a {@link Write#LARGE} row. */
   public static final int FILLER_BYTES = 10_000;
 
@@ -176,7 +175,10 @@ public final class SteadyLoad implements AutoCloseable {
     long now = System.nanoTime();
     tally.time(begin);
     if (failure != null) {
-      Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+      Throwable cause =
+          failure instanceof CompletionException && failure.getCause() != null
+              ? failure.getCause()
+              : failure;
       tally.failed(cause, isWrite && isUnknown(cause));
       onTrouble.accept(ErrorText.describe(cause));
       return;
@@ -202,7 +204,6 @@ public final class SteadyLoad implements AutoCloseable {
     Row row = page == null ? null : page.first();
     return row != null && value(key).equals(row.getString("v"));
   }
-
 
   /** Returns whether a failed write may have been applied. */
   private static boolean isUnknown(Throwable failure) {
@@ -243,7 +244,6 @@ public final class SteadyLoad implements AutoCloseable {
     Pause.untilEnded(thread);
     underWay.arriveAndAwaitAdvance();
   }
-
 
   public synchronized Tally.Totals totals() {
     return tally.totals(name, staleReads, acknowledged.size());

@@ -4,7 +4,8 @@
  * <ul>
  *   <li>{@link FaultProxy}: delays or holds back the messages between nodes. A {@link Bottleneck}
  *       limits their rate.
- *   <li>{@link SteadyLoad}: writes and reads at a fixed rate. A {@link Tally} counts the results of a load.
+ *   <li>{@link SteadyLoad}: writes and reads at a fixed rate. A {@link Tally} counts the results of
+ *       a load.
  * </ul>
  */
 @NullMarked

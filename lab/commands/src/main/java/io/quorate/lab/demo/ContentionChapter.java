@@ -41,9 +41,7 @@ record ContentionChapter(Session session, TourOutput output) {
     Row granted = decide(take.formatted("worker 1"));
     Row refused = decide(take.formatted("worker 2"));
     output.claim(
-        isApplied(granted)
-            && !isApplied(refused)
-            && "worker 1".equals(refused.getString("owner")),
+        isApplied(granted) && !isApplied(refused) && "worker 1".equals(refused.getString("owner")),
         "worker 1 gets the lock; worker 2 is told that worker 1 has it");
     boolean released =
         isApplied(decide("DELETE FROM demo.locks WHERE name = 'invoices' IF owner = 'worker 1'"));
@@ -52,11 +50,14 @@ record ContentionChapter(Session session, TourOutput output) {
 
   private void uniqueName() {
     session.execute("CREATE TABLE demo.users (name text PRIMARY KEY, email text)");
-    String insert = "INSERT INTO demo.users (name, email) VALUES ('anna', 'anna@%s.example') IF NOT EXISTS";
-    long count = together(client -> decide(insert.formatted(client))).stream().filter(ContentionChapter::isApplied).count();
+    String insert =
+        "INSERT INTO demo.users (name, email) VALUES ('anna', 'anna@%s.example') IF NOT EXISTS";
+    long count =
+        together(client -> decide(insert.formatted(client))).stream()
+            .filter(ContentionChapter::isApplied)
+            .count();
     output.claim(
-        count == 1,
-        "%d clients register the user name 'anna' at once: %d gets it", CLIENTS, count);
+        count == 1, "%d clients register the user name 'anna' at once: %d gets it", CLIENTS, count);
   }
 
   private void stock() {
@@ -73,7 +74,11 @@ record ContentionChapter(Session session, TourOutput output) {
     int pieces = left == null ? -1 : left.getInt("pieces");
     output.claim(
         pieces == STOCK - sold,
-        "%d clients sell %d of %d lamps at once: %d are left", CLIENTS, sold, STOCK, pieces);
+        "%d clients sell %d of %d lamps at once: %d are left",
+        CLIENTS,
+        sold,
+        STOCK,
+        pieces);
   }
 
   /** Sells some lamps, one by one. Returns their number. */

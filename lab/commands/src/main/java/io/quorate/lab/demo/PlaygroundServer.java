@@ -161,9 +161,12 @@ final class PlaygroundServer implements AutoCloseable {
       case "GET /state" -> Reply.json(ring.view(given.row(), playground.cuts(), controllingTab));
       case "GET /raft" -> Reply.json(ring.raftViews());
       case "GET /placement" -> Reply.json(ring.place(given.row()));
-      case "POST /cluster" -> Reply.after(() -> playground.start(given.oneOf("layout", List.of(Layout.values()))));
+      case "POST /cluster" ->
+          Reply.after(() -> playground.start(given.oneOf("layout", List.of(Layout.values()))));
       case "POST /links" -> Reply.after(() -> playground.cut(given.links()));
-      case "POST /node" -> Reply.after(() -> playground.apply(given.node(), given.oneOf("action", List.of(Action.values()))));
+      case "POST /node" ->
+          Reply.after(() ->
+              playground.apply(given.node(), given.oneOf("action", List.of(Action.values()))));
       case "POST /lead" -> Reply.after(() -> ring.transferLeadership(ring.node(given.node())));
       case "POST /write" ->
           Reply.json(requests.write(given.node(), given.row(), given.value(), given.level()));

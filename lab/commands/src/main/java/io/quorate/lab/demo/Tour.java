@@ -96,7 +96,8 @@ final class Tour implements AutoCloseable {
         double millis = (System.nanoTime() - begin) / 1e6;
         boolean read =
             ("written at " + level).equals(text(everywhere, readable(level), level.code()));
-        output.claim(read, "%-12s acknowledged in %.1f ms, read back at %s", level, millis, readable(level));
+        output.claim(
+            read, "%-12s acknowledged in %.1f ms, read back at %s", level, millis, readable(level));
       }
     }
   }
@@ -131,8 +132,7 @@ final class Tour implements AutoCloseable {
       cluster.kill(third);
       boolean seen = await(() -> upCount(first) == NODES - 1 && upCount(second) == NODES - 1);
       double seconds = (System.nanoTime() - killed) / 1e9;
-      output.claim(
-          seen, "the others see it down after %.1f s", seconds);
+      output.claim(seen, "the others see it down after %.1f s", seconds);
       Pause.millis(1_000);
     }
     Tally.Totals totals = load.totals();
@@ -143,12 +143,13 @@ final class Tour implements AutoCloseable {
     }
     output.claim(
         failed == 0 && totals.requests() > before,
-        "QUORUM kept working: %,d requests before the kill, %,d after it, %d failed", before, totals.requests() - before, failed);
+        "QUORUM kept working: %,d requests before the kill, %,d after it, %d failed",
+        before,
+        totals.requests() - before,
+        failed);
     Outcome all = attempt(() -> write(everywhere, ConsistencyLevel.ALL, 1, "to all"));
     output.print("a write at ALL: " + all);
-    output.claim(
-        all.lacksReplicas(3, 2),
-        "ALL is refused with exact counts: 3 required, 2 alive");
+    output.claim(all.lacksReplicas(3, 2), "ALL is refused with exact counts: 3 required, 2 alive");
   }
 
   private void hints() {
@@ -163,7 +164,9 @@ final class Tour implements AutoCloseable {
     boolean delivered = await(() -> hints(HintCounts::pending) == 0);
     output.claim(
         delivered,
-        "node 3 is back: %d delivered, %d pending", hints(HintCounts::delivered), hints(HintCounts::pending));
+        "node 3 is back: %d delivered, %d pending",
+        hints(HintCounts::delivered),
+        hints(HintCounts::pending));
     try (Session asked = third.session().build()) {
       int there = 0;
       for (int id = 0; id < MISSED_WRITES; id++) {
@@ -171,7 +174,9 @@ final class Tour implements AutoCloseable {
       }
       output.claim(
           there == MISSED_WRITES,
-          "%d of %d missed writes are read from node 3 at ONE", there, MISSED_WRITES);
+          "%d of %d missed writes are read from node 3 at ONE",
+          there,
+          MISSED_WRITES);
     }
   }
 
@@ -205,7 +210,8 @@ final class Tour implements AutoCloseable {
       String after = text(asked, ConsistencyLevel.ONE, id);
       output.claim(
           "new".equals(after) && repaired > 0,
-          "node 3 at ONE now reads '" + after + "'; read repairs: %d more", repaired);
+          "node 3 at ONE now reads '" + after + "'; read repairs: %d more",
+          repaired);
 
       output.chapter("Rows that nobody reads: the replicas compare them automatically");
       output.print("node 3 has also missed a deletion and a change; this takes up to a minute");
@@ -238,8 +244,7 @@ final class Tour implements AutoCloseable {
       Outcome quorum = attempt(() -> write(asked, ConsistencyLevel.QUORUM, 900, "to two"));
       output.print("a write at QUORUM: " + quorum);
       output.claim(
-          quorum.lacksReplicas(2, 1),
-          "QUORUM is refused with exact counts: 2 required, 1 alive");
+          quorum.lacksReplicas(2, 1), "QUORUM is refused with exact counts: 2 required, 1 alive");
       Outcome one = attempt(() -> write(asked, ConsistencyLevel.ONE, 900, "to one"));
       output.claim(
           one.error() == null && "to one".equals(text(asked, ConsistencyLevel.ONE, 900)),

@@ -20,7 +20,8 @@
  *   <li>{@code PlaygroundNode}: one node, the faults that it has, and its last report.
  *   <li>{@code TracedRequests}: a write, a read or a schema change, and its messages.
  *   <li>{@code SentRequests}: the versions of each row, and the names of the new tables.
- *   <li>{@code Accounts}: two clients that add to one balance, with or without {@code IF}, or that send money, by logged batches or by transactions.
+ *   <li>{@code Accounts}: two clients that add to one balance, with or without {@code IF}, or that
+ *       send money, by logged batches or by transactions.
  *   <li>{@code PlaygroundServer}: the HTTP interface for the page.
  *   <li>{@code DefaultBrowser}: opens the page.
  * </ul>

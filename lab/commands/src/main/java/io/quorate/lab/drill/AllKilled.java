@@ -37,13 +37,16 @@ final class AllKilled extends Drill {
     stage.start(stage.nodes());
     report.step("healthy", (System.nanoTime() - started) / 1e9, "all are ready and see each other");
     Optional<Event> elected =
-        stage.eventLog().await(started, event -> event.type() == EventType.LEADS, Stage.TIMEOUT_SECONDS);
+        stage
+            .eventLog()
+            .await(started, event -> event.type() == EventType.LEADS, Stage.TIMEOUT_SECONDS);
     report.step("elect", started, elected, "the metadata ring has a leader");
     boolean serves = Stage.await(() -> load.lastSuccessNanos() - started > 0);
     report.stepUntilNow("route", started, serves, "the existing driver session gets answers again");
     stage.hold();
     stage.stepHints(started, "the start");
-    List<String> changed = Stage.names(stage.nodes().stream().filter(node -> !metadata(node).equals(before)).toList());
+    List<String> changed =
+        Stage.names(stage.nodes().stream().filter(node -> !metadata(node).equals(before)).toList());
     stage.verifyWrites(started);
     report.promise(
         changed.isEmpty(),

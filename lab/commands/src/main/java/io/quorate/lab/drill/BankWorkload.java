@@ -161,8 +161,6 @@ final class BankWorkload implements AutoCloseable {
     }
   }
 
-
-
   /** Returns the number of acknowledged transfers. */
   synchronized long acknowledged() {
     return acknowledged;
@@ -193,6 +191,7 @@ final class BankWorkload implements AutoCloseable {
             && last.transfers() <= acknowledged + totals.unknown(),
         "the bank has %s; %,d were acknowledged, %,d are unknown",
         last,
-        acknowledged, totals.unknown());
+        acknowledged,
+        totals.unknown());
   }
 }

@@ -118,7 +118,9 @@ final class Cut extends Drill {
   private static boolean awaitIsolation(
       Stage stage, NodeDirectory cut, List<NodeDirectory> others, long begin) {
     EventLog log = stage.eventLog();
-    return others.stream().allMatch(other -> log.awaitAll(begin, List.of(cut.name()), other.name(), EventType.DOWN, 30).isPresent());
+    return others.stream()
+        .allMatch(other ->
+            log.awaitAll(begin, List.of(cut.name()), other.name(), EventType.DOWN, 30).isPresent());
   }
 
   /** Sends requests at QUORUM to the isolated node; they must be refused at once. */
@@ -136,7 +138,8 @@ final class Cut extends Drill {
                 .withConsistency(ConsistencyLevel.QUORUM));
         said = "an answer";
       } catch (ServerException | ConnectionException e) {
-        refused += e instanceof ServerException error && error.code() == ErrorCode.UNAVAILABLE ? 1 : 0;
+        refused +=
+            e instanceof ServerException error && error.code() == ErrorCode.UNAVAILABLE ? 1 : 0;
         said = ErrorText.describe(e);
       }
       longestMillis = Math.max(longestMillis, (System.nanoTime() - begin) / 1e6);

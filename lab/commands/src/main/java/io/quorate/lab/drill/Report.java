@@ -123,7 +123,6 @@ final class Report {
     return skipped != null;
   }
 
-
   /** The guarantees that did not hold. */
   List<String> broken() {
     return notKept(false);

@@ -91,9 +91,14 @@ final class Stage implements AutoCloseable {
     nodes().forEach(node -> builder.contactPoint(node.cqlAddress()));
     this.driver = open(builder);
     String factors =
-        nodes().stream().map(node -> "'" + node.config().datacenter() + "': 3").distinct().collect(Collectors.joining(", "));
+        nodes().stream()
+            .map(node -> "'" + node.config().datacenter() + "': 3")
+            .distinct()
+            .collect(Collectors.joining(", "));
     driver.execute(
-        "CREATE KEYSPACE drill WITH replication = {'class': 'NetworkTopologyStrategy', " + factors + "}");
+        "CREATE KEYSPACE drill WITH replication = {'class': 'NetworkTopologyStrategy', "
+            + factors
+            + "}");
     driver.execute("CREATE TABLE " + TABLE + " " + SteadyLoad.COLUMNS);
     driver.addListener(
         new NodeListener() {
@@ -487,10 +492,16 @@ final class Stage implements AutoCloseable {
   private static List<Long> missing(Session session, ConsistencyLevel level, List<Long> keys) {
     PreparedStatement read = session.prepare("SELECT v FROM " + TABLE + " WHERE id = ?");
     Function<Long, Optional<Long>> unlessFound =
-        key -> session.executeAsync(read.bind(key).withConsistency(level))
-                .handle((page, _) -> SteadyLoad.hasRow(page, key) ? Optional.<Long>empty() : Optional.of(key))
+        key ->
+            session
+                .executeAsync(read.bind(key).withConsistency(level))
+                .handle((page, _) ->
+                    SteadyLoad.hasRow(page, key) ? Optional.<Long>empty() : Optional.of(key))
                 .join();
-    return keys.stream().gather(Gatherers.mapConcurrent(CONCURRENT_READS, unlessFound)).flatMap(Optional::stream).toList();
+    return keys.stream()
+        .gather(Gatherers.mapConcurrent(CONCURRENT_READS, unlessFound))
+        .flatMap(Optional::stream)
+        .toList();
   }
 
   /** Adds the guarantee that no request failed. */

@@ -87,7 +87,8 @@ public final class LabCommand implements Callable<Integer> {
         };
     if (html != null) {
       Path file = html;
-      LabPage page = new LabPage(scenario.title, seed, report.strips(), report.broken(), report.text());
+      LabPage page =
+          new LabPage(scenario.title, seed, report.strips(), report.broken(), report.text());
       CommandFailed.run("cannot write the page", () -> Files.writeString(file, page.html()));
       progress("the page is in " + file);
     }

@@ -236,7 +236,8 @@ public final class SimCommand implements Callable<Integer> {
     }
     if (summary.total().failures() > 0) {
       SimSearch.Line total = summary.total();
-      throw new CommandFailed(total.failures() + " of " + total.seeds() + " runs violated a guarantee");
+      throw new CommandFailed(
+          total.failures() + " of " + total.seeds() + " runs violated a guarantee");
     }
   }
 

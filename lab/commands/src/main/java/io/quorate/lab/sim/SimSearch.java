@@ -87,7 +87,8 @@ final class SimSearch {
         if (each.seeds > 0) {
           text.add(format.formatted(each.name(), each.seeds, each.thenCrash, each.thenAbsence));
         } else {
-          unreached.append("\nnever reached: " + each.name() + (each.test == null ? "" : "; see " + each.test));
+          unreached.append(
+              "\nnever reached: " + each.name() + (each.test == null ? "" : "; see " + each.test));
         }
       }
       return text.toString() + unreached;

@@ -123,7 +123,8 @@ class BenchTest {
     }
     Measurements measured =
         new Measurements(
-            "write", new Interval(2, 2, latency, 3, new ProcessUsage(9_000, 1 << 20)),
+            "write",
+            new Interval(2, 2, latency, 3, new ProcessUsage(9_000, 1 << 20)),
             Map.of("UNAVAILABLE", 3L),
             5_000,
             OptionalDouble.of(0.034),
@@ -178,7 +179,12 @@ class BenchTest {
     assertThat(Interval.lastTenth(growing).getMinValue()).isEqualTo(370);
     Measurements measured =
         new Measurements(
-            "write", new Interval(40, 40, latencies(1, 1), 0, null), Map.of(), 0, OptionalDouble.empty(), growing);
+            "write",
+            new Interval(40, 40, latencies(1, 1), 0, null),
+            Map.of(),
+            0,
+            OptionalDouble.empty(),
+            growing);
     assertThat(measured.text())
         .endsWith("  p99, us        first tenth of the run 40 · last tenth 400\n");
     assertThat(measured.json())
