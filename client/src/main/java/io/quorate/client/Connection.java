@@ -72,7 +72,11 @@ final class Connection {
    *
    * @param traceId null unless the request was traced
    */
-  record Reply(Response response, List<String> warnings, @Nullable UUID traceId, @Nullable CustomPayload payload) {}
+  record Reply(
+      Response response,
+      List<String> warnings,
+      @Nullable UUID traceId,
+      @Nullable CustomPayload payload) {}
 
   /** Receives the result of a request. Called once, on the event loop. */
   interface Callback {
@@ -109,8 +113,6 @@ final class Connection {
     default @Nullable ResultMetadata known() {
       return null;
     }
-
-
 
     void responded(Reply reply);
 
@@ -786,7 +788,12 @@ final class Connection {
       if (keyspaces != null && response instanceof Response.SetKeyspace use) {
         keyspaces.switchedTo(use.keyspace());
       }
-      callback.responded(new Reply(response, ResponseCodec.warnings(envelope), ResponseCodec.traceId(envelope), ResponseCodec.payload(envelope)));
+      callback.responded(
+          new Reply(
+              response,
+              ResponseCodec.warnings(envelope),
+              ResponseCodec.traceId(envelope),
+              ResponseCodec.payload(envelope)));
     } catch (ProtocolException e) {
       callback.failed(new ConnectionException(text(address) + ": " + e.getMessage(), e));
     }

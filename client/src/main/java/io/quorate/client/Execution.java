@@ -80,8 +80,6 @@ final class Execution implements Connection.Callback {
   /** The number of times that all nodes have been tried in vain. */
   private int rounds;
 
-
-
   /** The number of statements that were prepared again on the present node. */
   private int preparations;
 
@@ -124,7 +122,9 @@ final class Execution implements Connection.Callback {
     if (timestamp == null) {
       execution.sendFirst();
     } else {
-      execution.after(timestamp, micros -> {
+      execution.after(
+          timestamp,
+          micros -> {
             execution.timestampMicros = micros;
             execution.sendFirst();
           });
@@ -134,11 +134,13 @@ final class Execution implements Connection.Callback {
 
   /** Goes on after an earlier step. If that or the next step fails, so does the statement. */
   private <T> void after(CompletableFuture<T> earlier, Consumer<T> next) {
-    earlier.thenAccept(next).whenComplete((nothing, error) -> {
-            if (error != null) {
-              future.completeExceptionally(BlockingCall.unwrapped(error));
-            }
-          });
+    earlier
+        .thenAccept(next)
+        .whenComplete((nothing, error) -> {
+          if (error != null) {
+            future.completeExceptionally(BlockingCall.unwrapped(error));
+          }
+        });
   }
 
   private void sendFirst() {
@@ -305,11 +307,11 @@ final class Execution implements Connection.Callback {
     return known;
   }
 
-
-
   @Override
   public void responded(Connection.Reply reply) {
-    session.log().serverWarnings(Objects.requireNonNull(node).address(), statement, reply.warnings());
+    session
+        .log()
+        .serverWarnings(Objects.requireNonNull(node).address(), statement, reply.warnings());
     if (reply.response() instanceof Response.Result result) {
       succeeded(Objects.requireNonNull(node), result, reply);
     } else if (reply.response() instanceof Response.Failure failure) {
@@ -347,7 +349,8 @@ final class Execution implements Connection.Callback {
     boolean hasMore = result instanceof Response.Rows rows && rows.pagingState() != null;
     Statement paged = hasMore ? statement.inKeyspace(keyspace) : statement;
     ResultPage page =
-        ResultPage.of(coordinator.address(), result, reply.warnings(), reply.traceId(), session, paged);
+        ResultPage.of(
+            coordinator.address(), result, reply.warnings(), reply.traceId(), session, paged);
     Boolean applied = payload == null ? null : payload.applied();
     future.complete(applied == null ? page : page.ofTransaction(applied));
   }
@@ -396,7 +399,9 @@ final class Execution implements Connection.Callback {
   private void repeatAtOnlyNode(ServerException unavailable) {
     NodePool asked = Objects.requireNonNull(node);
     Connection here = Objects.requireNonNull(connection);
-    after(asked.defaultLevel().isOnlyNode(here, statement, deadlineNanos), isOnly -> {
+    after(
+        asked.defaultLevel().isOnlyNode(here, statement, deadlineNanos),
+        isOnly -> {
           if (isOnly) {
             onlyNode = asked;
             send(here);
@@ -601,8 +606,6 @@ final class Execution implements Connection.Callback {
     public void answeredAfter(long nanos, LatencyRecorder latencies) {
       latencies.record(nanos);
     }
-
-
 
     @Override
     public void responded(Connection.Reply reply) {

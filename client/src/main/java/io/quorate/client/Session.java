@@ -234,7 +234,8 @@ public final class Session implements AutoCloseable {
   private CompletableFuture<ResultPage> start(Statement statement, Call call) {
     try {
       return statement.isUnbound()
-          ? bindAndExecute(statement.convertedBy(config.codecs()), keyspaceOf(statement), call, true)
+          ? bindAndExecute(
+              statement.convertedBy(config.codecs()), keyspaceOf(statement), call, true)
           : Execution.start(this, statement, call);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e); // observers and subscribers see only the future
@@ -275,7 +276,6 @@ public final class Session implements AutoCloseable {
           return bindAndExecute(statement, inKeyspace, call, false);
         });
   }
-
 
   /**
    * Returns a future that fails at the deadline. Other statements with the same text may wait for

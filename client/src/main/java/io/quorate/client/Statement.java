@@ -447,7 +447,6 @@ public final class Statement {
     return copy;
   }
 
-
   TextKind kind() {
     if (prepared != null) {
       return prepared.kind();
