@@ -49,8 +49,8 @@ public final class SimulatedCluster {
   private final Map<String, Node> nodes = new HashMap<>();
   private final TreeMap<String, Environment> environments = new TreeMap<>();
   private final List<Endpoint> voters = new ArrayList<>();
-  private final NodeSettings settings;
-  private final Map<String, NodeSettings.OfHost> hostSettings = new HashMap<>();
+  private final SimulatedSettings settings;
+  private final Map<String, SimulatedSettings.OfHost> hostSettings = new HashMap<>();
   private final TreeSet<String> mayFail = new TreeSet<>();
   private final Map<String, String> advertised = new TreeMap<>();
   private int freshAddresses;
@@ -68,7 +68,7 @@ public final class SimulatedCluster {
 
   /** Creates hosts for a new cluster. The first three or five nodes vote in its metadata ring. */
   public SimulatedCluster(SimulatedWorld world, int nodeCount) {
-    this.settings = new NodeSettings(world.seed());
+    this.settings = new SimulatedSettings(world.seed());
     this.world = world;
     this.story = new Story(world);
     int voterCount = nodeCount >= 5 ? 5 : Math.min(3, nodeCount);
@@ -81,12 +81,12 @@ public final class SimulatedCluster {
     }
   }
 
-  public NodeSettings settings() {
+  public SimulatedSettings settings() {
     return settings;
   }
 
-  public NodeSettings.OfHost settings(SimulatedHost host) {
-    return hostSettings.computeIfAbsent(host.name(), _ -> new NodeSettings.OfHost());
+  public SimulatedSettings.OfHost settings(SimulatedHost host) {
+    return hostSettings.computeIfAbsent(host.name(), _ -> new SimulatedSettings.OfHost());
   }
 
   /** Adds a host. Its node is started by {@link #start}, and is no initial voter. */
@@ -400,7 +400,7 @@ public final class SimulatedCluster {
 
   private NodeConfig config(SimulatedHost host, boolean isImpostor) {
     String address = host.name();
-    NodeSettings.OfHost own = settings(host);
+    SimulatedSettings.OfHost own = settings(host);
     NodeConfig.Addresses addresses =
         new NodeConfig.Addresses(
             world.links().addressOf(address),

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * starts, so a change concerns only the nodes that start afterwards. Most are keys of {@code
  * quorate.yaml}.
  */
-public final class NodeSettings {
+public final class SimulatedSettings {
   private static final long BYTES = 4 << 20;
 
   /** Small, because a start reads whole segments. */
@@ -122,7 +122,7 @@ public final class NodeSettings {
     @Nullable List<Endpoint> seeds;
   }
 
-  NodeSettings(long seed) {
+  SimulatedSettings(long seed) {
     // The last digit of a seed may choose the faults, so it must not fix these sizes too.
     long variant = seed + seed / 10;
     // With half of the seeds, a row of a few cells is stored in pieces and read in parts.
