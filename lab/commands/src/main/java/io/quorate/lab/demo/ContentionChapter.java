@@ -50,10 +50,9 @@ record ContentionChapter(Session session, TourOutput output) {
 
   private void uniqueName() {
     session.execute("CREATE TABLE demo.users (name text PRIMARY KEY, email text)");
-    String insert =
-        "INSERT INTO demo.users (name, email) VALUES ('anna', 'anna@%s.example') IF NOT EXISTS";
+    String insert = "INSERT INTO demo.users (name, email) VALUES ('anna', 'anna@";
     long count =
-        together(client -> decide(insert.formatted(client))).stream()
+        together(client -> decide(insert + client + ".example') IF NOT EXISTS")).stream()
             .filter(ContentionChapter::isApplied)
             .count();
     output.claim(

@@ -122,7 +122,7 @@ public final class SimulatedRestore {
         answer ->
             clearing
                 .run(() -> answer.accept(""))
-                .ifFailed(answer::accept)
+                .ifFailed(answer)
                 .start(cluster.shard(via, 0)));
   }
 

@@ -2,8 +2,8 @@
  * A cluster of real nodes on simulated hosts, and the means to use it.
  *
  * <ul>
- *   <li>{@link SimulatedCluster}: the nodes, with their {@link SimulatedSettings}. Its {@link Story}
- *       tells what has happened to them.
+ *   <li>{@link SimulatedCluster}: the nodes, with their {@link SimulatedSettings}. Its {@link
+ *       Story} tells what has happened to them.
  *   <li>{@link CqlClient}: sends statements. {@link Registers} and {@link SmallRows} read and write
  *       the tables of workloads. {@link LoggedBatches} meet the cuts of backups, and {@link
  *       BatchCopies} knows their logs. {@link RivalWriters} meet in one row. A {@link RequestWatch}
