@@ -120,10 +120,7 @@ public final class SimulatedRestore {
         via,
         "an auto snapshot is not cleared",
         answer ->
-            clearing
-                .run(() -> answer.accept(""))
-                .ifFailed(answer)
-                .start(cluster.shard(via, 0)));
+            clearing.run(() -> answer.accept("")).ifFailed(answer).start(cluster.shard(via, 0)));
   }
 
   /** Runs a command at a node until it answers with an empty text, or with a failure. */

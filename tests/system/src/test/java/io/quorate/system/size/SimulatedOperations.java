@@ -79,10 +79,10 @@ final class SimulatedOperations implements Dimension.Database {
   /** Starts a cluster, and fills it. */
   SimulatedOperations(Dimension dimension, int size) {
     tables = dimension.tables(size);
-    cluster.setHintWindow(HINT_WINDOW_MILLIS);
-    cluster.setMemtableMaxAge(HOURS.toMillis(1));
+    cluster.settings().hintWindowMillis = HINT_WINDOW_MILLIS;
+    cluster.settings().memtableMaxAgeMillis = HOURS.toMillis(1);
     if (dimension != Dimension.SLOW_DISK) { // its writes should fill the memtables
-      cluster.setMemtableBytes(DEFAULT_MEMTABLE_BYTES);
+      cluster.settings().memtableBytes = DEFAULT_MEMTABLE_BYTES;
     }
     cluster.startAll();
     world.runFor(SECONDS.toNanos(2));
@@ -187,9 +187,9 @@ final class SimulatedOperations implements Dimension.Database {
     try {
       String key = newKey();
       first.disk().replace(KEYS, key.getBytes(US_ASCII));
-      cluster.setEncryptionKeys(new KeySource.InFile(KEYS));
+      cluster.settings().encryptionKeys = new KeySource.InFile(KEYS);
       restart(first);
-      cluster.setEncryptionKeys(null);
+      cluster.settings().encryptionKeys = null;
       List<UUID> ids = node().engine().tableIds();
       List<Done> ended = new ArrayList<>();
       ids.forEach(id -> node().engine().maintenance().encrypt(id, orFail(ended::add)));
