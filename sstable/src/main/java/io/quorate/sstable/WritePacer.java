@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * for its {@link WriteThrottle}:
  *
  * <ul>
- *   <li>With a {@link Backlog}: the measured speed of merges, halved for each eight runs. The
- *       backlog then settles where the rate fits the disk and the write amplification, although
+ *   <li>With a {@link Backlog}: a share of the measured speed of merges, which falls with each run.
+ *       The backlog then settles where the rate fits the disk and the write amplification, although
  *       neither is known. CockroachDB's admission control has the same idea.
  *   <li>With memtables that are 70 % full: the rate at which the free memory would last two
  *       seconds. Each table gets the share that it has of the used memory.

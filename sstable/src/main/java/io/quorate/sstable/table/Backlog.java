@@ -11,7 +11,7 @@ package io.quorate.sstable.table;
 public record Backlog(int runs, boolean isOfGarbage, boolean pacesWrites) {
   public static final Backlog NONE = new Backlog(0, false, false);
 
-  /** At this backlog, merges no longer pause, and writes may be half as fast as they are. */
+  /** At this backlog, merges no longer pause, and writes may be 0.4 times as fast. */
   public static final int PACED = 8;
 
   /** Above this backlog, writes are refused if a delay does not slow them down enough. */
@@ -31,12 +31,13 @@ public record Backlog(int runs, boolean isOfGarbage, boolean pacesWrites) {
   public static final int SHARED_REFUSED = 2 * SLOWEST;
 
   /**
-   * Returns the rate of writes, as a multiple of the speed of merges. It halves with each eight
-   * runs, which keeps it steady, and with each four above {@link #USUAL}, which limits the backlog.
+   * Returns the rate of writes, as a multiple of the speed of merges. It is a half at five runs, a
+   * third at ten, and so on. So it falls early, and changes little while runs pile up during a long
+   * merge. Above {@link #USUAL} it also halves with each four runs, which limits the backlog.
    */
   public double rateFactor() {
     int counted = Math.min(runs, SLOWEST);
-    return Math.pow(0.5, (counted + Math.max(0, counted - USUAL)) / 8.0);
+    return Math.pow(0.5, Math.max(0, counted - USUAL) / 4.0) / (1 + counted / 5.0);
   }
 
   /** Returns whether the backlog has grown beyond that of the least rate. */
