@@ -59,7 +59,7 @@ final class RepairMistakes {
               List.of(Fault.IMPORTS),
               new Edit(
                   "sstable.snapshot.SnapshotImport",
-                  "oldestMicros(piece) < purgedMicros",
+                  "oldestMicros(input) < purgedMicros",
                   "false")),
           mistake(
               "CLOSES_WITHOUT_FLUSH",

@@ -231,7 +231,7 @@ public final class SnapshotImport {
   /** Returns the ids of the tables that would get rows. */
   SortedSet<UUID> targetTables() throws IOException {
     SortedSet<UUID> ids = new TreeSet<>();
-    pieces(sources(), new TreeSet<>()).forEach(piece -> ids.add(piece.table().id()));
+    inputs(sources(), new TreeSet<>()).forEach(input -> ids.add(input.table().id()));
     laterTables().forEach(table -> ids.add(table.target().id()));
     return ids;
   }
@@ -254,9 +254,9 @@ public final class SnapshotImport {
    *
    * @param names receives the names of their tables
    */
-  private List<ImportedFile> pieces(List<SnapshotManifest> sources, Set<String> names)
+  private List<ImportedFile> inputs(List<SnapshotManifest> sources, Set<String> names)
       throws IOException {
-    List<ImportedFile> pieces = new ArrayList<>();
+    List<ImportedFile> inputs = new ArrayList<>();
     Map<UUID, List<TokenRange>> unowned = unownedTokens(sources);
     for (SnapshotManifest source : sources) {
       for (SavedTable table : source.tables()) {
@@ -264,33 +264,33 @@ public final class SnapshotImport {
           names.add(table.name());
           List<TokenRange> current = new ArrayList<>(table.owned());
           current.addAll(unowned.getOrDefault(table.id(), List.of()));
-          addPieces(source.origin(), table, current, pieces);
+          addInputs(source.origin(), table, current, inputs);
         }
       }
     }
     if (names.isEmpty() && request.later() == null) {
       throw new IOException("snapshot " + request.name() + " has no such table");
     }
-    return pieces;
+    return inputs;
   }
 
   Imported run(StorageTask task) throws IOException {
     List<SnapshotManifest> sources = sources();
     Set<String> names = new TreeSet<>();
-    List<ImportedFile> pieces = pieces(sources, names);
+    List<ImportedFile> inputs = inputs(sources, names);
     WritesAfterSnapshot later = request.later();
     Map<UUID, Replayed> replayed = new TreeMap<>();
     for (WritesAfterSnapshot.Written table : laterTables()) {
       names.add(table.name());
       replayed.put(table.sourceId(), new Replayed(sources.getFirst().origin(), table));
     }
-    long fileBytes = pieces.stream().mapToLong(piece -> piece.file().bytes()).sum();
+    long fileBytes = inputs.stream().mapToLong(input -> input.file().bytes()).sum();
     long bytes = fileBytes + (later == null ? 0 : later.bytes());
     task.begin(request.onlyVerify() ? bytes : bytes + fileBytes);
     CheckedCopy copy = new CheckedCopy(files, tableFiles.pacer(), task);
-    int damagedFiles = verify(pieces, copy);
-    refuseDeletedRows(pieces);
-    List<ImportMerge> merges = ImportMerge.plan(tableFiles, store, pieces, this::statistics);
+    int damagedFiles = verify(inputs, copy);
+    refuseDeletedRows(inputs);
+    List<ImportMerge> merges = ImportMerge.plan(tableFiles, store, inputs, this::statistics);
     if (request.onlyVerify()) {
       if (later != null) {
         damagedFiles +=
@@ -305,7 +305,7 @@ public final class SnapshotImport {
             merges, replayed.values().stream().mapToLong(each -> each.ownedBytes).sum(), task);
       }
       merges = List.of();
-      pieces.clear();
+      inputs.clear();
       staged.clear();
     }
     // Told before and after, so that neither a crash nor a concurrent snapshot hides the import.
@@ -315,7 +315,7 @@ public final class SnapshotImport {
       if (later != null && !request.onlyVerify()) {
         damagedFiles += replay(later, replayed, task);
       }
-      refuseDeletedRows(pieces); // more tombstones may have been purged meanwhile
+      refuseDeletedRows(inputs); // more tombstones may have been purged meanwhile
       request.targets().confirm();
     } catch (IOException e) {
       staged.values().forEach(one -> tableFiles.discard(one.sstables()));
@@ -341,33 +341,33 @@ public final class SnapshotImport {
    * @return number of damaged files
    * @throws CorruptFileException when a file is damaged and damaged files must not be skipped
    */
-  private int verify(List<ImportedFile> pieces, CheckedCopy copy) throws IOException {
+  private int verify(List<ImportedFile> inputs, CheckedCopy copy) throws IOException {
     Queue<ImportedFile> damaged = new ConcurrentLinkedQueue<>();
     tableFiles
         .parallelism()
         .forEach(
             "imports",
-            pieces,
-            piece -> {
+            inputs,
+            input -> {
               String problem =
                   request.exports().local() == null
-                      ? copy.problem(() -> store.open(piece.key()), piece.file())
-                      : damageOfBlocks(piece, copy);
+                      ? copy.problem(() -> store.open(input.key()), input.file())
+                      : damageOfBlocks(input, copy);
               if (problem != null && !request.skipDamaged()) {
-                throw new CorruptFileException(Path.of(store.describe(piece.key())), problem);
+                throw new CorruptFileException(Path.of(store.describe(input.key())), problem);
               }
               if (problem != null) {
-                damaged.add(piece);
+                damaged.add(input);
               }
             });
-    pieces.removeAll(damaged);
+    inputs.removeAll(damaged);
     return damaged.size();
   }
 
   /** A local file has no checksum of its own. Returns null if its blocks have no damage. */
-  private @Nullable String damageOfBlocks(ImportedFile piece, CheckedCopy copy) throws IOException {
+  private @Nullable String damageOfBlocks(ImportedFile input, CheckedCopy copy) throws IOException {
     try {
-      SSTable source = tableFiles.openElsewhere(store, piece.key());
+      SSTable source = tableFiles.openElsewhere(store, input.key());
       try {
         Snapshots.verifyBlocks(source, tableFiles.pacer());
       } finally {
@@ -377,15 +377,15 @@ public final class SnapshotImport {
     } catch (CorruptFileException | NoSuchFileException e) {
       return FileFailure.describe(e);
     } finally {
-      copy.advance(piece.file().bytes());
+      copy.advance(input.file().bytes());
     }
   }
 
   /** Fails if a file may have rows whose tombstones were purged. */
-  private void refuseDeletedRows(List<ImportedFile> pieces) throws IOException {
-    for (ImportedFile piece : pieces) {
-      long purgedMicros = piece.purgedMicros().getAsLong();
-      if (purgedMicros != Long.MIN_VALUE && oldestMicros(piece) < purgedMicros) {
+  private void refuseDeletedRows(List<ImportedFile> inputs) throws IOException {
+    for (ImportedFile input : inputs) {
+      long purgedMicros = input.purgedMicros().getAsLong();
+      if (purgedMicros != Long.MIN_VALUE && oldestMicros(input) < purgedMicros) {
         throw deletedRowsCouldReturn();
       }
     }
@@ -399,12 +399,12 @@ public final class SnapshotImport {
             + " for a copy, or with --replace to discard the present rows");
   }
 
-  private long oldestMicros(ImportedFile piece) throws IOException {
-    return statistics(piece).minTimestampMicros();
+  private long oldestMicros(ImportedFile input) throws IOException {
+    return statistics(input).minTimestampMicros();
   }
 
-  private SSTableStatistics statistics(ImportedFile piece) throws IOException {
-    SSTable source = tableFiles.openElsewhere(store, piece.key());
+  private SSTableStatistics statistics(ImportedFile input) throws IOException {
+    SSTable source = tableFiles.openElsewhere(store, input.key());
     try {
       return source.statistics();
     } finally {
@@ -436,11 +436,11 @@ public final class SnapshotImport {
     return tokens;
   }
 
-  private void addPieces(
+  private void addInputs(
       SnapshotManifest.Origin origin,
       SavedTable table,
       List<TokenRange> current,
-      List<ImportedFile> pieces)
+      List<ImportedFile> inputs)
       throws IOException {
     Target target = request.targets().of(origin, table.name());
     Table own = tableOf(target, table.name());
@@ -453,7 +453,7 @@ public final class SnapshotImport {
       if (file.missing()) {
         missingFiles++;
       } else {
-        pieces.add(
+        inputs.add(
             new ImportedFile(
                 origin.hostId(),
                 request.exports().fileKey(origin.hostId(), table, file),
@@ -633,23 +633,23 @@ public final class SnapshotImport {
     rewrittenFiles = withRows.stream().mapToInt(merge -> merge.files().size()).sum();
   }
 
-  private SSTable download(ImportedFile piece, CheckedCopy copy) throws IOException {
-    tableFiles.requireSpace(piece.table(), piece.file().bytes());
+  private SSTable download(ImportedFile input, CheckedCopy copy) throws IOException {
+    tableFiles.requireSpace(input.table(), input.file().bytes());
     return tableFiles.adopt(
-        piece.table(), path -> copy.download(store, piece.key(), path, piece.file()));
+        input.table(), path -> copy.download(store, input.key(), path, input.file()));
   }
 
   /** Returns the path of a local file that its table can take as it is; otherwise null. */
-  private @Nullable Path linkable(ImportedFile piece) throws IOException {
+  private @Nullable Path linkable(ImportedFile input) throws IOException {
     Path local = request.exports().local();
-    if (local == null || piece.columns() != null) {
+    if (local == null || input.columns() != null) {
       return null;
     }
-    SSTable source = tableFiles.openElsewhere(store, piece.key());
+    SSTable source = tableFiles.openElsewhere(store, input.key());
     try {
-      return source.hasEntriesIn(TokenRange.complement(piece.owned()))
+      return source.hasEntriesIn(TokenRange.complement(input.owned()))
           ? null
-          : local.resolve(piece.key());
+          : local.resolve(input.key());
     } finally {
       source.release();
     }
@@ -712,12 +712,12 @@ public final class SnapshotImport {
   /** Estimates the size of a merge whose files have no row in common. It errs on the high side. */
   private long mostBytes(ImportMerge merge) throws IOException {
     long bytes = 0;
-    for (ImportedFile piece : merge.files()) {
-      SSTableStatistics statistics = statistics(piece);
-      boolean grows = piece.table().settings().isWeakerThan(statistics.written());
-      bytes += Math.max(piece.file().bytes(), grows ? statistics.dataBytes() : 0);
+    for (ImportedFile input : merge.files()) {
+      SSTableStatistics statistics = statistics(input);
+      boolean grows = input.table().settings().isWeakerThan(statistics.written());
+      bytes += Math.max(input.file().bytes(), grows ? statistics.dataBytes() : 0);
       // The table may have further indexes by now, whose postings repeat values and keys.
-      bytes += 2L * piece.table().indexes().size() * statistics.dataBytes();
+      bytes += 2L * input.table().indexes().size() * statistics.dataBytes();
     }
     return bytes;
   }
