@@ -10,7 +10,6 @@ import io.quorate.sstable.snapshot.Snapshots;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -33,19 +32,11 @@ public record SnapshotContents(SnapshotManifest.Origin origin, Map<UUID, Snapsho
       @Nullable String keyspace,
       @Nullable String table) {
     checkExists(metadata, keyspace, table);
-    return of(
-        metadata,
-        hostId,
-        cluster,
-        SavedSchema.of(metadata, keyspace, table),
-        metadata.placement().readingNodes());
+    return of(metadata, hostId, cluster, SavedSchema.of(metadata, keyspace, table));
   }
 
-  /**
-   * @param hosts the nodes whose snapshots a restore needs
-   */
   public static SnapshotContents of(
-      ClusterMetadata metadata, UUID hostId, String cluster, SavedSchema schema, Set<UUID> hosts) {
+      ClusterMetadata metadata, UUID hostId, String cluster, SavedSchema schema) {
     Map<UUID, Snapshots.Named> tables = new LinkedHashMap<>();
     for (KeyspaceMetadata keyspace : schema.keyspaces().values()) {
       List<TokenRange> owned = metadata.placement().readTokens(hostId, keyspace.name());
@@ -60,7 +51,7 @@ public record SnapshotContents(SnapshotManifest.Origin origin, Map<UUID, Snapsho
             cluster,
             metadata.epoch(),
             own == null ? List.of() : own.tokens(),
-            List.copyOf(hosts),
+            List.copyOf(metadata.placement().readingNodes()),
             schema.encode()),
         tables);
   }

@@ -112,11 +112,7 @@ record TableRemoval(
           saved.put(keyspace.name(), keyspace.with(tables, keyspace.types()));
           SnapshotContents contents =
               SnapshotContents.of(
-                  before,
-                  hostId,
-                  cluster,
-                  SavedSchema.of(before, saved, this::isDropped),
-                  before.placement().readingNodes());
+                  before, hostId, cluster, SavedSchema.of(before, saved, this::isDropped));
           return new AutoSnapshots.Contents(contents.origin(), contents.tables());
         });
   }

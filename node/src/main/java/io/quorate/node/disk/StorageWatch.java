@@ -67,7 +67,7 @@ public final class StorageWatch {
   public void check(StorageEngine engine, Runnable then) {
     updateMetrics(engine, then);
     if (looks++ % LOOKS_BETWEEN_SNAPSHOTS == 0) {
-      engine.snapshots().list(new NewestSnapshot());
+      engine.snapshots().list(Callback.of(this::noteNewest, StorageWatch::warnOfSnapshots));
     }
   }
 
@@ -90,22 +90,17 @@ public final class StorageWatch {
         });
   }
 
-  private final class NewestSnapshot implements Callback<List<Snapshots.Listed>, IOException> {
-    @Override
-    public void succeeded(List<Snapshots.Listed> listed) {
-      long newest = 0;
-      for (Snapshots.Listed one : listed) {
-        newest = Math.max(newest, one.manifest() == null ? 0 : one.manifest().createdMillis());
-      }
-      newestSnapshotMillis = newest;
-    }
+  private void noteNewest(List<Snapshots.Listed> listed) {
+    newestSnapshotMillis =
+        listed.stream()
+            .mapToLong(one -> one.manifest() == null ? 0 : one.manifest().createdMillis())
+            .reduce(0, Math::max);
+  }
 
-    @Override
-    public void failed(IOException why) {
-      log.warn(
-          "cannot read the age of the last snapshot: {}. Its metric keeps the last value. Check the disk",
-          why.getMessage());
-    }
+  private static void warnOfSnapshots(IOException why) {
+    log.warn(
+        "cannot read the age of the last snapshot: {}. Its metric keeps the last value. Check the disk",
+        why.getMessage());
   }
 
   public WatchedFiles files() {

@@ -117,27 +117,23 @@ public final class Cleanup implements NodeService {
    * @param settled the metadata from before the pause
    */
   private Procedure reconcile(ClusterMetadata settled) {
-    List<Kept> tables = new ArrayList<>();
+    List<Procedure> tables = new ArrayList<>();
     clean.keySet().removeIf(keyspace -> settled.storedKeyspace(keyspace) == null);
     for (KeyspaceMetadata keyspace : settled.storedKeyspaces()) {
       List<TokenRange> tokens = keptTokens(settled, node.hostId(), keyspace.name());
       boolean hasChanged = !tokens.equals(clean.put(keyspace.name(), tokens));
       if (hasChanged && !tokens.equals(List.of(TokenRange.ALL))) {
-        keyspace.tables().values().forEach(table -> tables.add(new Kept(table, tokens)));
+        keyspace.tables().values().forEach(table -> tables.add(reconcileTable(table, tokens)));
       }
     }
-    return steps().forEach(tables, this::reconcileTable);
+    return steps().forEach(tables, each -> each);
   }
 
-  /** The tokens of a table whose rows this node keeps. */
-  private record Kept(TableMetadata table, List<TokenRange> tokens) {}
-
-  private Procedure reconcileTable(Kept kept) {
-    List<TokenRange> others = TokenRange.complement(kept.tokens);
+  private Procedure reconcileTable(TableMetadata table, List<TokenRange> kept) {
     return steps()
         .<Boolean>receive(
-            answer -> node.engine().hasEntriesIn(kept.table.id(), others, answer),
-            hasOthers -> hasOthers ? cleanUp(kept.table, kept.tokens) : NOTHING);
+            answer -> node.engine().hasEntriesIn(table.id(), TokenRange.complement(kept), answer),
+            hasOthers -> hasOthers ? cleanUp(table, kept) : NOTHING);
   }
 
   /** Removes the rows that are outside of some tokens, and that this node does not own now. */

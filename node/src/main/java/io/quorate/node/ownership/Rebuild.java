@@ -1,7 +1,6 @@
 package io.quorate.node.ownership;
 
-import io.quorate.environment.Callback;
-import io.quorate.environment.Done;
+import io.quorate.environment.Procedure;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -9,12 +8,9 @@ import io.quorate.metadata.schema.Replication;
 import io.quorate.node.core.NodeCore;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.StorageTask;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -177,32 +173,16 @@ public final class Rebuild {
             of.task());
 
     running = begun;
-    markAndStart(keyspaces.iterator(), begun);
+    Procedure.steps()
+        .forEach(keyspaces, name -> Procedure.steps().io(marker(name)::create))
+        .run(begun::start)
+        .ifFailed(why -> end(of, StorageTask.State.FAILED, "cannot record the rebuild: " + why))
+        .onlyWhile(() -> running == begun)
+        .start(node.shard());
   }
 
   private StreamingLog marker(String keyspace) {
     return streamingFactory.openLog(MARKER + keyspace, 0);
-  }
-
-  private void markAndStart(Iterator<String> keyspaces, Streaming begun) {
-    if (running != begun) {
-      return;
-    } else if (!keyspaces.hasNext()) {
-      begun.start();
-      return;
-    }
-    Callback<Done, IOException> marked =
-        Callback.of(
-            done -> markAndStart(keyspaces, begun),
-            failure -> {
-              if (running == begun) {
-                end(
-                    Objects.requireNonNull(job),
-                    StorageTask.State.FAILED,
-                    "cannot record the rebuild: " + failure.getMessage());
-              }
-            });
-    marker(keyspaces.next()).create(marked.on(node.shard()));
   }
 
   /** Deletes the log, since the next rebuild has to fetch all rows again. */

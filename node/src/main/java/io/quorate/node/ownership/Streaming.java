@@ -407,7 +407,8 @@ public final class Streaming {
       next.proceed();
     }
     if (!stopped && donePieces == subranges) {
-      end();
+      log.info("fetched all {} subranges, {} bytes", subranges, progress.bytes());
+      finish();
     }
   }
 
@@ -694,11 +695,6 @@ public final class Streaming {
             }
           });
     }
-  }
-
-  private void end() {
-    log.info("fetched all {} subranges, {} bytes", subranges, progress.bytes());
-    finish();
   }
 
   private void finish() {

@@ -7,6 +7,7 @@ import static io.quorate.environment.Procedure.steps;
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Procedure;
 import io.quorate.metadata.ring.NodeInfo;
+import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.row.TokenRange;
@@ -14,9 +15,10 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
- * The fetch of some tokens from one replica, in place of a damaged SSTable.
+ * The fetch of some tokens from one replica, in place of a damaged SSTable or for an undo.
  *
  * @param ofRegisters true for the Paxos registers of the tables, false for the rows of one table
  */
@@ -37,18 +39,23 @@ public record RefillFetch(
    */
   public Procedure all(
       RangeFetch.Services services, Progress progress, Function<String, Procedure> ifRefused) {
-    return fetch(services, progress, false, ifRefused);
+    return fetch(services, progress, UnaryOperator.identity(), ifRefused);
   }
 
   /** Fetches as much as a source with damaged SSTables can read. */
   public Procedure readable(RangeFetch.Services services, Progress progress) {
-    return fetch(services, progress, true, Procedure::fail);
+    return fetch(services, progress, RangeFetch::acceptingDamage, Procedure::fail);
+  }
+
+  /** Fetches everything, and converts it into the rows of another table. */
+  public Procedure into(RangeFetch.Services services, UnaryOperator<Mutation> conversion) {
+    return fetch(services, new Progress() {}, fetch -> fetch.into(conversion), Procedure::fail);
   }
 
   private Procedure fetch(
       RangeFetch.Services services,
       Progress progress,
-      boolean acceptsDamage,
+      UnaryOperator<RangeFetch> variant,
       Function<String, Procedure> ifRefused) {
     return steps()
         .<Procedure>receive(
@@ -64,8 +71,7 @@ public record RefillFetch(
                           tokens.last(),
                           listener)
                       .withRegistersOf(tables);
-              (acceptsDamage ? fetch.acceptingDamage() : fetch)
-                  .start(RangePosition.startOf(tokens.first()));
+              variant.apply(fetch).start(RangePosition.startOf(tokens.first()));
             },
             next -> next);
   }

@@ -35,8 +35,7 @@ import org.slf4j.LoggerFactory;
  *   <li>It plans all new requests with the new metadata.
  *   <li>It waits until earlier writes have ended, and replays their incomplete batches.
  *   <li>It waits until their hints and batches have been delivered. Hints for absent and joining
- *       nodes are kept. It reports if any are left, so that the purge waits for them. Before an
- *       upgrade is finalized, it goes on waiting instead.
+ *       nodes are kept. It reports if any are left, so that the purge waits for them.
  *   <li>It waits until the rows of damaged SSTables have been restored, and until the tables of its
  *       batches are marked.
  *   <li>It runs the {@link RoundCheck} of each feature. These may keep the horizon of its ranges.
@@ -116,14 +115,9 @@ final class RoundClosing {
     return steps()
         .sleep(node.settings().writeEndNanos())
         .await(this::replayBatches)
-        .await(noted ->
-            data.hints()
-                .mark(
-                    node.shard(),
-                    files -> {
-                      hintFiles = files;
-                      noted.run();
-                    }));
+        .<Map<UUID, Long>>receive(
+            marked -> data.hints().mark(node.shard(), marked),
+            files -> steps().run(() -> hintFiles = files));
   }
 
   /** A batch cannot wait until it is due, because this round may let the purge pass it. */

@@ -6,6 +6,7 @@ import io.quorate.coordinator.repair.TableRepair.Report;
 import io.quorate.coordinator.repair.TableRepair.Scope;
 import io.quorate.environment.Shard;
 import io.quorate.sstable.table.StorageTask;
+import io.quorate.sstable.table.StorageTask.State;
 import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -19,18 +20,8 @@ public final class TableRepairs {
   private final Shard shard;
   private final RepairService service;
   private final Consumer<StorageTask> tasks;
-  private final ArrayDeque<Wanted> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
   private boolean isRunning;
-
-  /**
-   * @param isObsolete returns whether the repair is no longer needed
-   */
-  private record Wanted(
-      StorageTask task,
-      Scope scope,
-      BooleanSupplier isObsolete,
-      LongConsumer progress,
-      Consumer<Report> ended) {}
 
   /**
    * @param shard runs all repairs
@@ -70,59 +61,48 @@ public final class TableRepairs {
     if (isShown) {
       tasks.accept(task);
     }
+    TableRepair.Listener listener =
+        new TableRepair.Listener() {
+          @Override
+          public boolean isCancelled() {
+            return task.isCancelled() || isObsolete.getAsBoolean();
+          }
+
+          @Override
+          public void compared(long bytes, double share) {
+            task.advance(bytes);
+            // Rows are spread evenly over the ring, so the share of the ring gives the total size.
+            task.begin((long) (task.doneBytes() / share));
+          }
+
+          @Override
+          public void repairedThrough(long token) {
+            progress.accept(token);
+          }
+
+          @Override
+          public void ended(Report report) {
+            State state = report.problems().isEmpty() ? State.DONE : State.FAILED;
+            task.end(isCancelled() ? State.CANCELLED : state, describe(report));
+            isRunning = false;
+            ended.accept(report);
+            next();
+          }
+        };
     shard.execute(() -> {
-      waiting.add(new Wanted(task, scope, isObsolete, progress, ended));
+      waiting.add(() -> {
+        task.begin(0);
+        service.repair(scope, listener);
+      });
       next();
     });
     return task;
   }
 
   private void next() {
-    Wanted wanted = isRunning ? null : waiting.poll();
-    if (wanted != null) {
+    if (!isRunning && !waiting.isEmpty()) {
       isRunning = true;
-      wanted.task.begin(0);
-      service.repair(wanted.scope, new Running(wanted));
-    }
-  }
-
-  private final class Running implements TableRepair.Listener {
-    private final Wanted wanted;
-
-    Running(Wanted wanted) {
-      this.wanted = wanted;
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return wanted.task.isCancelled() || wanted.isObsolete.getAsBoolean();
-    }
-
-    @Override
-    public void compared(long bytes, double share) {
-      wanted.task.advance(bytes);
-      // Rows are spread evenly over the ring, so the share of the ring gives the total size.
-      wanted.task.begin((long) (wanted.task.doneBytes() / share));
-    }
-
-    @Override
-    public void repairedThrough(long token) {
-      wanted.progress.accept(token);
-    }
-
-    @Override
-    public void ended(Report report) {
-      wanted.task.end(state(report), describe(report));
-      isRunning = false;
-      wanted.ended.accept(report);
-      next();
-    }
-
-    private StorageTask.State state(Report report) {
-      if (isCancelled()) {
-        return StorageTask.State.CANCELLED;
-      }
-      return report.problems().isEmpty() ? StorageTask.State.DONE : StorageTask.State.FAILED;
+      waiting.remove().run();
     }
   }
 

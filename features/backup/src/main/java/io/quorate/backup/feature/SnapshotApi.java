@@ -339,10 +339,6 @@ record SnapshotApi(NodeCore node, LocalImports imports, Retention retention) {
       return wanted.contains(name) ? keyspace : keyspace.with(tables, keyspace.types());
     });
     return SnapshotContents.of(
-        metadata,
-        hostId,
-        cluster,
-        SavedSchema.of(metadata, selected, _ -> false),
-        metadata.placement().readingNodes());
+        metadata, hostId, cluster, SavedSchema.of(metadata, selected, _ -> false));
   }
 }

@@ -6,8 +6,6 @@ import static io.quorate.environment.Procedure.steps;
 
 import io.quorate.coordinator.stream.RangeFetch;
 import io.quorate.environment.Backoff;
-import io.quorate.environment.Callback;
-import io.quorate.environment.Done;
 import io.quorate.environment.Procedure;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.retired.Removal;
@@ -15,7 +13,7 @@ import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RemovalManifests;
 import io.quorate.node.core.SavedSchema;
-import io.quorate.sstable.row.RangePosition;
+import io.quorate.node.repair.RefillFetch;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.RetainedFiles;
@@ -95,48 +93,21 @@ public record RetiredRows(Arrival arrival, RangeFetch.Services fetches) {
     }
     String keyspace = Objects.requireNonNull(metadata.table(target.id())).keyspace();
     Backoff backoff = Backoff.ofBackgroundWork(node().environment().random());
-    List<Procedure> all = new ArrayList<>();
+    List<RefillFetch> all = new ArrayList<>();
     for (TokenRange owned : target.owned()) {
       for (TokenRange range : metadata.placement().ranges(owned)) {
         List<NodeInfo> sources = new ArrayList<>(metadata.replicas(removal.home(), range.first()));
         sources.removeAll(metadata.replicas(keyspace, range.first()));
         sources.removeIf(source -> leftOut.contains(source.hostId()));
-        for (NodeInfo source : sources) {
-          all.add(
-              steps()
-                  .<Done, String>ask(
-                      answer ->
-                          new RangeFetch(
-                                  fetches,
-                                  source,
-                                  retired,
-                                  false,
-                                  false,
-                                  range.last(),
-                                  new Fetched(answer))
-                              .into(rows -> rows.into(target.id(), target.columns()))
-                              .start(RangePosition.startOf(range.first())),
-                      why -> "cannot fetch rows from " + why,
-                      _ -> NOTHING)
-                  .attempt(MAX_ATTEMPTS, backoff::nextNanos));
-        }
+        sources.forEach(source -> all.add(new RefillFetch(source, List.of(retired), range, false)));
       }
     }
-    return steps().forEach(all, each -> each);
-  }
-
-  private record Fetched(Callback<Done, String> answer) implements RangeFetch.Listener {
-    @Override
-    public void reached(RangePosition position, long bytes) {}
-
-    @Override
-    public void done() {
-      answer.succeeded(Done.DONE);
-    }
-
-    @Override
-    public void failed(String why) {
-      answer.failed(why);
-    }
+    return steps()
+        .forEach(
+            all,
+            each ->
+                each.into(fetches, rows -> rows.into(target.id(), target.columns()))
+                    .attempt(MAX_ATTEMPTS, backoff::nextNanos))
+        .orElse(why -> fail("cannot fetch rows from " + why));
   }
 }
