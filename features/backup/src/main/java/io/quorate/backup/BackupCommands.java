@@ -1,8 +1,12 @@
 package io.quorate.backup;
 
+import static io.quorate.environment.Procedure.NOTHING;
+import static io.quorate.environment.Procedure.fail;
+
 import io.quorate.admin.api.SnapshotAnswers.BackupManifest;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
+import io.quorate.environment.Procedure;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.BackupChange;
 import io.quorate.metadata.backup.BackupRequest;
@@ -19,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,40 +38,39 @@ public record BackupCommands(
       "nothing was changed: the schedule would delete %s. Let it keep more, or repeat the command with --yes";
 
   /** Runs a command with the latest state. */
-  private void withState(Callback<?, String> answer, Consumer<BackupState> command) {
-    control.start(
+  private void withState(Callback<Done, String> answer, Function<BackupState, Procedure> command) {
+    run(
         node.catchUp()
-            .run(() -> command.accept(node.metadata().backups()))
-            .ifFailed(why -> answer.failed("the metadata ring does not answer: " + why)));
+            .orElse(why -> fail("the metadata ring does not answer: " + why))
+            .then(() -> command.apply(node.metadata().backups())),
+        answer);
   }
 
-  private void propose(BackupChange change, Callback<Done, String> answer) {
-    control.propose(MetadataChange.requested(requester, change), answer);
+  private void run(Procedure command, Callback<Done, String> answer) {
+    control.start(command.run(() -> answer.succeeded(Done.DONE)).ifFailed(answer::failed));
+  }
+
+  private Procedure propose(BackupChange change) {
+    return control.propose(MetadataChange.requested(requester, change));
   }
 
   /** Begins a backup, unless it is running already. */
   public void begin(BackupRequest request, Callback<Done, String> answer) {
     withState(
         answer,
-        state -> {
-          if (state.running() != null && state.running().request().equals(request)) {
-            answer.succeeded(Done.DONE);
-          } else {
-            propose(BackupLeader.begin(node, request), answer);
-          }
-        });
+        state ->
+            state.running() != null && state.running().request().equals(request)
+                ? NOTHING
+                : propose(BackupLeader.begin(node, request)));
   }
 
   public void cancel(Callback<Done, String> answer) {
     withState(
         answer,
-        state -> {
-          if (state.running() == null) {
-            answer.failed("no backup is running");
-          } else {
-            propose(new BackupChange.Cancel(state.running().number()), answer);
-          }
-        });
+        state ->
+            state.running() == null
+                ? fail("no backup is running")
+                : propose(new BackupChange.Cancel(state.running().number())));
   }
 
   /**
@@ -78,14 +81,11 @@ public record BackupCommands(
         answer,
         state -> {
           KeptBackup backup = state.named(name);
-          if (backup == null) {
-            answer.failed("this cluster has no backup " + name + "; see 'nodetool backup list'");
-          } else {
-            propose(
-                new BackupChange.Delete(
-                    backup.number(), isForced, node.checkedClock().wallMillis()),
-                answer);
-          }
+          return backup == null
+              ? fail("this cluster has no backup " + name + "; see 'nodetool backup list'")
+              : propose(
+                  new BackupChange.Delete(
+                      backup.number(), isForced, node.checkedClock().wallMillis()));
         });
   }
 
@@ -95,22 +95,19 @@ public record BackupCommands(
    */
   public void takeLease(Exports place, String name, UUID reader, Callback<Done, String> answer) {
     BackupFolder folder = new BackupFolder(place.store(), place.folder());
-    control.inBackground(
-        answer::failed,
-        () -> {
+    run(
+        control.inBackground(() -> {
           BackupId id = folder.find(name);
-          if (id == null || !folder.isOwnAndReadable(node.metadata().backups())) {
-            answer.succeeded(Done.DONE);
-          } else {
-            propose(
-                new BackupChange.TakeLease(reader, id.number(), node.checkedClock().wallMillis()),
-                answer);
-          }
-        });
+          long millis = node.checkedClock().wallMillis();
+          return id == null || !folder.isOwnAndReadable(node.metadata().backups())
+              ? NOTHING
+              : propose(new BackupChange.TakeLease(reader, id.number(), millis));
+        }),
+        answer);
   }
 
   public void endLease(UUID reader, Callback<Done, String> answer) {
-    propose(new BackupChange.EndLease(reader), answer);
+    run(propose(new BackupChange.EndLease(reader)), answer);
   }
 
   /**
@@ -136,11 +133,9 @@ public record BackupCommands(
               refusal = WOULD_DELETE.formatted("archived logs, with their points in time");
             }
           }
-          if (refusal == null) {
-            propose(new BackupChange.Schedule(schedule, millis / 1_000, before), answer);
-          } else {
-            answer.failed(refusal);
-          }
+          return refusal == null
+              ? propose(new BackupChange.Schedule(schedule, millis / 1_000, before))
+              : fail(refusal);
         });
   }
 
@@ -159,7 +154,7 @@ public record BackupCommands(
 
   /** Records that a drill has restored a backup. */
   public void drilled(Callback<Done, String> answer) {
-    propose(new BackupChange.Drilled(node.checkedClock().wallMillis()), answer);
+    run(propose(new BackupChange.Drilled(node.checkedClock().wallMillis())), answer);
   }
 
   /**
@@ -169,24 +164,19 @@ public record BackupCommands(
   public void takeOver(boolean isConfirmed, Callback<Done, String> answer) {
     withState(
         answer,
-        state -> {
-          if (state.running() != null) {
-            answer.failed("a backup is running: wait for it, or run 'nodetool backup cancel'");
-          } else {
-            control.inBackground(answer::failed, () -> takeOver(state, isConfirmed, answer));
-          }
-        });
+        state ->
+            state.running() != null
+                ? fail("a backup is running: wait for it, or run 'nodetool backup cancel'")
+                : control.inBackground(() -> takeOver(state, isConfirmed)));
   }
 
-  private void takeOver(BackupState state, boolean isConfirmed, Callback<Done, String> answer)
-      throws IOException {
+  private Procedure takeOver(BackupState state, boolean isConfirmed) throws IOException {
     boolean isOwn = ownFolder.isOwnAndReadable(state) && !ownFolder.isUsedByOriginal(state);
     if (!isConfirmed && state.schedule().isOn()) {
       List<KeptBackup> expired = state.schedule().expired(found(state, isOwn));
       String loss = lossOf(expired.stream().filter(each -> !state.kept().contains(each)).toList());
       if (loss != null) {
-        answer.failed(loss);
-        return;
+        return fail(loss);
       }
     }
     UUID folderId =
@@ -196,9 +186,8 @@ public record BackupCommands(
     }
     // The previous owner may have added a backup until now, so the folder is read again.
     long seconds = node.checkedClock().wallMillis() / 1_000;
-    propose(
-        new BackupChange.TakeOver(state.lastNumber(), folderId, seconds, found(state, isOwn)),
-        answer);
+    return propose(
+        new BackupChange.TakeOver(state.lastNumber(), folderId, seconds, found(state, isOwn)));
   }
 
   /** Returns the backups in the folder, oldest first. */

@@ -7,8 +7,8 @@ import io.quorate.admin.api.SnapshotAnswers.FailedBackup;
 import io.quorate.admin.api.SnapshotAnswers.ListedBackup;
 import io.quorate.admin.api.SnapshotAnswers.ScheduleStatus;
 import io.quorate.environment.Callback;
-import io.quorate.environment.Done;
 import io.quorate.environment.FileFailure;
+import io.quorate.environment.IoCall;
 import io.quorate.environment.IoTask;
 import io.quorate.environment.Procedure;
 import io.quorate.environment.Throttle;
@@ -36,8 +36,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -86,36 +84,38 @@ public final class BackupControl {
     return new BackupCommands(node, this, ownFolder, requester);
   }
 
-  void inBackground(Consumer<String> failed, IoTask work) {
+  /** Makes requests to the store, and goes on with the steps that they return. */
+  Procedure inBackground(IoCall<Procedure> work) {
+    return Procedure.steps().<Procedure, String>ask(next -> ask(work, next), why -> why, it -> it);
+  }
+
+  private <T> void ask(IoCall<T> work, Callback<T, String> answer) {
     if (waiting.incrementAndGet() > MAX_WAITING) {
       waiting.decrementAndGet();
-      failed.accept("too many requests wait for the store of backups; try again later");
+      answer.failed("too many requests wait for the store of backups; try again later");
       return;
     }
     requests.execute(() -> {
       try {
-        work.run();
+        answer.succeeded(work.run());
       } catch (IOException e) {
-        failed.accept(FileFailure.describe(e));
+        answer.failed(FileFailure.describe(e));
       } finally {
         waiting.decrementAndGet();
       }
     });
   }
 
-  void propose(MetadataChange change, Callback<Done, String> answer) {
-    Function<ChangeOutcome, Procedure> check =
+  Procedure propose(MetadataChange change) {
+    return node.propose(
+        change,
         outcome ->
             switch (outcome) {
               case ChangeOutcome.Invalid invalid -> Procedure.fail(invalid.message());
               case ChangeOutcome.Conflict _ ->
                   Procedure.fail("a backup has begun or ended meanwhile; try again");
               default -> Procedure.NOTHING;
-            };
-    start(
-        node.propose(change, check)
-            .run(() -> answer.succeeded(Done.DONE))
-            .ifFailed(answer::failed));
+            });
   }
 
   /** Starts a procedure from any thread. */
@@ -147,14 +147,12 @@ public final class BackupControl {
   /** Lists the backups in a folder, oldest first. That of another cluster needs no metadata. */
   public void list(Exports place, Callback<List<ListedBackup>, String> answer) {
     BackupFolder folder = new BackupFolder(place.store(), place.folder());
-    inBackground(
-        answer::failed,
-        () -> answer.succeeded(BackupListing.of(folder, node.metadata().backups())));
+    ask(() -> BackupListing.of(folder, node.metadata().backups()), answer);
   }
 
   public void manifest(Exports place, String name, Callback<BackupManifest, String> answer) {
     BackupFolder folder = new BackupFolder(place.store(), place.folder());
-    inBackground(answer::failed, () -> answer.succeeded(folder.manifest(find(folder, name))));
+    ask(() -> folder.manifest(find(folder, name)), answer);
   }
 
   /** A backup that has failed or was deleted keeps its manifest until the next sweep. */
@@ -253,11 +251,11 @@ public final class BackupControl {
     }
 
     private void mark(BackupCheck check, List<Long> numbers, IoTask then) {
-      propose(
-          new BackupChange.MarkDamaged(numbers),
-          Callback.of(
-              done -> onThread(then),
-              why -> fail(check.problems().getFirst() + "; this cannot be recorded: " + why)));
+      start(
+          propose(new BackupChange.MarkDamaged(numbers))
+              .run(() -> onThread(then))
+              .ifFailed(
+                  why -> fail(check.problems().getFirst() + "; this cannot be recorded: " + why)));
     }
 
     private void succeed(BackupCheck check) {

@@ -13,7 +13,6 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.backup.BackupRequest;
 import io.quorate.metadata.backup.RunningBackup;
 import io.quorate.metadata.rules.BackupRules;
-import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.transactions.TransactionPause;
 import io.quorate.metadata.transactions.TransactionPause.Step;
 import io.quorate.node.core.NodeCore;
@@ -21,14 +20,11 @@ import io.quorate.node.core.RaftMetadataRing;
 import io.quorate.node.core.SnapshotContents;
 import io.quorate.node.core.Worker;
 import io.quorate.paxos.feature.PauseMember;
-import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangePosition;
 import io.quorate.sstable.snapshot.SnapshotCut;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import io.quorate.sstable.snapshot.Snapshots;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -218,35 +214,18 @@ final class BackupCut implements RaftMetadataRing.Cut {
     }
   }
 
-  /** Adds the batches that were planned before the cut. No cut has a part of a later one. */
   private Procedure addBatches(@Nullable RangePosition from) {
     if (from == null) {
       return NOTHING;
     }
     return steps()
-        .<StoredBatch.Page, ReplicaRefusal>ask(
-            answer -> batches.read(from, answer),
+        .<KeptBatches.Page, ReplicaRefusal>ask(
+            answer -> batches.read(at, from, answer),
             refusal -> "cannot read the batch log: " + refusal.why(),
             page ->
                 steps()
-                    .io(answer -> Objects.requireNonNull(cut).add(writes(page), answer))
+                    .io(answer -> Objects.requireNonNull(cut).add(page.writes(), answer))
                     .then(() -> addBatches(page.next())));
-  }
-
-  private List<Mutation> writes(StoredBatch.Page page) {
-    List<Mutation> writes = new ArrayList<>();
-    for (StoredBatch batch : page.batches()) {
-      for (Mutation write : batch.mutations()) {
-        TableMetadata table = at.table(write.tableId());
-        if (table != null
-            && at.isNamed(table.id())
-            && batch.epoch() >= at.truncatedAt(table)
-            && batch.epoch() < at.epoch()) {
-          writes.add(write);
-        }
-      }
-    }
-    return writes;
   }
 
   private void complete() {

@@ -2,15 +2,22 @@ package io.quorate.backup;
 
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.replica.WriteCopies.Fate;
+import io.quorate.coordinator.write.BatchEntry;
 import io.quorate.coordinator.write.BatchEntry.Removal;
 import io.quorate.coordinator.write.BatchLog;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Shard;
+import io.quorate.metadata.ClusterMetadata;
+import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.RangePosition;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The logged batches that a backup must complete. During its cut, the entries of completed batches
@@ -75,9 +82,38 @@ final class KeptBatches implements BatchLog.Retention {
     }
   }
 
-  /** Reads the mutations that a replay would send. Answers on the current shard. */
-  void read(RangePosition from, Callback<StoredBatch.Page, ReplicaRefusal> answer) {
-    StoredBatch.read(
-        log, from, (mutation, epoch) -> log.replay().fate(mutation, epoch) == Fate.APPLY, answer);
+  /**
+   * Some mutations of the log.
+   *
+   * @param next the start of the next page; null after the last one
+   */
+  record Page(List<Mutation> writes, @Nullable RangePosition next) {}
+
+  /**
+   * Reads the mutations that a replay would send, and that were planned before a cut. No cut has a
+   * part of a later batch. Answers on the current shard.
+   */
+  void read(ClusterMetadata cut, RangePosition from, Callback<Page, ReplicaRefusal> answer) {
+    log.readEntries(
+        from,
+        answer.from(rows -> {
+          List<Mutation> writes = new ArrayList<>();
+          log.visit(rows, entry -> writes.addAll(writesOf(entry, cut)));
+          return new Page(writes, rows.next());
+        }));
+  }
+
+  private List<Mutation> writesOf(BatchEntry entry, ClusterMetadata cut) {
+    return entry.decoded().stream()
+        .map(Mutation::of)
+        .filter(write -> {
+          TableMetadata table = cut.table(write.tableId());
+          return table != null
+              && cut.isNamed(table.id())
+              && entry.epoch() >= cut.truncatedAt(table)
+              && entry.epoch() < cut.epoch()
+              && log.replay().fate(write, entry.epoch()) == Fate.APPLY;
+        })
+        .toList();
   }
 }

@@ -8,8 +8,8 @@
  *       are down.
  *   <li>{@link io.quorate.backup.BackupMember}: this node's part in the running backup. {@code
  *       BackupCut} makes its snapshot, {@code BackupUpload} uploads it, and {@code BackupSeal}
- *       completes the backup. {@code KeptBatches} has the logged batches of the snapshot, each as a
- *       {@link io.quorate.backup.StoredBatch}.
+ *       completes the backup. {@code KeptBatches} has the logged batches of the snapshot. A restore
+ *       reads each archived one as a {@link io.quorate.backup.StoredBatch}.
  *   <li>{@link io.quorate.backup.BackupSweeper}: starts a {@code BackupSweep}, which deletes the
  *       objects that no backup needs.
  *   <li>{@link io.quorate.backup.BackupControl} and {@link io.quorate.backup.BackupCommands}: the

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 /** Planted mistakes of backups, at least one for each check of {@link BackupClients}. */
 final class BackupMistakes {
   private static final String CUT = "backup.BackupCut";
+  private static final String BATCHES = "backup.KeptBatches";
   private static final String FLUSH = "sstable.MemtableFlush";
 
   static final Edit EARLY_REMOVAL =
@@ -42,7 +43,7 @@ final class BackupMistakes {
               "CUT_LACKS_THE_BATCH_LOG",
               2,
               "half of a batch",
-              new Edit(CUT, "writes.add(write);", "")),
+              new Edit(BATCHES, "entry.epoch() < cut.epoch()", "false")),
           mistake("A_BATCH_LEAVES_THE_LOG_AT_ITS_LEVEL", 1, "half of a batch", EARLY_REMOVAL),
           ofCut(
               "CUT_LACKS_COMPLETED_BATCHES",
@@ -58,11 +59,11 @@ final class BackupMistakes {
           ofCut(
               "CUT_HAS_LATER_BATCHES",
               BackupCutTest::aBatchFromAfterTheCutIsNotRestored,
-              new Edit(CUT, "batch.epoch() < at.epoch()", "true")),
+              new Edit(BATCHES, "entry.epoch() < cut.epoch()", "true")),
           ofCut(
               "CUT_HAS_TRUNCATED_BATCHES",
               test -> test.anIncompleteBatchIsRestoredUnlessItWasTruncated(true, false),
-              new Edit(CUT, "batch.epoch() >= at.truncatedAt(table)", "true")),
+              new Edit(BATCHES, "entry.epoch() >= cut.truncatedAt(table)", "true")),
           ofCut(
               "CUT_HAS_A_LATER_FLUSH",
               BackupCutTest::aFlushAfterTheCutAddsNothingToIt,

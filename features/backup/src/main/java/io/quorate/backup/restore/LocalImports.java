@@ -162,19 +162,8 @@ public final class LocalImports {
   /** Begins an import, after its {@link ImportAdmission}. */
   public StorageTask begin(
       SnapshotImport.Request request, Callback<SnapshotImport.Imported, IOException> answer) {
-    return node.engine()
-        .snapshots()
-        .importFrom(
-            request,
-            Callback.of(
-                imported -> {
-                  ended(request);
-                  answer.succeeded(imported);
-                },
-                failure -> {
-                  ended(request); // some tables may have got their rows
-                  answer.failed(failure);
-                }));
+    // Even after a failure, some tables may have got their rows.
+    return node.engine().snapshots().importFrom(request, answer.runningFirst(() -> ended(request)));
   }
 
   private void ended(SnapshotImport.Request request) {
