@@ -264,9 +264,10 @@ final class CounterQueue {
 
       private void notStored(ReplicaRefusal refusal) {
         if (refusal.isStale() && check.hasSentTotals()) { // the increments came before a truncation
-          replicas
-              .ring()
-              .whenApplied(refusal.neededEpoch(), deadlineNanos, () -> succeeded(Done.DONE));
+          Callback<Done, ReplicaRefusal> noted =
+              Callback.of(done -> succeeded(done), why -> failed(unknown(why.why())));
+          Runnable note = () -> replicas.local().noteGap(tableId, metadata.epoch(), noted);
+          replicas.ring().whenApplied(refusal.neededEpoch(), deadlineNanos, note);
           shard.execute(CounterQueue.this::beginNext);
         } else if (refusal.isStale() || refusal.isOverload()) {
           giveUp(unknown(refusal.why()));

@@ -35,9 +35,11 @@ import io.quorate.sstable.row.ReadLimits;
 import io.quorate.sstable.row.ReadResult;
 import io.quorate.sstable.table.ReadFailure;
 import io.quorate.sstable.table.WriteThrottle;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +100,13 @@ public final class LocalReplica {
     this.engine = engine;
     this.memory = memory;
     this.turns = shards.all().stream().map(ReadTurns::new).toList();
+  }
+
+  /** Must succeed before a write is discarded whose table was truncated or dropped. */
+  public void noteGap(UUID table, long plannedEpoch, Callback<Done, ReplicaRefusal> answer) {
+    Consumer<IOException> refuse =
+        why -> answer.failed(new ReplicaRefusal("cannot write to an auto snapshot: " + why));
+    engine.autoSnapshots().noteGap(table, plannedEpoch, Callback.of(answer::succeeded, refuse));
   }
 
   public StorageEngine engine() {

@@ -27,6 +27,7 @@ import io.quorate.sstable.row.Digest;
 import io.quorate.sstable.row.Mutation;
 import io.quorate.sstable.row.PartitionRows;
 import io.quorate.sstable.row.RangePosition;
+import io.quorate.sstable.snapshot.AutoSnapshots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -256,7 +257,14 @@ public final class BatchReplay {
 
   private boolean isHinted(BatchEntry entry) {
     Progress progress = replays.get(entry.id());
-    return progress != null && progress.isHinted;
+    return progress != null && progress.isHinted && !leavesGap(entry);
+  }
+
+  /** Returns whether the next replay has to note a gap in an auto snapshot. */
+  private boolean leavesGap(BatchEntry entry) {
+    AutoSnapshots snapshots = replicas.local().engine().autoSnapshots();
+    return entry.decoded().stream()
+        .anyMatch(part -> snapshots.wouldLack(Mutation.of(part).tableId(), entry.epoch()));
   }
 
   private boolean isDue(BatchEntry entry) {
@@ -292,7 +300,11 @@ public final class BatchReplay {
         (metadata, planned) -> {
           TableMetadata table = metadata.table(mutation.tableId());
           if (table == null || epoch < metadata.truncatedAt(table)) {
-            planned.succeeded(Done.DONE); // the table was dropped or truncated meanwhile
+            Consumer<ReplicaRefusal> fail =
+                refusal -> planned.failed(RequestFailure.metadataRefused(refusal.why()));
+            replicas
+                .local()
+                .noteGap(mutation.tableId(), epoch, Callback.of(planned::succeeded, fail));
             return;
           }
           // A new plan passes the new fence, so it must also respect the new horizon.
@@ -411,7 +423,7 @@ public final class BatchReplay {
         return;
       }
       Progress progress = replays.getOrDefault(entry.id(), new Progress(nowNanos()));
-      if (progress.pauses(nowNanos()) && !isLeaving) {
+      if (progress.pauses(nowNanos()) && !isLeaving && !leavesGap(entry)) {
         return;
       }
       found++;

@@ -242,14 +242,11 @@ public final class HintDelivery {
     Mutation mutation = hint.mutation();
     TableMetadata table = metadata.table(mutation.tableId());
     if (table == null) {
-      ifStill(
-          now -> now.table(mutation.tableId()) == null,
-          () -> answer.accept(Outcome.DISCARDED),
-          answer);
+      ifStill(now -> now.table(mutation.tableId()) == null, () -> discard(hint, answer), answer);
       return;
     }
     if (hint.epoch() < metadata.truncatedAt(table)) {
-      answer.accept(Outcome.DISCARDED);
+      discard(hint, answer);
       return;
     }
     if (isUnknown(metadata, target)) {
@@ -392,6 +389,18 @@ public final class HintDelivery {
         clock.nanos() + TIMEOUT_NANOS,
         () -> (holds.test(ring.metadata()) ? task : keep).run(),
         _ -> keep.run());
+  }
+
+  /** Ends a hint whose table was truncated or dropped. No replica may have a write at ANY. */
+  private void discard(HintedMutation hint, Consumer<Outcome> answer) {
+    if (hint.isAcknowledgement()) {
+      local.noteGap(
+          hint.mutation().tableId(),
+          hint.epoch(),
+          Callback.of(_ -> answer.accept(Outcome.DISCARDED), _ -> answer.accept(Outcome.FAILED)));
+    } else {
+      answer.accept(Outcome.DISCARDED);
+    }
   }
 
   /** Returns the nodes that a hint has to be sent to. */

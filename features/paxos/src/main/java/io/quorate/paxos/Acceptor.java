@@ -451,6 +451,28 @@ public final class Acceptor implements RegisterStore {
           });
     }
 
+    /**
+     * Gives a register. An update that is undecided when its table is sealed never reaches the
+     * rows, although a client may be told "applied". So the auto snapshot first notes the gap.
+     */
+    private void useRegister(
+        Partition partition, Callback<?, ReplicaRefusal> answer, Consumer<PaxosRegister> then) {
+      UUID table = partition.table();
+      registers.use(
+          partition,
+          answer,
+          register -> {
+            long planned = register.isSettled() ? Long.MAX_VALUE : register.undecidedEpoch();
+            if (engine.autoSnapshots().wouldLack(table, planned)
+                && (planned < engine.sealedAt(table) || ring.metadata().table(table) == null)) {
+              local.noteGap(
+                  table, planned, answer.onSuccess(_ -> useRegister(partition, answer, then)));
+            } else {
+              then.accept(register);
+            }
+          });
+    }
+
     /** Looks whether partitions have open proposals. */
     void inspect(List<Partition> partitions, Callback<Done, ReplicaRefusal> answer) {
       if (partitions.isEmpty()) {
@@ -458,7 +480,7 @@ public final class Acceptor implements RegisterStore {
         return;
       }
       Partition next = partitions.getFirst();
-      registers.use(
+      useRegister(
           next,
           answer,
           register -> {
@@ -484,7 +506,7 @@ public final class Acceptor implements RegisterStore {
       }
 
       private void use(Consumer<PaxosRegister> then) {
-        registers.use(partition, answer, then);
+        useRegister(partition, answer, then);
       }
 
       void handle(PaxosRequest request) {

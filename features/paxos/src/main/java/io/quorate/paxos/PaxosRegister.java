@@ -90,6 +90,15 @@ public record PaxosRegister(
         accepted == null ? 0 : accepted.epoch(), committed == null ? 0 : committed.epoch());
   }
 
+  /** Returns the least epoch of the writes that the rows may still lack; the greatest if none. */
+  long undecidedEpoch() {
+    Proposal open = open();
+    return intents().stream()
+        .filter(Intent::writes)
+        .mapToLong(intent -> intent.attempt().epoch())
+        .reduce(open == null || open.isEmpty() ? Long.MAX_VALUE : open.epoch(), Math::min);
+  }
+
   ProposalNumber acceptedNumber() {
     return accepted == null ? ProposalNumber.NONE : accepted.number();
   }

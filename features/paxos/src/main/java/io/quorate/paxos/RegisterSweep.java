@@ -7,6 +7,7 @@ import io.quorate.coordinator.replica.LocalReplica;
 import io.quorate.coordinator.request.Coordinator.RangeRows;
 import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
+import io.quorate.environment.Done;
 import io.quorate.environment.Shard;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.metadata.ClusterMetadata;
@@ -73,56 +74,59 @@ final class RegisterSweep {
   }
 
   void start() {
-    noteOpen(RangePosition.startOf(Long.MIN_VALUE));
+    noteAtStart();
     shard.schedule(FIRST_NANOS, this::repeat);
   }
 
-  /** Notes all proposals that were open or just skipped when this node was stopped. */
-  private void noteOpen(RangePosition from) {
+  private void noteAtStart() {
+    noteOpen(Callback.of(_ -> node.acceptor().allNoted(), this::noteLater));
+  }
+
+  /** Shows the acceptor all proposals on the disk that are open, or were just skipped. */
+  void noteOpen(Callback<Done, ReplicaRefusal> answer) {
+    noteOpen(RangePosition.startOf(Long.MIN_VALUE), answer);
+  }
+
+  private void noteOpen(RangePosition from, Callback<Done, ReplicaRefusal> answer) {
     local.readInternal(
         InternalTable.REGISTERS,
         from,
         MAX_PAGE_ROWS,
-        Callback.of(
-            page -> {
-              List<Partition> open = new ArrayList<>();
-              for (PartitionRows rows : page.partitions()) {
-                RegisterRows.registers(rows.fragment())
-                    .forEach((key, register) -> {
-                      if (!register.isSettled()) {
-                        open.add(key.in(rows));
-                      }
-                    });
-                RegisterRows.skipped(rows.fragment())
-                    .forEach(key -> node.acceptor().skippedBefore(key.in(rows)));
-              }
-              noteOpen(open, from, page.next());
-            },
-            refusal -> noteLater(from, refusal)));
+        answer.onSuccess(page -> {
+          List<Partition> open = new ArrayList<>();
+          for (PartitionRows rows : page.partitions()) {
+            RegisterRows.registers(rows.fragment())
+                .forEach((key, register) -> {
+                  if (!register.isSettled()) {
+                    open.add(key.in(rows));
+                  }
+                });
+            RegisterRows.skipped(rows.fragment())
+                .forEach(key -> node.acceptor().skippedBefore(key.in(rows)));
+          }
+          noteOpen(open, page.next(), answer);
+        }));
   }
 
-  private void noteOpen(List<Partition> open, RangePosition from, @Nullable RangePosition next) {
+  private void noteOpen(
+      List<Partition> open, @Nullable RangePosition next, Callback<Done, ReplicaRefusal> answer) {
     if (!open.isEmpty()) {
-      List<Partition> others = open.subList(1, open.size());
-      node.acceptor()
-          .inspect(
-              open.getFirst(),
-              Callback.of(
-                  done -> shard.execute(() -> noteOpen(others, from, next)),
-                  refusal -> shard.execute(() -> noteLater(from, refusal))));
+      Callback<Done, ReplicaRefusal> noted =
+          answer.onSuccess(_ -> noteOpen(open.subList(1, open.size()), next, answer));
+      node.acceptor().inspect(open.getFirst(), noted.on(shard));
     } else if (next != null) {
-      noteOpen(next);
+      noteOpen(next, answer);
     } else {
-      node.acceptor().allNoted();
+      answer.succeeded(Done.DONE);
     }
   }
 
-  private void noteLater(RangePosition from, ReplicaRefusal refusal) {
+  private void noteLater(ReplicaRefusal refusal) {
     log.warn(
         "cannot read the open conditional updates: {}. The node tries again by itself. If this repeats, check the disk",
         refusal.why());
     node.acceptor().refuseEarlyReads(refusal);
-    shard.schedule(backoff.nextNanos(), () -> noteOpen(from));
+    shard.schedule(backoff.nextNanos(), this::noteAtStart);
   }
 
   private void repeat() {

@@ -18,6 +18,7 @@ import io.quorate.coordinator.request.SerialStatement;
 import io.quorate.coordinator.request.SerialStatement.Outcome;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Clock;
+import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
@@ -208,6 +209,11 @@ public final class SerialService {
           }
         });
     collect((shard, ofShard) -> acceptor.openBefore(Long.MAX_VALUE, shard, ofShard), found);
+  }
+
+  /** Lets the auto snapshots note the gaps that open updates and intents leave. First shard. */
+  public void noteGaps(Callback<Done, ReplicaRefusal> answer) {
+    sweep.noteOpen(answer);
   }
 
   private boolean holds(Partition partition) {

@@ -6,6 +6,7 @@ import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.IoCall;
+import io.quorate.environment.IoTask;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -50,7 +52,9 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Before its last flush, a table is <em>sealed</em>: it refuses the writes that were planned
- * before the statement. So each write that this node has acknowledged is in the snapshot.
+ * before the statement. So each write that this node has acknowledged is in the snapshot. Other
+ * writes may wait in a hint, a batch log or a Paxos register. Before the node discards one, it
+ * {@linkplain #noteGap notes a gap} in the snapshot, whose undo must then be partial.
  *
  * <p>A snapshot is deleted when it has expired, or when the disk needs its space. The one that is
  * being restored is exempt.
@@ -64,6 +68,10 @@ public final class AutoSnapshots {
   private static final String RESTORING = "restoring";
   private static final String CLEARED = "cleared-";
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Stands for rows that no file has. */
+  private static final DataFile GAP =
+      new DataFile(0, 0, 0, Long.MIN_VALUE, Long.MAX_VALUE, true, 0);
 
   private final Environment environment;
   private final FileSystem files;
@@ -83,6 +91,9 @@ public final class AutoSnapshots {
   private int unfinished;
 
   private final List<Runnable> waiting = new ArrayList<>();
+
+  /** The snapshots without a gap, by name. Also has those that are being taken. */
+  private final Map<String, RemovedWrites> whole = new ConcurrentSkipListMap<>();
 
   private volatile long lifetimeMillis = Long.MAX_VALUE;
 
@@ -174,12 +185,18 @@ public final class AutoSnapshots {
         }
       }
       found.sort(Comparator.comparingLong(one -> one.manifest().createdMillis()));
-      found.forEach(one -> kept.put(one.manifest().name(), one));
+      found.forEach(this::keep);
       delete(unused);
       makeRoom(0);
     } catch (IOException e) {
       events.backgroundWorkFailed("reading the auto snapshots", e);
     }
+  }
+
+  private void keep(Kept one) {
+    SnapshotManifest manifest = one.manifest();
+    kept.put(manifest.name(), one);
+    whole.compute(manifest.name(), (_, _) -> manifest.hasGap() ? null : manifest.removed());
   }
 
   /** Begins to watch the age of the snapshots, and the free space. */
@@ -272,6 +289,7 @@ public final class AutoSnapshots {
    * @param done also called after a failure, because the statement may be meant to free a full disk
    */
   public void create(Request request, Runnable done) {
+    whole.put(request.name(), request.removed());
     execute(() -> {
       if (!isNeeded(request)) {
         done.run();
@@ -347,7 +365,7 @@ public final class AutoSnapshots {
                 ? link(table.getKey(), request.epoch(), made)
                 : new ArrayList<>();
         if (!isFlushed) {
-          linked.add(new DataFile(0, 0, 0, Long.MIN_VALUE, Long.MAX_VALUE, true, 0));
+          linked.add(GAP);
         }
         Snapshots.Named named = table.getValue();
         tables.add(new SavedTable(table.getKey(), named.name(), linked, named.owned()));
@@ -364,7 +382,7 @@ public final class AutoSnapshots {
               tables,
               request.removed());
       files.replace(directory.resolve(manifestName), manifest.encode()); // also syncs the links
-      kept.put(request.name(), new Kept(listed(manifest, 0), environment.clock().nanos(), false));
+      keep(new Kept(listed(manifest, 0), environment.clock().nanos(), false));
       LOG.info("auto snapshot {} keeps {} bytes", request.name(), manifest.bytes());
       planCheck();
     } catch (IOException e) {
@@ -389,6 +407,38 @@ public final class AutoSnapshots {
       tableFiles.release(version.tables());
     }
     return linked;
+  }
+
+  /** Returns whether a write that the rows lack needs {@link #noteGap}. Never blocks. */
+  public boolean wouldLack(UUID table, long plannedEpoch) {
+    return !whole.isEmpty()
+        && whole.values().stream().anyMatch(removed -> removed.includes(table, plannedEpoch));
+  }
+
+  /**
+   * Records durably that the snapshot of a table lacks a write, if there is such a snapshot.
+   *
+   * @param answer called on the current shard. After a failure, the write must be kept
+   */
+  public void noteGap(UUID table, long plannedEpoch, Callback<Done, IOException> answer) {
+    if (wouldLack(table, plannedEpoch)) {
+      Callback<Done, IOException> back = answer.on(environment.shards().currentOrFirst());
+      whenTaken(() -> IoTask.answer(back, () -> storeGap(table, plannedEpoch)));
+    } else {
+      answer.succeeded(Done.DONE);
+    }
+  }
+
+  private synchronized void storeGap(UUID table, long plannedEpoch) throws IOException {
+    for (Kept one : List.copyOf(kept.values())) {
+      String name = one.manifest().name();
+      if (one.manifest().removed().includes(table, plannedEpoch) && !one.manifest().hasGap()) {
+        SnapshotManifest marked = named(name).getFirst().withFile(table, GAP);
+        files.replace(directory.resolve(name + SUFFIX), marked.encode());
+        keep(new Kept(listed(marked, 0), one.sinceNanos(), one.usesWallTime()));
+      }
+    }
+    whole.values().removeIf(removed -> removed.includes(table, plannedEpoch));
   }
 
   // ---- reading ----
@@ -519,6 +569,7 @@ public final class AutoSnapshots {
     delete(List.of(name + SUFFIX));
     delete(one.links());
     kept.remove(name);
+    whole.remove(name);
     LOG.info("auto snapshot {} is deleted: {}", name, why);
   }
 

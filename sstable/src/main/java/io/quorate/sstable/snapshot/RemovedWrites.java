@@ -26,6 +26,10 @@ public record RemovedWrites(long epoch, SortedMap<UUID, Long> sinceEpochs) {
     return sinceEpochs.keySet();
   }
 
+  boolean includes(UUID table, long plannedEpoch) {
+    return plannedEpoch < epoch && plannedEpoch >= sinceEpochs.getOrDefault(table, epoch);
+  }
+
   void write(ByteWriter out) {
     out.putLong(epoch);
     out.putUuid(new UUID(0, 0));

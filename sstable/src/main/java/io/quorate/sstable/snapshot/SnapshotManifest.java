@@ -8,11 +8,13 @@ import io.quorate.sstable.row.ByteWriter;
 import io.quorate.sstable.row.TokenRange;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,6 +149,21 @@ public record SnapshotManifest(
   /** Number of files. */
   public int fileCount() {
     return tables.stream().mapToInt(table -> table.files().size()).sum();
+  }
+
+  /** Returns whether some rows were not saved, for example those of a damaged file. */
+  public boolean hasGap() {
+    return tables.stream().flatMap(table -> table.files().stream()).anyMatch(DataFile::missing);
+  }
+
+  SnapshotManifest withFile(UUID table, DataFile file) {
+    List<SavedTable> all = new ArrayList<>(tables);
+    all.replaceAll(it -> {
+      List<DataFile> files = Stream.concat(it.files().stream(), Stream.of(file)).toList();
+      return it.id().equals(table) ? new SavedTable(table, it.name(), files, it.owned()) : it;
+    });
+    return new SnapshotManifest(
+        name, series, beganMillis, createdMillis, expiresMillis, origin, all, removed);
   }
 
   /** Size of all files. */
