@@ -623,16 +623,14 @@ public final class StorageEngine {
     files.execute(() -> answer.accept(new RetainedFiles(environment, files, tables, tableIds)));
   }
 
-  /** Gives the space on the disk of the tables, on a background thread. */
+  /** Gives the space on the disk of the tables, after the SSTables that were replaced are gone. */
   public void undoSpace(Callback<UndoSpace, IOException> answer) {
     Path tables = Recovery.tablesIn(directory);
-    files.execute(() ->
-        IoCall.answer(
-            answer,
-            () ->
-                new UndoSpace(
-                    files.usableBytes(tables) - wantedBytes.getAndSet(0),
-                    disk.totalBytes(tables))));
+    IoCall<UndoSpace> measure =
+        () ->
+            new UndoSpace(
+                files.usableBytes(tables) - wantedBytes.getAndSet(0), disk.totalBytes(tables));
+    files.retire(List.of(), () -> IoCall.answer(answer, measure));
   }
 
   /**

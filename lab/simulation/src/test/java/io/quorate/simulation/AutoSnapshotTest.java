@@ -8,12 +8,15 @@ import io.quorate.environment.simulated.SimulatedHost;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.backup.RestoreRequest.PresentRows;
+import io.quorate.metadata.backup.RestoreRequest.Wish;
+import io.quorate.metadata.backup.RestoreScope;
 import io.quorate.metadata.codec.MetadataCodec;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.simulation.cluster.Registers;
+import io.quorate.simulation.cluster.SimulatedBackups;
 import io.quorate.simulation.cluster.SimulatedCluster;
 import io.quorate.simulation.cluster.SimulatedRestore;
 import io.quorate.simulation.model.History;
@@ -21,6 +24,7 @@ import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -232,6 +236,58 @@ class AutoSnapshotTest {
     story.runFor(3);
     assertThat(snapshots()).isEmpty();
     story.cluster.hosts().forEach(host -> assertThat(files(host, directory)).isEmpty());
+  }
+
+  /** Waits for the end of the first table, whose deletion then takes half a minute. */
+  private void awaitSlowDeletion() {
+    UUID id = UUID.fromString(directory);
+    story.await(() -> !story.cluster.node(story.first).engine().tableIds().contains(id));
+    story.first.slowSyncs(TimeUnit.SECONDS.toNanos(30));
+    story.await(() -> !files(story.first, "DROPPED").isEmpty());
+    story.first.slowSyncs(0);
+  }
+
+  /** The disk has a number of free bytes while the files of the first table exist. */
+  private void leaveFreeUntilDeleted(long bytes) {
+    story
+        .first
+        .disk()
+        .pretendSpace(
+            "/tables", 1L << 40, () -> files(story.first, directory).isEmpty() ? 1L << 40 : bytes);
+  }
+
+  @Test
+  void aSlowDeletionEndsNoFurtherSnapshot() {
+    start(1, 1, "");
+    story.run("TRUNCATE k.t");
+    story.insert(story.first, ConsistencyLevel.ALL, 0, ROWS);
+    story.run("TRUNCATE k.t");
+    story.runFor(1);
+    String second = snapshots().getLast();
+    leaveFreeUntilDeleted(1_000);
+    awaitSlowDeletion();
+    story.await(() -> files(story.first, directory).isEmpty());
+    story.runFor(5);
+
+    assertThat(snapshots()).containsExactly(second);
+  }
+
+  @Test
+  void aReplacementWaitsForTheDeletionOfTheReplacedRows() {
+    start(1, 1, "", cluster -> cluster.setBackups(SimulatedBackups.config(0)));
+    assertThat(new SimulatedBackups(story.cluster).backUp(story.first, "one")).isEmpty();
+    story.insert(story.first, ConsistencyLevel.ALL, ROWS, 2 * ROWS);
+    SimulatedRestore.begin(
+        story.cluster,
+        story.first,
+        RestoreStory.ofBackup("", RestoreScope.ALL, PresentRows.REPLACE, Wish.NO, ""));
+    story.await(() -> !snapshots().isEmpty());
+    leaveFreeUntilDeleted(0);
+    awaitSlowDeletion();
+    story.await(() -> !SimulatedRestore.last(story.cluster).isRunning());
+
+    assertThat(SimulatedRestore.last(story.cluster).failures()).isEmpty();
+    assertThat(story.values()).isEqualTo(ROWS);
   }
 
   @ParameterizedTest

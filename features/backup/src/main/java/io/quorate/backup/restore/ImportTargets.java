@@ -84,14 +84,9 @@ public final class ImportTargets implements SnapshotImport.Targets {
     }
   }
 
-  /** Says which removal the restore undoes; null for none. */
-  ImportTargets undoing(@Nullable Removal undone) {
+  /** Names the removal that a restore undoes, and says whether it replaces the present rows. */
+  ImportTargets ofRestore(@Nullable Removal undone, boolean replaces) {
     removal = undone;
-    return this;
-  }
-
-  /** Says whether the restore replaces the present rows. */
-  ImportTargets replacing(boolean replaces) {
     willBeTruncated = replaces;
     return this;
   }

@@ -1,12 +1,9 @@
 package io.quorate.backup.restore;
 
-import io.quorate.backup.LogArchiver;
-import io.quorate.backup.undo.RetiredRows;
 import io.quorate.metadata.MetadataChange.RestoreChange;
 import io.quorate.metadata.backup.Restore;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.Worker;
-import io.quorate.node.repair.TableRepairs;
 import io.quorate.node.state.NodeService;
 import io.quorate.sstable.table.StorageTask;
 import java.util.concurrent.TimeUnit;
@@ -21,11 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestoreMember implements NodeService {
   private final NodeCore node;
-  private final LocalImports imports;
-  private final TableRepairs repairs;
-  private final LogArchiver archiver;
-  private final FolderLease lease;
-  private final RetiredRows retired;
+  private final RestoreTask.Services services;
   private final Worker tasks;
   private final Worker cancellations;
 
@@ -36,19 +29,9 @@ final class RestoreMember implements NodeService {
 
   private long taskNumber;
 
-  RestoreMember(
-      NodeCore node,
-      LocalImports imports,
-      TableRepairs repairs,
-      LogArchiver archiver,
-      FolderLease lease,
-      RetiredRows retired) {
-    this.retired = retired;
-    this.lease = lease;
-    this.node = node;
-    this.imports = imports;
-    this.repairs = repairs;
-    this.archiver = archiver;
+  RestoreMember(RestoreTask.Services services) {
+    this.services = services;
+    this.node = services.node();
     this.tasks = node.worker();
     this.cancellations = node.worker();
   }
@@ -71,12 +54,12 @@ final class RestoreMember implements NodeService {
       return;
     }
     showAsTask(restore);
-    lease.follow(restore);
+    services.lease().follow(restore);
     RestoreTask present = running;
     if (present != null) {
       present.cancelIfOver();
     } else if (restore.awaited().contains(node.hostId()) && !node.life().isDraining()) {
-      RestoreTask next = new RestoreTask(node, imports, repairs, archiver, lease, retired, restore);
+      RestoreTask next = new RestoreTask(services, restore);
       running = next;
       tasks.start(
           next.take()

@@ -34,12 +34,14 @@ public record RestoreParts(
     Retention retention = new Retention(arrival);
     RestoreMember member =
         new RestoreMember(
-            node,
-            imports,
-            core.repair().tables(),
-            backup.archiver(),
-            new FolderLease(node, imports, backup.folder()),
-            new RetiredRows(arrival, core.ownership().fetches()));
+            new RestoreTask.Services(
+                node,
+                imports,
+                core.repair().tables(),
+                backup.archiver(),
+                new FolderLease(node, imports, backup.folder()),
+                new RetiredRows(arrival, core.ownership().fetches()),
+                retention));
     return new RestoreParts(
         imports,
         new RestoreControl(node, member),

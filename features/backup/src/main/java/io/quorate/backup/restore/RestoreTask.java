@@ -10,6 +10,7 @@ import io.quorate.admin.api.SnapshotAnswers.BackupNode;
 import io.quorate.backup.BackupFolder;
 import io.quorate.backup.LogArchiver;
 import io.quorate.backup.restore.SchemaRestoration.Stage;
+import io.quorate.backup.undo.Retention;
 import io.quorate.backup.undo.RetiredRows;
 import io.quorate.coordinator.repair.TableRepair;
 import io.quorate.environment.Backoff;
@@ -37,7 +38,6 @@ import io.quorate.sstable.snapshot.Exports;
 import io.quorate.sstable.snapshot.RetainedFiles;
 import io.quorate.sstable.snapshot.SnapshotImport;
 import io.quorate.sstable.snapshot.SnapshotManifest;
-import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.table.StorageTask;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -45,7 +45,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -75,16 +74,10 @@ final class RestoreTask {
   private static final int MAX_STALLS = 10;
 
   private static final int MAX_REPAIRS = 3;
-  private static final int MAX_IMPORTS = 3;
-
-  /** A pause for a full disk to free the replaced rows. If it is too short, the restore fails. */
-  private static final long ROOM_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final NodeCore node;
   private final LocalImports imports;
-  private final TableRepairs repairs;
-  private final LogArchiver archiver;
-  private final FolderLease lease;
+  private final Services services;
   private final RetiredRows retired;
   private final Restore restore;
   private final RestoreRequest request;
@@ -101,20 +94,21 @@ final class RestoreTask {
 
   private volatile @Nullable StorageTask work;
 
-  RestoreTask(
+  /** The services of the node that the steps use. */
+  record Services(
       NodeCore node,
       LocalImports imports,
       TableRepairs repairs,
       LogArchiver archiver,
       FolderLease lease,
       RetiredRows retired,
-      Restore restore) {
-    this.node = node;
-    this.imports = imports;
-    this.repairs = repairs;
-    this.archiver = archiver;
-    this.lease = lease;
-    this.retired = retired;
+      Retention retention) {}
+
+  RestoreTask(Services services, Restore restore) {
+    this.services = services;
+    this.node = services.node();
+    this.imports = services.imports();
+    this.retired = services.retired();
     this.restore = restore;
     this.request = restore.request();
     this.removal =
@@ -143,7 +137,13 @@ final class RestoreTask {
 
   private Procedure prepareUndo() {
     if (removal == null) {
-      return NOTHING;
+      boolean mayHaveGaps = request.isOfAutoSnapshot() && !request.isOfColumns();
+      return mayHaveGaps && restore.step() == Restore.Step.SEARCHING && !request.isPartial()
+          ? retired
+              .arrival()
+              .awaitGaps(restore.number())
+              .orElse(why -> fail(why + ", or add --partial"))
+          : NOTHING;
     }
     Procedure arrival =
         restore.step() == Restore.Step.VERIFYING && removal.keepsRows() && !request.isPartial()
@@ -166,12 +166,12 @@ final class RestoreTask {
       return NOTHING;
     }
     return switch (restore.step()) {
-      case ARCHIVING -> steps().await(archiver::uploadNow);
+      case ARCHIVING -> steps().await(services.archiver()::uploadNow);
       case RESOLVING -> read(this::resolve, this::found);
       case SEARCHING ->
           archiveLaterWrites()
               .await(node.engine().autoSnapshots()::whenTaken)
-              .then(() -> lease.take(request))
+              .then(() -> services.lease().take(request))
               .then(read(this::search, this::found));
       case CREATING -> withSource(this::create);
       case VERIFYING ->
@@ -262,7 +262,9 @@ final class RestoreTask {
     long spanMicros = 2 * RestoreSource.SKEW_MICROS;
     long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.parse(restore.source().time()));
     long leftMicros = Math.clamp(micros + spanMicros - node.clock().wallMicros(), 0, spanMicros);
-    return steps().sleep(TimeUnit.MICROSECONDS.toNanos(leftMicros)).await(archiver::uploadNow);
+    return steps()
+        .sleep(TimeUnit.MICROSECONDS.toNanos(leftMicros))
+        .await(services.archiver()::uploadNow);
   }
 
   /** Looks for the exports and the manifest of the backup. Blocks. */
@@ -308,11 +310,10 @@ final class RestoreTask {
         && all.all().stream().noneMatch(it -> it.kind() == Removal.Kind.UPGRADE)) {
       own = List.of(); // the values may be erased
     }
-    if (own.stream()
-        .flatMap(it -> it.tables().stream())
-        .flatMap(it -> it.files().stream())
-        .anyMatch(DataFile::missing)) {
-      acceptGap("the auto snapshot at " + node.self().internode() + " lacks a damaged file");
+    if (own.stream().anyMatch(SnapshotManifest::hasGap)) {
+      acceptGap(
+          "the auto snapshot at %s lacks a damaged file, or a write that was under way during the statement"
+              .formatted(node.self().internode()));
     }
     String created =
         own.isEmpty() ? "" : Instant.ofEpochMilli(own.getFirst().createdMillis()).toString();
@@ -322,7 +323,7 @@ final class RestoreTask {
   /** A gap in the auto snapshots may have had the only copy of a write. */
   private void acceptGap(String gap) throws IOException {
     if (!request.isPartial()) {
-      throw new IOException(gap + "; use --partial to take the rows from the other replicas");
+      throw new IOException(gap + "; use --partial to restore the rows that the nodes have");
     }
     notes.add(gap + (request.repairs() ? "" : ": run 'nodetool repair'"));
   }
@@ -424,19 +425,8 @@ final class RestoreTask {
 
   private Procedure changeSchema(RestoreSource source, Stage stage) {
     Restore.Plan plan = finding instanceof Restore.Plan made ? made : restore.plan();
-    boolean awaitsAllNodes = stage == Stage.CREATE && !request.isPartial() && !request.isLocal();
-    Supplier<SchemaRestoration.Options> options =
-        () ->
-            new SchemaRestoration.Options(
-                request.role(),
-                request.presentRows(),
-                Objects.requireNonNull(node.metadata().restore()).emptied(),
-                plan.restoresRoles(),
-                plan.restoresSettings(),
-                request.isConfirmed(),
-                stage == Stage.CREATE ? removal : null,
-                !awaitsAllNodes && node.metadata().placement().readingNodes().size() > 1);
-    return changeSchema(() -> new SchemaRestoration(node, source, stage, options.get()), 0);
+    return changeSchema(
+        () -> new SchemaRestoration(node, source, stage, request, plan, removal), 0);
   }
 
   /**
@@ -511,18 +501,19 @@ final class RestoreTask {
 
   /** After {@code --replace}, the disk may first have to give up the rows that were replaced. */
   private Procedure importRows(RestoreSource source) {
-    return steps()
-        .then(() ->
-            runImport(
-                source,
-                request.presentRows() == PresentRows.MERGE,
-                false,
-                (targets, imported) -> {
-                  notes.addAll(imported.omissions());
-                  return found(new Restore.Losses(imported.damagedFiles(), imported.missingFiles()))
-                      .forEach(source.tables(), table -> fetch(source, table, targets));
-                }))
-        .attempt(request.presentRows() == PresentRows.REPLACE ? MAX_IMPORTS : 1, () -> ROOM_NANOS);
+    Procedure once =
+        runImport(
+            source,
+            request.presentRows() == PresentRows.MERGE,
+            false,
+            (targets, imported) -> {
+              notes.addAll(imported.omissions());
+              return found(new Restore.Losses(imported.damagedFiles(), imported.missingFiles()))
+                  .forEach(source.tables(), table -> fetch(source, table, targets));
+            });
+    return request.presentRows() == PresentRows.REPLACE
+        ? services.retention().withRoom(once)
+        : once;
   }
 
   private Procedure fetch(RestoreSource source, TableMetadata table, ImportTargets targets) {
@@ -546,8 +537,7 @@ final class RestoreTask {
           ImportTargets targets =
               imports
                   .targets(source, merges, restore.emptied(), request.role(), request.isConfirmed())
-                  .undoing(removal)
-                  .replacing(request.presentRows() == PresentRows.REPLACE);
+                  .ofRestore(removal, request.presentRows() == PresentRows.REPLACE);
           return new Prepared(targets, targets.request(onlyVerify, request.isPartial()));
         },
         prepared ->
@@ -576,7 +566,7 @@ final class RestoreTask {
             restore.leftOut());
     return steps()
         .<TableRepair.Report>receive(
-            ended -> work = repairs.add(own, true, () -> !isWanted(), _ -> {}, ended),
+            ended -> work = services.repairs().add(own, true, () -> !isWanted(), _ -> {}, ended),
             report -> {
               ClusterMetadata metadata = node.metadata();
               if (metadata.isChanging() || metadata.ownershipEpoch() > restore.number()) {

@@ -9,6 +9,8 @@ import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.MetadataChange;
 import io.quorate.metadata.MetadataChange.RemovalChange;
 import io.quorate.metadata.backup.BackupSchedule;
+import io.quorate.metadata.backup.Restore;
+import io.quorate.metadata.backup.RestoreRequest;
 import io.quorate.metadata.backup.RestoreRequest.PresentRows;
 import io.quorate.metadata.restore.RoleRestore;
 import io.quorate.metadata.restore.SchemaRestore;
@@ -28,7 +30,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -51,7 +52,10 @@ final class SchemaRestoration {
   private final NodeCore node;
   private final String role;
   private final RestoreSource source;
-  private final Options options;
+  private final RestoreRequest request;
+  private final Restore.Plan parts;
+  private final Stage stage;
+  private final @Nullable Removal removal;
   private final ClusterMetadata cluster;
   private final Deque<Step> left = new ArrayDeque<>();
   private final List<Step> made = new ArrayList<>();
@@ -71,38 +75,29 @@ final class SchemaRestoration {
   }
 
   /**
-   * The choices of the operator.
-   *
-   * @param role empty if the node needs no login
-   * @param emptied the tables that this restore has created or truncated
-   * @param isConfirmed true to go on in spite of {@link Exposures}
-   * @param removal the one whose tables get their names back if they are free; null for none
-   * @param mayLeaveOutNodes true if rows can arrive before all nodes have the changes of this stage
-   */
-  record Options(
-      String role,
-      PresentRows presentRows,
-      Set<UUID> emptied,
-      boolean restoresRoles,
-      boolean restoresSettings,
-      boolean isConfirmed,
-      @Nullable Removal removal,
-      boolean mayLeaveOutNodes) {}
-
-  /**
    * Plans the changes. Blocks.
    *
+   * @param removal the one whose tables get their names back if they are free; null for none
    * @throws IllegalArgumentException with a message for the operator
    */
-  SchemaRestoration(NodeCore node, RestoreSource source, Stage stage, Options options) {
+  SchemaRestoration(
+      NodeCore node,
+      RestoreSource source,
+      Stage stage,
+      RestoreRequest request,
+      Restore.Plan parts,
+      @Nullable Removal removal) {
     this.node = node;
-    this.role = options.role();
+    this.role = request.role();
     this.source = source;
-    this.options = options;
+    this.stage = stage;
+    this.request = request;
+    this.parts = parts;
+    this.removal = removal;
     this.cluster = node.metadata();
     ClusterMetadata saved = source.metadata();
-    boolean lacksRoles = options.restoresRoles() && source.schema().grants().isEmpty();
-    if (saved == null && (lacksRoles || options.restoresSettings())) {
+    boolean lacksRoles = parts.restoresRoles() && source.schema().grants().isEmpty();
+    if (saved == null && (lacksRoles || parts.restoresSettings())) {
       throw new IllegalArgumentException(
           "only a backup of all keyspaces has roles and settings: restore such a"
               + " backup, or leave out --roles and --settings");
@@ -111,7 +106,7 @@ final class SchemaRestoration {
       return;
     }
     ClusterMetadata outcome =
-        stage == Stage.FINISH ? cluster : planSchema(stage, node.environment().random());
+        stage == Stage.FINISH ? cluster : planSchema(node.environment().random());
     RoleRestore roles = rolesFor(outcome);
     if (conflicts.isEmpty()) {
       checkOutcome(outcome, roles);
@@ -121,7 +116,7 @@ final class SchemaRestoration {
     }
     if (stage == Stage.FINISH && saved != null && !source.scope().renames()) {
       planSettings(saved.settings());
-      if (options.restoresSettings()
+      if (parts.restoresSettings()
           && source.scope().keyspace() == null
           && !cluster.backups().schedule().isOn()) {
         planSchedule();
@@ -134,8 +129,8 @@ final class SchemaRestoration {
    * cannot.
    */
   private boolean planRevival() {
-    Removal removal = options.removal();
     if (removal == null
+        || stage != Stage.CREATE
         || source.scope().renames()
         || source.tables().size() < removal.tables().size()
         || !(MetadataRules.apply(cluster, revival(removal, List.of()))
@@ -145,11 +140,11 @@ final class SchemaRestoration {
     RoleRestore roles = rolesFor(outcome);
     checkOutcome(outcome, roles);
     List<String> notes = new ArrayList<>(exposures);
-    if (options.restoresRoles()) {
+    if (parts.restoresRoles()) {
       roles.steps().forEach(step -> notes.addAll(step.notes()));
     }
     left.add(
-        new Step(revival(removal, options.restoresRoles() ? roles.changed() : List.of()), notes));
+        new Step(revival(removal, parts.restoresRoles() ? roles.changed() : List.of()), notes));
     return true;
   }
 
@@ -171,19 +166,22 @@ final class SchemaRestoration {
 
   /** Each plan is checked, because clients may change tables and roles during the restore. */
   private void checkOutcome(ClusterMetadata outcome, RoleRestore roles) {
-    Roles finalRoles = options.restoresRoles() ? roles.outcome() : outcome.roles();
+    Roles finalRoles = parts.restoresRoles() ? roles.outcome() : outcome.roles();
+    // Otherwise rows can arrive before all nodes have the changes of this stage.
+    boolean awaitsAllNodes =
+        (stage == Stage.CREATE && !request.isPartial() && !request.isLocal())
+            || cluster.placement().readingNodes().size() <= 1;
     Exposures found =
-        new Exposures(
-            source, source.schema(), cluster, outcome, finalRoles, options.mayLeaveOutNodes());
+        new Exposures(source, source.schema(), cluster, outcome, finalRoles, !awaitsAllNodes);
     String refusal = found.refusal();
-    if (refusal != null && !options.isConfirmed()) {
+    if (refusal != null && !request.isConfirmed()) {
       conflicts.add(refusal);
     }
     exposures.addAll(found.notes());
   }
 
   /** Returns the metadata after the changes of the schema in this stage and in the later ones. */
-  private ClusterMetadata planSchema(Stage stage, Randomness random) {
+  private ClusterMetadata planSchema(Randomness random) {
     SchemaRestore plan =
         new SchemaRestore(
             source.keyspacesWithMasksOf(cluster), cluster, () -> source.newTableId(random));
@@ -202,11 +200,11 @@ final class SchemaRestoration {
             .map(table -> source.target(table, cluster))
             .filter(Objects::nonNull)
             .toList();
-    if (options.presentRows() != PresentRows.REPLACE) {
+    if (request.presentRows() != PresentRows.REPLACE) {
       refuseToMix(existing);
     } else if (stage == Stage.ALTER) {
       for (TableMetadata table : existing) {
-        if (!options.emptied().contains(table.id())) {
+        if (!Objects.requireNonNull(cluster.restore()).emptied().contains(table.id())) {
           IrreversibleStep.RESTORE_WITH_REPLACE.reached();
           left.add(new Step(new MetadataChange.TruncateTable(table.publicId()), List.of()));
         }
@@ -230,7 +228,7 @@ final class SchemaRestoration {
             .filter(table -> !source.hasCreated(table))
             .map(TableMetadata::toString)
             .toList();
-    if (isExact && options.presentRows() == PresentRows.KEEP && !names.isEmpty()) {
+    if (isExact && request.presentRows() == PresentRows.KEEP && !names.isEmpty()) {
       conflicts.add(
           "%s%s exists: restore under a new name with --as, discard the existing rows with --replace, or keep them with --merge"
               .formatted(
@@ -242,7 +240,7 @@ final class SchemaRestoration {
   }
 
   private void planRoles(RoleRestore plan) {
-    if (options.restoresRoles()) {
+    if (parts.restoresRoles()) {
       left.addAll(plan.steps());
       differences.addAll(plan.differences());
       planSuccessors();
@@ -276,7 +274,7 @@ final class SchemaRestoration {
           if (present != null && present.text().equals(value.text())) {
             return;
           }
-          if (options.restoresSettings()) {
+          if (parts.restoresSettings()) {
             left.add(
                 new Step(
                     new MetadataChange.ChangeSetting(key, value.text()),
@@ -324,7 +322,7 @@ final class SchemaRestoration {
    */
   Procedure make(BiFunction<MetadataChange, List<String>, MetadataChange> proposal) {
     String lack = source.lackingPermission(role, cluster);
-    if (lack == null && !role.isEmpty() && options.restoresRoles() && !isSuperuser(cluster)) {
+    if (lack == null && !role.isEmpty() && parts.restoresRoles() && !isSuperuser(cluster)) {
       lack = "only a superuser may restore roles and permissions: use --no-roles";
     }
     // No table is truncated unless all of them can be.
@@ -392,10 +390,10 @@ final class SchemaRestoration {
         switch (change) {
           case MetadataChange.CreateKeyspace _ -> Resource.ALL_KEYSPACES;
           case RemovalChange.Revive _ -> {
-            Removal removal = Objects.requireNonNull(options.removal());
-            yield removal.isOfKeyspace()
+            Removal revived = Objects.requireNonNull(removal);
+            yield revived.isOfKeyspace()
                 ? Resource.ALL_KEYSPACES
-                : Resource.allTables(removal.schema().name());
+                : Resource.allTables(revived.schema().name());
           }
           case MetadataChange.AlterTable alter ->
               Resource.table(change.keyspaceName(), alter.after().name());

@@ -28,10 +28,9 @@ public record Arrival(NodeCore node, DataParts data, SerialService serial) {
 
   /** Waits for as long as the delivery of hints makes progress, and fails with what is left. */
   public Procedure await(Removal removal) {
-    Backoff backoff = Backoff.ofBackgroundWork(node.environment().random());
     return node.settle()
         .forEach(removal.tables(), this::quarantineDamage)
-        .then(() -> await(removal, backoff, endedHints()));
+        .then(() -> await(removal.epoch(), idsOf(removal)));
   }
 
   /** The rows of a damaged file are fetched again. The import would only refuse that file. */
@@ -41,16 +40,35 @@ public record Arrival(NodeCore node, DataParts data, SerialService serial) {
         .attempt(MAX_ATTEMPTS, () -> 0);
   }
 
-  private Procedure await(Removal removal, Backoff backoff, long endedHints) {
+  /**
+   * The same for an auto snapshot from before the cluster began to retire tables. Such writes can
+   * no longer arrive, so each one leaves a gap in the snapshot of this node.
+   *
+   * @param epoch later than the statement
+   */
+  public Procedure awaitGaps(long epoch) {
+    return node.settle()
+        .then(() -> await(epoch, List.of()))
+        .ask(serial::noteGaps, ReplicaRefusal::why, _ -> NOTHING);
+  }
+
+  private static List<UUID> idsOf(Removal removal) {
+    return removal.tables().stream().map(TableMetadata::id).toList();
+  }
+
+  private Procedure await(long epoch, List<UUID> tables) {
+    Backoff backoff = Backoff.ofBackgroundWork(node.environment().random());
+    long endedHints = endedHints();
     return steps()
-        .await(ended ->
-            data.batches().replay().replayBefore(removal.epoch(), node.ringDeadlineNanos(), ended))
+        .await(
+            ended -> data.batches().replay().replayBefore(epoch, node.ringDeadlineNanos(), ended))
         .<Map<UUID, Long>>receive(
             marked -> data.hints().mark(node.shard(), marked),
             files ->
-                steps().then(() -> check(removal, files)).attempt(MAX_ATTEMPTS, backoff::nextNanos))
-        .orElse(
-            why -> endedHints() > endedHints ? await(removal, backoff, endedHints()) : fail(why));
+                steps()
+                    .then(() -> check(epoch, tables, files))
+                    .attempt(MAX_ATTEMPTS, backoff::nextNanos))
+        .orElse(why -> endedHints() > endedHints ? await(epoch, tables) : fail(why));
   }
 
   private long endedHints() {
@@ -61,11 +79,11 @@ public record Arrival(NodeCore node, DataParts data, SerialService serial) {
   Procedure check(Removal removal) {
     return steps()
         .<Map<UUID, Long>>receive(
-            marked -> data.hints().mark(node.shard(), marked), files -> check(removal, files));
+            marked -> data.hints().mark(node.shard(), marked),
+            files -> check(removal.epoch(), idsOf(removal), files));
   }
 
-  private Procedure check(Removal removal, Map<UUID, Long> hintFiles) {
-    List<UUID> tables = removal.tables().stream().map(TableMetadata::id).toList();
+  private Procedure check(long epoch, List<UUID> tables, Map<UUID, Long> hintFiles) {
     BatchReplay replay = data.batches().replay();
     if (!data.hints().undelivered(hintFiles).stream()
         .allMatch(target -> HintedHandoff.isOfJoin(node.metadata(), target))) {
@@ -77,7 +95,7 @@ public record Arrival(NodeCore node, DataParts data, SerialService serial) {
     }
     return steps()
         .<Boolean>receive(
-            answer -> replay.hasBefore(removal.epoch(), answer),
+            answer -> replay.hasBefore(epoch, answer),
             hasSome -> hasSome ? fail("a logged batch is not complete") : NOTHING)
         .<Boolean, ReplicaRefusal>ask(
             answer -> serial.hasUndecided(tables, answer),

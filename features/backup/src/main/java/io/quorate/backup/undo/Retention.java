@@ -48,8 +48,7 @@ public final class Retention implements NodeService {
   /** The most dropped tables and keyspaces without rows whose schema and permissions are kept. */
   private static final int MAX_EMPTY = 100;
 
-  /** A pause for the disk to show freed space. If it is too short, another removal ends early. */
-  private static final long DELETION_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final NodeCore node;
   private final Arrival arrival;
@@ -219,12 +218,38 @@ public final class Retention implements NodeService {
 
   // ---- each node ----
 
+  /** Repeats some work after a failure, for as long as the disk has freed space for it. */
+  public Procedure withRoom(Procedure work) {
+    List<Removal> before = withFilesHere();
+    return awaitDeletions()
+        .then(work)
+        .orElse(why ->
+            steps()
+                .until(freeing::isIdle, POLL_NANOS)
+                .run(this::freeSpace)
+                .until(freeing::isIdle, POLL_NANOS)
+                .then(() -> withFilesHere().containsAll(before) ? fail(why) : withRoom(work)));
+  }
+
+  private List<Removal> withFilesHere() {
+    return removable().stream().filter(each -> sizes.bytesHere(each) > 0).toList();
+  }
+
+  /** Waits until the disk has deleted the tables of the removals that have ended. */
+  private Procedure awaitDeletions() {
+    return steps().await(node.ring()::whenReplayIsNeedless);
+  }
+
   private void freeSpace() {
-    if (freeing.isIdle() && removable().stream().anyMatch(Removal::keepsRows)) {
+    List<Removal> here = freeing.isIdle() ? withFilesHere() : List.of();
+    if (!here.isEmpty()) {
+      // If one of them ends meanwhile, the measurement may not show its space yet.
       freeing.start(
-          steps()
+          awaitDeletions()
               .<UndoSpace, IOException>ask(
-                  node.engine()::undoSpace, FileFailure::describe, this::freeSpace)
+                  node.engine()::undoSpace,
+                  FileFailure::describe,
+                  space -> withFilesHere().containsAll(here) ? freeSpace(space, here) : NOTHING)
               .ifFailed(why ->
                   LOG.warn("cannot free the space of an auto snapshot: {}. Check the disk", why)));
     }
@@ -234,16 +259,14 @@ public final class Retention implements NodeService {
    * If the metadata ring does not answer, this node deletes its files alone. They then count as
    * damaged, so an undo takes these rows from the other replicas, or says that they are lost.
    */
-  private Procedure freeSpace(UndoSpace space) {
-    List<Removal> here = removable().stream().filter(each -> sizes.bytesHere(each) > 0).toList();
+  private Procedure freeSpace(UndoSpace space, List<Removal> here) {
     Removal next = space.givingWay(here, sizes::bytesHere, this::costBytes);
     if (next == null) {
       return NOTHING;
     }
     LOG.warn("the disk is short of space, so {} is deleted before its time", next.name());
     return clear(next, Requester.NODE, "a disk needs its space")
-        .orElse(_ -> steps().forEach(next.tables(), table -> giveUpFiles(next, table)))
-        .sleep(DELETION_NANOS);
+        .orElse(_ -> steps().forEach(next.tables(), table -> giveUpFiles(next, table)));
   }
 
   private Procedure giveUpFiles(Removal removal, TableMetadata table) {
