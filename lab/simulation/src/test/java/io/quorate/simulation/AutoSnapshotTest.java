@@ -274,7 +274,7 @@ class AutoSnapshotTest {
 
   @Test
   void aReplacementWaitsForTheDeletionOfTheReplacedRows() {
-    start(1, 1, "", cluster -> cluster.setBackups(SimulatedBackups.config(0)));
+    start(1, 1, "", cluster -> cluster.settings().backups = SimulatedBackups.config(0));
     assertThat(new SimulatedBackups(story.cluster).backUp(story.first, "one")).isEmpty();
     story.insert(story.first, ConsistencyLevel.ALL, ROWS, 2 * ROWS);
     SimulatedRestore.begin(

@@ -44,11 +44,11 @@ class UndoOfUpgradeTest {
         new StoryCluster(
                 3,
                 cluster -> {
-                  cluster.setHintWindow(3_600_000);
+                  cluster.settings().hintWindowMillis = 3_600_000;
                   cluster.filterMessaging(messages::filter);
                   cluster
                       .hosts()
-                      .forEach(it -> cluster.setClusterVersion(it, ClusterVersion.LAST_RELEASE));
+                      .forEach(it -> cluster.settings(it).clusterVersion = ClusterVersion.LAST_RELEASE);
                 })
             .withTable(replicas, "");
     story.insert(story.first, ConsistencyLevel.ALL, -ROWS, 0);
@@ -92,7 +92,7 @@ class UndoOfUpgradeTest {
 
   private void upgrade() {
     for (SimulatedHost host : story.cluster.hosts()) {
-      story.cluster.setClusterVersion(host, ClusterVersion.LATEST);
+      story.cluster.settings(host).clusterVersion = ClusterVersion.LATEST;
       host.crash();
       story.start(host);
     }
