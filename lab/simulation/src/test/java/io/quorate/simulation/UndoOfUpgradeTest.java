@@ -48,7 +48,8 @@ class UndoOfUpgradeTest {
                   cluster.filterMessaging(messages::filter);
                   cluster
                       .hosts()
-                      .forEach(it -> cluster.settings(it).clusterVersion = ClusterVersion.LAST_RELEASE);
+                      .forEach(
+                          it -> cluster.settings(it).clusterVersion = ClusterVersion.LAST_RELEASE);
                 })
             .withTable(replicas, "");
     story.insert(story.first, ConsistencyLevel.ALL, -ROWS, 0);
