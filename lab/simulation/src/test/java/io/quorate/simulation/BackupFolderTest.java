@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import static io.quorate.metadata.settings.ClusterVersion.LAST_RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -275,6 +276,20 @@ class BackupFolderTest {
     mirror(reader, owner);
     owner.awaitIdle();
     assertThat(owner.sealed()).isEmpty();
+  }
+
+  /** Nodes of the last release could get the rows, by a repair or after a rollback. */
+  @Test
+  void aBackupOfAFinalizedUpgradeIsRefusedBeforeTheUpgradeIsFinalized() throws IOException {
+    BackupCluster reader =
+        new BackupCluster(
+            4,
+            1,
+            1,
+            all -> all.hosts().forEach(it -> all.settings(it).clusterVersion = LAST_RELEASE));
+    mirror(withBackup(1), reader);
+    assertThatThrownBy(() -> SimulatedRestore.run(reader.cluster, restoreOfOne(false)))
+        .hasMessageContainingAll("VERIFYING", "nodetool upgrade finalize");
   }
 
   /** The sweep has seen no lease, and pauses before its first deletion. */

@@ -1,5 +1,6 @@
 package io.quorate.node.core;
 
+import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.cql.schema.Descriptions;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.codec.MetadataCodec;
@@ -28,14 +29,17 @@ import org.jspecify.annotations.Nullable;
  *       | 2 | snapshot    of all metadata, with roles and settings; both as in {@link MetadataCodec}
  *       | 3 | length i32 | schema | grants    the latter as a change of roles
  *       | 4 | length i32 | schema | length i32 | grants | readers
+ *       | 5 | version i32 | data              above the cluster version of 0.5.0, which refuses it
  * </pre>
  *
+ * @param version the cluster version, whose formats the rows may have; 0 if it is not stored
  * @param keyspaces by name, with their types and the selected tables
  * @param whole null if the snapshot has only some keyspaces or tables
  * @param grants the roles that had permissions on dropped tables, with nothing but these
  * @param readers the {@linkplain SavedRoles#readers roles with access}, unless it has all metadata
  */
 public record SavedSchema(
+    int version,
     SortedMap<String, KeyspaceMetadata> keyspaces,
     @Nullable ClusterMetadata whole,
     List<Role> grants,
@@ -44,13 +48,14 @@ public record SavedSchema(
   private static final byte WHOLE = 2;
   private static final byte GRANTED = 3;
   private static final byte WITH_READERS = 4;
+  private static final byte VERSIONED = 5;
 
   /** Selects a keyspace, and perhaps one of its tables; null stands for all. */
   public static SavedSchema of(
       ClusterMetadata metadata, @Nullable String keyspace, @Nullable String table) {
     SortedMap<String, KeyspaceMetadata> selected = select(metadata.keyspaces(), keyspace, table);
     return keyspace == null
-        ? new SavedSchema(selected, metadata, List.of(), List.of())
+        ? new SavedSchema(metadata.version(), selected, metadata, List.of(), List.of())
         : of(metadata, selected, _ -> false);
   }
 
@@ -60,7 +65,8 @@ public record SavedSchema(
       SortedMap<String, KeyspaceMetadata> some,
       Predicate<Resource> isDropped) {
     List<Role> grants = Role.grants(metadata.roles().all(), isDropped);
-    return new SavedSchema(some, null, grants, SavedRoles.readers(metadata, some.keySet()));
+    List<Role> readers = SavedRoles.readers(metadata, some.keySet());
+    return new SavedSchema(metadata.version(), some, null, grants, readers);
   }
 
   public static SortedMap<String, KeyspaceMetadata> select(
@@ -89,12 +95,18 @@ public record SavedSchema(
     try {
       ByteBuffer data = ByteBuffer.wrap(origin.schema().data());
       byte kind = data.hasRemaining() ? data.get() : 0;
+      int version = 0;
+      if (kind == VERSIONED && data.remaining() > Integer.BYTES) {
+        version = data.getInt();
+        kind = data.get();
+      }
       if (kind < SOME || kind > WITH_READERS) {
         throw new IllegalArgumentException("it is of an unknown kind");
       }
       byte[] schema = part(data, kind < GRANTED);
       ClusterMetadata whole = kind == WHOLE ? MetadataCodec.decode(schema) : null;
       return new SavedSchema(
+          version,
           select(
               whole == null ? MetadataCodec.decodeSchema(schema) : whole.keyspaces(),
               keyspace,
@@ -140,7 +152,12 @@ public record SavedSchema(
     }
     byte[] last = parts.removeLast();
     int othersLength = parts.stream().mapToInt(part -> Integer.BYTES + part.length).sum();
-    ByteBuffer data = ByteBuffer.allocate(1 + othersLength + last.length).put(kind);
+    int headLength = version > ClusterVersion.LAST_RELEASE ? 1 + Integer.BYTES : 0;
+    ByteBuffer data = ByteBuffer.allocate(headLength + 1 + othersLength + last.length);
+    if (headLength > 0) {
+      data.put(VERSIONED).putInt(version);
+    }
+    data.put(kind);
     parts.forEach(part -> data.putInt(part.length).put(part));
     data.put(last);
     // The script is not encrypted, so it must not have the roles.

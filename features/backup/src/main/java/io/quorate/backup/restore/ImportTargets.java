@@ -75,6 +75,11 @@ public final class ImportTargets implements SnapshotImport.Targets {
   }
 
   private void check(SavedSchema saved) throws IOException {
+    if (saved.version() > metadata.version()) {
+      throw new IOException(
+          "its rows have the formats of a later release than this cluster uses; upgrade all nodes,"
+              + " and run 'nodetool upgrade finalize'");
+    }
     String refusal = source.lackingPermission(role, metadata, saved);
     if (refusal == null && !acceptsExposures) {
       refusal = new Exposures(source, saved, metadata, metadata, metadata.roles(), false).refusal();

@@ -113,6 +113,7 @@ public final class RestoreSource {
     this.history = new LogHistory(folder, snapshots, saved.whole(), micros, scope);
     this.restored =
         new SavedSchema(
+            history.metadata().version(),
             SavedSchema.select(history.metadata().keyspaces(), scope.keyspace(), scope.table()),
             history.metadata(),
             List.of(),

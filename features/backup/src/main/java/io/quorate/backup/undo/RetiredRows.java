@@ -71,6 +71,7 @@ public record RetiredRows(Arrival arrival, RangeFetch.Services fetches) {
   public Exports asExports(Removal removal, RetainedFiles files) {
     SavedSchema schema =
         new SavedSchema(
+            node().metadata().version(),
             new TreeMap<>(Map.of(removal.schema().name(), removal.schema())),
             null,
             removal.grants(),
