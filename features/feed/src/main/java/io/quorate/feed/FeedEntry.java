@@ -1,5 +1,6 @@
 package io.quorate.feed;
 
+import io.quorate.metadata.roles.Grants;
 import io.quorate.protocol.Murmur3;
 import io.quorate.sstable.row.ByteReader;
 import io.quorate.sstable.row.ByteWriter;
@@ -16,7 +17,7 @@ import java.util.List;
  * value := micros i64 | key length u16 | partition key | name*
  * name  := 1 u8 | length uvarint | row key
  *        | 2 u8 | length uvarint | start | length uvarint | end      a deleted slice
- *        | 3 u8 | mark i32 | name                                    since the upgrade from 0.5.0
+ *        | 3 u8 | grant i32 | name                                   since the upgrade from 0.5.0
  * </pre>
  *
  * @param micros the cluster clock at the write. It sorts the entries of different nodes, so that
@@ -25,24 +26,21 @@ import java.util.List;
 record FeedEntry(long stamp, long micros, long token, byte[] key, List<Name> names) {
   private static final int ROW = 1;
   private static final int SLICE = 2;
-  private static final int MARKED = 3;
-
-  /** Stands for a tombstone or a TTL without a mark. It is below the number of each grant. */
-  static final int UNMARKED = 1;
+  private static final int WITH_GRANT = 3;
 
   /**
    * One row, or a deleted slice. That of a deleted partition contains the static row.
    *
-   * @param mark the greatest mark among the tombstones and TTLs of this change (F12); 0 if it has
-   *     none of them, and so cannot remove a row
+   * @param grant the last one before the newest tombstone or TTL of this change, however late it
+   *     has come (F12); 0 if it has none of them, and so cannot remove a row
    */
-  record Name(Slice rows, boolean clears, int mark) {}
+  record Name(Slice rows, boolean clears, int grant) {}
 
-  /** Writes the mark of the next name. */
-  static void writeMark(ByteWriter out, int mark) {
-    if (mark != UNMARKED) {
-      out.putByte(MARKED);
-      out.putInt(mark);
+  /** Writes the grant of the next name. */
+  static void writeGrant(ByteWriter out, int grant) {
+    if (grant != Grants.BEFORE_ALL) {
+      out.putByte(WITH_GRANT);
+      out.putInt(grant);
     }
   }
 
@@ -69,7 +67,7 @@ record FeedEntry(long stamp, long micros, long token, byte[] key, List<Name> nam
     writeHead(out, micros, key, 0, key.length);
     for (Name name : names) {
       byte[] start = name.rows.start();
-      writeMark(out, name.mark);
+      writeGrant(out, name.grant);
       if (name.clears) {
         writeSlice(out, start, name.rows.end());
       } else {
@@ -97,11 +95,11 @@ record FeedEntry(long stamp, long micros, long token, byte[] key, List<Name> nam
     List<Name> names = new ArrayList<>(1);
     while (in.hasRemaining()) {
       int kind = in.readByte();
-      int mark = kind == MARKED ? in.readInt() : UNMARKED;
-      boolean clears = (kind == MARKED ? in.readByte() : kind) == SLICE;
+      int grant = kind == WITH_GRANT ? in.readInt() : Grants.BEFORE_ALL;
+      boolean clears = (kind == WITH_GRANT ? in.readByte() : kind) == SLICE;
       byte[] start = in.readBytes(in.readLength());
       Slice rows = clears ? new Slice(start, in.readBytes(in.readLength())) : Slice.ofRow(start);
-      names.add(new Name(rows, clears, mark));
+      names.add(new Name(rows, clears, grant));
     }
     if (key.length == 0 || names.isEmpty()) {
       throw new MalformedException("an entry of the change feed names no row");
@@ -116,7 +114,7 @@ record FeedEntry(long stamp, long micros, long token, byte[] key, List<Name> nam
       if (Arrays.compareUnsigned(name.rows.start(), bound) >= 0) {
         rest.add(name);
       } else if (Arrays.compareUnsigned(name.rows.end(), bound) > 0) {
-        rest.add(new Name(new Slice(bound, name.rows.end()), name.clears, name.mark));
+        rest.add(new Name(new Slice(bound, name.rows.end()), name.clears, name.grant));
       }
     }
     return new FeedEntry(stamp, micros, token, key, rest);

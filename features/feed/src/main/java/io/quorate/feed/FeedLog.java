@@ -8,6 +8,7 @@ import io.quorate.environment.Invariant;
 import io.quorate.environment.Shards;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.feed.ChangeFeeds;
+import io.quorate.metadata.roles.Grants;
 import io.quorate.metadata.schema.InternalTable;
 import io.quorate.protocol.Murmur3;
 import io.quorate.protocol.types.RowKey;
@@ -164,7 +165,8 @@ public final class FeedLog implements ChangeRecorder {
 
     @Nullable Mutation entriesOf(Mutation mutation, ClusterMetadata metadata, int maxBytes) {
       ByteWriter.setLong(epochCell, 0, metadata.epoch());
-      boolean hasMarks = metadata.seal() != null; // older nodes cannot read them
+      boolean hasGrants = metadata.seal() != null; // older nodes cannot read them
+      Grants grants = metadata.grants();
       byte[] bytes = mutation.bytes();
       value.clear();
       FeedEntry.writeHead(
@@ -174,15 +176,15 @@ public final class FeedLog implements ChangeRecorder {
           reader.reset(bytes, mutation.fragmentOffset(), mutation.fragmentLength());
       entries.begin(InternalTable.FEED.id(), token, key);
       boolean isWhole = !changes.partitionDeletion().isNone();
-      int newest = OldDeletions.markOf(changes.partitionDeletion().date());
+      int newest = OldDeletions.grantBefore(changes.partitionDeletion().date(), grants);
       FragmentReader.Entry change = changes.next();
       while (!isWhole && change != FragmentReader.Entry.END) {
-        int mark =
+        int grant =
             change == FragmentReader.Entry.ROW
-                ? OldDeletions.markOf(changes.row(row))
-                : OldDeletions.markOf(changes.date());
-        newest = Math.max(newest, mark);
-        addName(change, changes, hasMarks ? mark : FeedEntry.UNMARKED);
+                ? OldDeletions.grantBefore(changes.row(row), grants)
+                : OldDeletions.grantBefore(changes.date(), grants);
+        newest = Math.max(newest, grant);
+        addName(change, changes, hasGrants ? grant : Grants.BEFORE_ALL);
         change = changes.next();
         if (change == FragmentReader.Entry.END || value.length() > ENTRY_BYTES + 8 * headBytes) {
           endEntry(mutation, headBytes);
@@ -191,22 +193,22 @@ public final class FeedLog implements ChangeRecorder {
       }
       if (isWhole) {
         entries.begin(InternalTable.FEED.id(), token, key);
-        FeedEntry.writeMark(value, hasMarks ? newest : FeedEntry.UNMARKED);
+        FeedEntry.writeGrant(value, hasGrants ? newest : Grants.BEFORE_ALL);
         FeedEntry.writeSlice(value, Slice.ALL.start(), Slice.ALL.end());
         endEntry(mutation, headBytes);
       }
       return entries.isEmpty() ? null : Mutation.of(entries.finish());
     }
 
-    private void addName(FragmentReader.Entry change, FragmentReader at, int mark) {
+    private void addName(FragmentReader.Entry change, FragmentReader at, int grant) {
       if (change == FragmentReader.Entry.ROW) {
-        FeedEntry.writeMark(value, mark);
+        FeedEntry.writeGrant(value, grant);
         FeedEntry.writeRow(value, at.bytes(), at.keyOffset(), at.keyLength());
         return;
       }
       RangeTombstone deleted = at.rangeTombstone();
       if (Arrays.compareUnsigned(deleted.end(), FIRST_REGULAR) > 0) {
-        FeedEntry.writeMark(value, mark);
+        FeedEntry.writeGrant(value, grant);
         FeedEntry.writeSlice(value, RowKeys.greater(deleted.start(), FIRST_REGULAR), deleted.end());
       }
     }

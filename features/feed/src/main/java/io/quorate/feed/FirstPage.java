@@ -7,7 +7,6 @@ import io.quorate.coordinator.request.RequestFailure;
 import io.quorate.environment.Callback;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.roles.Grants.Grant;
-import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.sstable.row.ReadLimits;
 import java.util.List;
@@ -31,8 +30,9 @@ record FirstPage(
   /** Returns the last grant that the reader needs; none if it may see all deletions. */
   static Grant grantOf(ClusterMetadata metadata, ChangeRead read) {
     Role role = read.reader() == null ? null : metadata.roles().named(read.reader());
-    Resource table = Resource.table(read.table().keyspace(), read.table().name());
-    return role == null ? Grant.NONE : metadata.grants().lastOf(metadata.roles(), role, table);
+    return role == null
+        ? Grant.NONE
+        : metadata.grants().lastOf(metadata.roles(), role, read.table());
   }
 
   void start(FeedCursor empty) {

@@ -16,7 +16,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,39 +25,28 @@ import org.jspecify.annotations.Nullable;
  * knew the grant (F12, F13). Stateless.
  */
 final class OldDeletions {
-  /** The best reason that a page finds for showing a key. */
-  private enum Proof {
-    /** Nothing has removed the row. */
-    NONE,
-    OLD_DELETION,
-    /** The row exists, or was removed after the grant. */
-    USE;
-
-    Proof or(Proof other) {
-      return compareTo(other) >= 0 ? this : other;
-    }
-  }
+  private static final int EXISTS = Integer.MAX_VALUE;
 
   private OldDeletions() {}
 
-  /** Returns the mark of a tombstone or a TTL, as a {@link FeedEntry.Name} has it. */
-  static int markOf(long date) {
-    return Math.max(FeedEntry.UNMARKED, Dates.mark(date));
+  /** Returns the last grant before a tombstone or a TTL was written. */
+  static int grantBefore(long date, Grants grants) {
+    return grants.before(Dates.mark(date));
   }
 
   /**
-   * Returns the greatest mark among the tombstones and TTLs of a row; 0 if it has none of them.
+   * Returns the last grant before the newest tombstone or TTL of a row; 0 if it has none of them.
    *
    * @param row before its first cell
    */
-  static int markOf(RowReader row) {
-    int last = row.hasDeletion() ? markOf(row.deletionDate()) : 0;
+  static int grantBefore(RowReader row, Grants grants) {
+    int last = row.hasDeletion() ? grantBefore(row.deletionDate(), grants) : 0;
     if (row.livenessExpires()) {
-      last = Math.max(last, markOf(row.livenessDate()));
+      last = Math.max(last, grantBefore(row.livenessDate(), grants));
     }
     while (row.nextCell()) {
       if (!row.isLiveCell(Long.MAX_VALUE)) {
-        last = Math.max(last, markOf(row.date()));
+        last = Math.max(last, grantBefore(row.date(), grants));
       }
     }
     return last;
@@ -90,29 +78,26 @@ final class OldDeletions {
       return part;
     }
     FragmentReader stored = new FragmentReader().reset(part.rows().fragment());
-    IntFunction<Proof> byMark =
-        mark ->
-            grants.isSince(mark, grant) ? Proof.USE : mark == 0 ? Proof.NONE : Proof.OLD_DELETION;
+    // The last grants after which the partition and each row are known to have been in use.
     Deletion whole = stored.partitionDeletion();
-    Proof ofPartition = whole.isNone() ? Proof.NONE : byMark.apply(markOf(whole.date()));
-    NavigableMap<byte[], Proof> rows = new TreeMap<>(Arrays::compareUnsigned);
+    int newest = whole.isNone() ? 0 : grantBefore(whole.date(), grants);
+    NavigableMap<byte[], Integer> rows = new TreeMap<>(Arrays::compareUnsigned);
     for (FeedEntry.Name name : names) {
-      Proof proof = byMark.apply(name.mark());
-      rows.merge(name.rows().start(), name.clears() ? Proof.NONE : proof, Proof::or);
-      ofPartition = ofPartition.or(proof);
+      rows.merge(name.rows().start(), name.clears() ? 0 : name.grant(), Math::max);
+      newest = Math.max(newest, name.grant());
     }
     RowReader row = new RowReader();
     for (var entry = stored.next(); entry != FragmentReader.Entry.END; entry = stored.next()) {
       if (entry == FragmentReader.Entry.ROW) {
-        Proof proof = exists(stored, page) ? Proof.USE : byMark.apply(markOf(stored.row(row)));
-        rows.merge(stored.rowKey(), proof, Proof::or);
+        int last = exists(stored, page) ? EXISTS : grantBefore(stored.row(row), grants);
+        rows.merge(stored.rowKey(), last, Math::max);
       } else {
-        ofPartition = ofPartition.or(byMark.apply(markOf(stored.date())));
+        newest = Math.max(newest, grantBefore(stored.date(), grants));
       }
     }
-    ofPartition = ofPartition.or(Collections.max(rows.values()));
-    if (ofPartition != Proof.USE) {
-      return ofPartition == Proof.NONE
+    newest = Math.max(newest, Collections.max(rows.values()));
+    if (newest < grant) {
+      return newest == 0
           ? new ChangePage.Part(part.rows(), part.below(), List.of(), List.of())
           : null;
     }
@@ -120,7 +105,8 @@ final class OldDeletions {
     List<byte[]> named = new ArrayList<>(part.named().size());
     for (byte[] key : part.named()) {
       // A static row, or the only row, shows no more than the partition key.
-      if (Arrays.compareUnsigned(key, FeedLog.FIRST_REGULAR) <= 0 || rows.get(key) == Proof.USE) {
+      if (Arrays.compareUnsigned(key, FeedLog.FIRST_REGULAR) <= 0
+          || rows.getOrDefault(key, 0) >= grant) {
         named.add(key);
       } else {
         cleared.add(Slice.ofRow(key));

@@ -34,6 +34,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -88,7 +90,7 @@ class HiddenValuesTest {
         mistake(
             "A_LATE_DELETION_IS_SHOWN",
             test -> test.aFeedNamesNoRowWhoseDeletionComesLate(Late.ROW),
-            new Edit("feed.OldDeletions", "ofPartition != Proof.USE", "false")),
+            new Edit("feed.OldDeletions", "newest < grant", "false")),
         mistake(
             "A_DELETION_HAS_NO_MARK",
             test -> test.aSlowClockOfACoordinatorEndsNoCursor("DELETE FROM ks.t WHERE k = 1"),
@@ -99,11 +101,14 @@ class HiddenValuesTest {
         mistake(
             "AN_EARLIER_GRANT_COUNTS",
             test -> test.aFutureDateShowsNoDeletionFromBeforeTheGrant(Misdating.NOW_IN_SECONDS),
-            new Edit("metadata.roles.Grants", "grant <= number", "1 < number")),
+            new Edit(
+                "metadata.roles.Grants",
+                "Math.max(BEFORE_ALL, mark)",
+                "mark == 0 ? BEFORE_ALL : last")),
         mistake(
             "A_LATE_INSERT_NAMES_A_DELETED_ROW",
             HiddenValuesTest::aFeedNamesNoRowWhoseInsertIsRepaired,
-            new Edit("feed.OldDeletions", "rows.get(key) == Proof.USE", "true")),
+            new Edit("feed.OldDeletions", "rows.getOrDefault(key, 0) >= grant", "true")),
         mistake(
             "A_CLEAR_KEEPS_ITS_BOUNDS",
             test -> test.aRepairedSliceShowsNoBounds("c = 7"),
@@ -124,7 +129,7 @@ class HiddenValuesTest {
             "A_PURGED_DELETION_IS_LEFT_OUT",
             test ->
                 test.aRowWhoseTombstoneIsPurgedIsNamed("DELETE FROM ks.w WHERE k = 2 AND c = 1"),
-            new Edit("feed.FeedLog", "OldDeletions.markOf(changes.row(row))", "0")),
+            new Edit("feed.FeedLog", "OldDeletions.grantBefore(changes.row(row), grants)", "0")),
         mistake(
             "A_REPORT_SHOWS_ANY_KEY",
             HiddenValuesTest::aReportShowsAKeyOnlyToAReaderOfItsTable,
@@ -354,6 +359,34 @@ class HiddenValuesTest {
     execute("GRANT UNMASK ON ks.t TO anna");
     nodes.catchUp(nodes.a);
     assertThat(nodes.changes).isEmpty();
+  }
+
+  @Test
+  void aFeedNamesNoKeyThatWasDeletedWhileItHadAMask() {
+    execute("ALTER TABLE ks.t ALTER k MASKED WITH DEFAULT");
+    grant("anna");
+    nodes.run(121_000);
+    execute("DELETE FROM ks.t WHERE k = 2");
+    execute("ALTER TABLE ks.t ALTER k DROP MASKED");
+    nodes.catchUp(nodes.a);
+    assertThat(nodes.changes).isEmpty();
+  }
+
+  /** The deletion stands for an imported one, which the role could not read in its source. */
+  @Test
+  void anImportCountsAsAGrant() {
+    createWideTable("");
+    grantWideTable();
+    execute("DELETE FROM ks.w WHERE k = 7");
+    nodes.run(130_000);
+    UUID table = Objects.requireNonNull(nodes.cluster.metadata().table("ks", "w")).id();
+    new Registers(nodes.cluster, new History())
+        .change(new MetadataChange.ExpectImport(new TreeSet<>(Set.of(table))));
+    nodes.run(100);
+    nodes.catchUp(nodes.a);
+    execute("UPDATE ks.w USING TIMESTAMP 1 SET v = 1 WHERE k = 7 AND c = 7");
+    assertThat(nodes.pages(nodes.a)).contains("deleted before the GRANT");
+    assertThat(nodes.changes).containsExactly("[row, 2, 1, 1]");
   }
 
   /** The statements that C misses before the grant, and learns after the first complete page. */
@@ -923,6 +956,7 @@ class HiddenValuesTest {
     nodes.catchUp(nodes.a);
     byte[] stored = Objects.requireNonNull(nodes.cursor);
     assertThat(Seal.isSealed(stored)).isFalse();
+    execute("DELETE FROM ks.t WHERE k = 2");
     for (SimulatedHost host : nodes.cluster.hosts()) {
       host.kill();
       nodes.cluster.settings(host).clusterVersion = ClusterVersion.LATEST;
@@ -938,6 +972,12 @@ class HiddenValuesTest {
     nodes.catchUp(nodes.a);
     assertThat(nodes.copy).containsEntry(1, 1);
     assertThat(Seal.isSealed(nodes.cursor)).isTrue();
+
+    // The deletion may be older than anna's grant, which has no number of its own.
+    nodes.cursor = null;
+    nodes.changes.clear();
+    nodes.catchUp(nodes.a);
+    assertThat(nodes.changes).containsExactly("[row, 1, 1]");
   }
 
   private void execute(String statement) {

@@ -7,6 +7,7 @@ import io.quorate.metadata.repair.RepairRounds;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.ring.Topology;
 import io.quorate.metadata.ring.Transition;
+import io.quorate.metadata.roles.Grants;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.schema.KeyspaceMetadata;
@@ -239,9 +240,14 @@ public final class MetadataRules {
 
   private ChangeOutcome expect(MetadataChange.ExpectImport expected) {
     RepairRounds next = RoundRules.beforeImport(metadata, expected.tables());
-    return next.equals(metadata.repairRounds())
+    // The grant needs no time, because a feed begins anew after an import.
+    Grants grants = metadata.grants().toAll(expected.tables(), 0, id -> metadata.table(id) != null);
+    return next.equals(metadata.repairRounds()) && grants.equals(metadata.grants())
         ? new ChangeOutcome.Unchanged()
-        : applied(draft -> draft.repairRounds = next);
+        : applied(draft -> {
+          draft.repairRounds = next;
+          draft.grants = grants;
+        });
   }
 
   /** Lets the repair rounds follow a change of the topology or of the keyspaces. */

@@ -7,9 +7,11 @@ import io.quorate.metadata.roles.Grants;
 import io.quorate.metadata.roles.Permission;
 import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
+import io.quorate.metadata.roles.Roles;
 import io.quorate.metadata.roles.Seal;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.metadata.settings.ClusterVersion;
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -48,17 +50,49 @@ public final class SealRules {
         && lacksSeal(before)) {
       outcome = new ChangeOutcome.Applied(before.next(_ -> {}));
     }
-    if (outcome instanceof ChangeOutcome.Applied(ClusterMetadata next) && lacksSeal(next)) {
-      Seal seal = Seal.of(secrets.apply(Seal.SECRET_BYTES), readersOfFeeds(next));
-      return new ChangeOutcome.Applied(next.at(next.epoch(), draft -> draft.seal = seal));
+    if (!(outcome instanceof ChangeOutcome.Applied(ClusterMetadata next))) {
+      return outcome;
     }
-    if (outcome instanceof ChangeOutcome.Applied(ClusterMetadata next)
-        && next.seal() != null
-        && next.roles().epoch() != before.roles().epoch()) {
-      Grants grants = before.grants().after(before.roles(), next.roles(), next.seal(), nowSeconds);
-      return new ChangeOutcome.Applied(next.at(next.epoch(), draft -> draft.grants = grants));
+    Seal seal =
+        lacksSeal(next)
+            ? Seal.of(secrets.apply(Seal.SECRET_BYTES), readersOfFeeds(next))
+            : next.seal();
+    if (seal == null) {
+      return outcome;
     }
-    return outcome;
+    Grants grants = grantsAfter(before, next, seal, nowSeconds);
+    return next.seal() != null && grants.equals(next.grants())
+        ? outcome
+        : new ChangeOutcome.Applied(
+            next.at(
+                next.epoch(),
+                draft -> {
+                  draft.seal = seal;
+                  draft.grants = grants;
+                }));
+  }
+
+  /** The permissions from before the seal count as granted with it. */
+  private static Grants grantsAfter(
+      ClusterMetadata before, ClusterMetadata next, Seal seal, long nowSeconds) {
+    Roles known = before.seal() == null ? Roles.NONE : before.roles();
+    Grants grants =
+        known.epoch() == next.roles().epoch()
+            ? next.grants()
+            : next.grants().after(known, next.roles(), seal, nowSeconds);
+    return grants.toAll(unmaskedKeys(before, next), nowSeconds, id -> next.table(id) != null);
+  }
+
+  /** Returns the tables whose keys have lost their last mask. */
+  @SuppressWarnings("ReferenceEquality") // an unchanged keyspace keeps its identity
+  private static List<UUID> unmaskedKeys(ClusterMetadata before, ClusterMetadata next) {
+    return before.keyspaces().stream()
+        .filter(keyspace -> keyspace != next.keyspace(keyspace.name()))
+        .flatMap(keyspace -> keyspace.tables().values().stream())
+        .filter(TableMetadata::hasMaskedKey)
+        .map(TableMetadata::id)
+        .filter(id -> next.table(id) instanceof TableMetadata now && !now.hasMaskedKey())
+        .toList();
   }
 
   public static boolean lacksSeal(ClusterMetadata metadata) {

@@ -118,22 +118,21 @@ class MetadataLogTest {
     }
     Role anna =
         Role.named(new UUID(1, 2), "reader")
-            .withPermissionsOn(Resource.keyspace("shop"), Set.of(Permission.SELECT));
+            .withPermissionsOn(Resource.table("k", "t1"), Set.of(Permission.SELECT));
     long granted = metadata.epoch(); // the epoch stands for the time
     commit(new MetadataChange.ChangeRoles(granted, List.of(anna), new TreeSet<>()));
     Role changed = anna.withStatus(true, false);
     commit(new MetadataChange.ChangeRoles(granted + 1, List.of(changed), new TreeSet<>()));
 
     Grants stored = MetadataCodec.decode(MetadataCodec.encode(metadata)).grants();
-    assertThat(stored.lastOf(metadata.roles(), changed, Resource.table("shop", "t")))
+    assertThat(stored.lastOf(metadata.roles(), changed, table(1)))
         .isEqualTo(new Grants.Grant(stored.last(), granted));
-    assertThat(stored.lastOf(metadata.roles(), changed, Resource.table("other", "t")))
-        .isEqualTo(Grants.Grant.NONE);
+    assertThat(stored.lastOf(metadata.roles(), changed, table(2))).isEqualTo(Grants.Grant.NONE);
     int number = stored.last();
-    assertThat(List.of(number - 1, number, number + 1, number + 1_000_000))
+    assertThat(List.of(0, number, number + 1, number + 1_000_000))
         .as("the last number is of another cluster")
-        .map(each -> stored.isSince(each, number))
-        .containsExactly(false, true, true, false);
+        .map(stored::before)
+        .containsExactly(Grants.BEFORE_ALL, number, number + 1, Grants.BEFORE_ALL);
     commit(new MetadataChange.ChangeRoles(granted + 2, List.of(), new TreeSet<>(Set.of("reader"))));
     assertThat(metadata.grants().byRole()).doesNotContainKey(anna.id());
     assertThat(metadata.grants().last()).as("no number is used twice").isEqualTo(stored.last());

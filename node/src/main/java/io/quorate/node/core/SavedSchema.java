@@ -1,6 +1,5 @@
 package io.quorate.node.core;
 
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.cql.schema.Descriptions;
 import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.codec.MetadataCodec;
@@ -9,6 +8,7 @@ import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
+import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -62,7 +62,7 @@ final class StaleReadCheck {
     FragmentReader reader = new FragmentReader().reset(fragment);
     Deletion deletion = reader.partitionDeletion();
     if (!deletion.isNone() && takes(deletion.timestampMicros())) {
-      old.partitionDeletion(deletion.timestampMicros(), deletion.localSeconds());
+      old.partitionDeletion(deletion.timestampMicros(), deletion.date());
     }
     for (Entry entry = reader.next(); entry != Entry.END; entry = reader.next()) {
       if (entry != Entry.RANGE_TOMBSTONE) {
@@ -77,11 +77,10 @@ final class StaleReadCheck {
   private void addOldPart(byte[] key, RowReader row) {
     old.beginRow(key);
     if (row.hasLiveness() && takes(row.livenessTimestampMicros())) {
-      old.rowLiveness(
-          row.livenessTimestampMicros(), row.livenessTtlSeconds(), row.livenessExpiresAtSeconds());
+      old.rowLiveness(row.livenessTimestampMicros(), row.livenessTtlSeconds(), row.livenessDate());
     }
     if (row.hasDeletion() && takes(row.deletionTimestampMicros())) {
-      old.rowDeletion(row.deletionTimestampMicros(), row.deletionLocalSeconds());
+      old.rowDeletion(row.deletionTimestampMicros(), row.deletionDate());
     }
     while (row.nextCell()) {
       if (takes(row.timestampMicros())) {

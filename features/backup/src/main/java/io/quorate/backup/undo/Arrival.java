@@ -33,7 +33,10 @@ public record Arrival(NodeCore node, DataParts data, SerialService serial) {
         .then(() -> await(removal.epoch(), idsOf(removal)));
   }
 
-  /** The rows of a damaged file are fetched again. The import would only refuse that file. */
+  /**
+   * The import would only refuse a damaged file. A verification quarantines it, so that its rows
+   * are fetched again, and fails. The next attempt then passes.
+   */
   private Procedure quarantineDamage(TableMetadata table) {
     return steps()
         .io(done -> node.engine().maintenance().verify(table.id(), done))
