@@ -80,8 +80,9 @@ record FirstPage(
   private void refuse(long nanos) {
     answer.failed(
         RequestFailure.overloaded(
-            ("User %s has just got its permission on %s. The feed still names rows that were deleted"
-                    + " before. Retry in %d s")
+            ("User %s has just got its permission on %s, or a mask has just been dropped or an"
+                    + " upgrade finalized. The feed still names rows that were deleted before."
+                    + " Retry in %d s")
                 .formatted(read.reader(), read.table(), Math.ceilDiv(nanos, 1_000_000_000))));
   }
 }

@@ -90,8 +90,9 @@ public final class SealRules {
         .filter(keyspace -> keyspace != next.keyspace(keyspace.name()))
         .flatMap(keyspace -> keyspace.tables().values().stream())
         .filter(TableMetadata::hasMaskedKey)
-        .map(TableMetadata::id)
-        .filter(id -> next.table(id) instanceof TableMetadata now && !now.hasMaskedKey())
+        .map(table -> next.table(table.id()))
+        .filter(table -> table != null && !table.hasMaskedKey())
+        .map(table -> Objects.requireNonNull(table).id())
         .toList();
   }
 

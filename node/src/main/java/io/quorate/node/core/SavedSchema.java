@@ -8,7 +8,6 @@ import io.quorate.metadata.roles.Resource;
 import io.quorate.metadata.roles.Role;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.sstable.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,6 +48,9 @@ public record SavedSchema(
   private static final byte GRANTED = 3;
   private static final byte WITH_READERS = 4;
   private static final byte VERSIONED = 5;
+
+  /** The cluster version of 0.5.0. */
+  private static final int LAST_UNVERSIONED = 511;
 
   /** Selects a keyspace, and perhaps one of its tables; null stands for all. */
   public static SavedSchema of(
@@ -152,7 +154,7 @@ public record SavedSchema(
     }
     byte[] last = parts.removeLast();
     int othersLength = parts.stream().mapToInt(part -> Integer.BYTES + part.length).sum();
-    int headLength = version > ClusterVersion.LAST_RELEASE ? 1 + Integer.BYTES : 0;
+    int headLength = version > LAST_UNVERSIONED ? 1 + Integer.BYTES : 0;
     ByteBuffer data = ByteBuffer.allocate(headLength + 1 + othersLength + last.length);
     if (headLength > 0) {
       data.put(VERSIONED).putInt(version);

@@ -207,7 +207,8 @@ public final class ImportTargets implements SnapshotImport.Targets {
     SavedSchema schema = schemasByHost.get(origin.hostId());
     if (schema == null) {
       schema = source.schemaOf(origin);
-      if (!schema.keyspaces().equals(source.schema().keyspaces())) {
+      if (schema.version() != source.schema().version()
+          || !schema.keyspaces().equals(source.schema().keyspaces())) {
         check(schema); // a later export may have other tables, columns or masks
       }
       schemasByHost.put(origin.hostId(), schema);
