@@ -2,9 +2,8 @@ package io.quorate.sstable;
 
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;
+import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.Purge;
-import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.BugReports;
 import io.quorate.sstable.table.CrashLoopGuard;
@@ -118,13 +117,9 @@ final class GuardedFlush {
       out.omitIndexes();
     }
     suspects.clear();
+    List<EntryCursor> sources = memtables.stream().map(Memtable::scanCursor).toList();
     PartitionCopy rows =
-        new PartitionCopy(
-            memtables.stream().map(Memtable::scanCursor).toList(),
-            out,
-            RowMerger.NEVER_SECONDS,
-            _ -> Purge.NONE,
-            hasFailed ? this::beginsPartition : _ -> true);
+        new PartitionCopy(sources, out, hasFailed ? this::beginsPartition : _ -> true);
     rows.limitTo(range);
     long leastMicros = memtables.stream().mapToLong(Memtable::minTimestampMicros).min().orElse(0);
     rows.erase(files.erasedCells(table.id()).since(leastMicros));

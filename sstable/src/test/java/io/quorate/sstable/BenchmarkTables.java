@@ -1,16 +1,16 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.FileSystem;
-import io.quorate.sstable.block.BlockCache;
+import io.quorate.environment.simulated.SimulatedWorld;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.EntryCursor;
-import io.quorate.sstable.row.Purge;
-import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.RowSizes;
 import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.SSTableSeries;
+import io.quorate.sstable.table.StorageEvents;
 import io.quorate.sstable.table.Table;
+import io.quorate.sstable.table.TableFiles;
 import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.TableSettings;
 import io.quorate.sstable.table.Version;
@@ -35,29 +35,23 @@ final class BenchmarkTables {
   /** Writes an SSTable as compaction does. */
   static void write(FileSystem files, Path path, List<EntryCursor> sources) throws IOException {
     SSTableSeries out = series(files, path);
-    PartitionCopy copy =
-        new PartitionCopy(
-            sources, out, RowMerger.NEVER_SECONDS, token -> Purge.NONE, token -> true);
-    copy.copy(() -> false);
+    new PartitionCopy(sources, out, _ -> true).copy(() -> false);
     takePlace(files, path, out.finish());
   }
 
-  private static SSTableSeries series(FileSystem files, Path path) {
+  private static SSTableSeries series(FileSystem files, Path path) throws IOException {
     Path directory = Objects.requireNonNull(path.getParent(), "a table has a directory");
     TableManifest manifest = new TableManifest(new UUID(1, 1), TableSettings.DEFAULT, 0, List.of());
     Table table = new Table(files, directory, manifest, Version.EMPTY);
-    return new SSTableSeries(
-        files,
-        table,
-        () -> 1_000_000,
-        0,
-        new BlockCache(0),
-        BenchmarkRows.PARTITIONER,
-        0,
-        List.of(),
-        Long.MAX_VALUE,
-        1 << 20,
-        RowSizes.DEFAULT.entryBytes());
+    TableFiles tables =
+        new TableFiles(
+            new SimulatedWorld(1).addHost("node", 1).boot().withFiles(files),
+            directory,
+            BenchmarkRows.PARTITIONER,
+            new TableFiles.Limits(0, 8 << 20, 0, RowSizes.DEFAULT),
+            new StorageEvents() {});
+    tables.numbers().exclude(1_000_000);
+    return tables.newTables(table);
   }
 
   private static void takePlace(FileSystem files, Path path, List<SSTable> written)

@@ -3,8 +3,6 @@ package io.quorate.sstable.compaction;
 import io.quorate.environment.CorruptFileException;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;
-import io.quorate.sstable.row.Purge;
-import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.SSTableSeries;
 import io.quorate.sstable.table.StorageTask;
@@ -53,13 +51,7 @@ final class RestoreWritesJob extends CompactionJob {
       }
       memtable.freeze();
       files.unrepaired().add(table.id(), memtable.minTimestampMicros());
-      copy =
-          new PartitionCopy(
-              List.of(memtable.scanCursor()),
-              out,
-              RowMerger.NEVER_SECONDS,
-              token -> Purge.NONE,
-              token -> true);
+      copy = new PartitionCopy(List.of(memtable.scanCursor()), out, _ -> true);
     }
     return copy.copy(pause);
   }

@@ -390,14 +390,9 @@ final class RewriteJob extends CompactionJob {
       List<EntryCursor> sources =
           part.stage.inputs().stream().map(input -> input.scanCursor(this::read)).toList();
       whole.chooseCompression(part.out, this::read);
-      begun =
-          new PartitionCopy(
-              sources,
-              part.out,
-              expirySeconds(part),
-              leftOut == null ? whole.purge : leftOut.old,
-              token -> true,
-              leftOut != null);
+      begun = new PartitionCopy(sources, part.out, _ -> true);
+      begun.purge(
+          expirySeconds(part), leftOut == null ? whole.purge : leftOut.old, leftOut != null);
       begun.leaveOutRows(leftOut == null ? null : leftOut.rows);
       begun.erase(erasedIn(part.stage.inputs()));
       begun.limitTo(part.stage.tokens());

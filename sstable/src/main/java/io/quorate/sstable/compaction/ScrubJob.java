@@ -8,8 +8,6 @@ import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.file.SalvagedTable;
 import io.quorate.sstable.row.EntryCursor;
-import io.quorate.sstable.row.Purge;
-import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.SSTableSeries;
@@ -110,12 +108,7 @@ final class ScrubJob extends CompactionJob {
         return true;
       }
       begun =
-          new PartitionCopy(
-              List.of(source),
-              out,
-              RowMerger.NEVER_SECONDS,
-              token -> Purge.NONE,
-              token -> TokenRange.anyContains(tokens, token));
+          new PartitionCopy(List.of(source), out, token -> TokenRange.anyContains(tokens, token));
       copy = begun;
     }
     return begun.copy(pause);
@@ -197,8 +190,7 @@ final class ScrubJob extends CompactionJob {
       files.retire(inputs);
       files.quarantined().markScrubbed(files.quarantined().pathOf(table.pathOf(number)));
     } else {
-      added.forEach(SSTable::obsolete);
-      files.release(added);
+      files.discard(added);
     }
   }
 

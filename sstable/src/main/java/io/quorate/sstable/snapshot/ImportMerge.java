@@ -6,8 +6,6 @@ import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.ColumnMapping;
 import io.quorate.sstable.row.EntryCursor;
-import io.quorate.sstable.row.Purge;
-import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.strategy.CompactionSettings;
 import io.quorate.sstable.strategy.DiskSpace;
@@ -313,8 +311,7 @@ final class ImportMerge {
     Runnable pace = tableFiles.pacer().beginBlocking();
     List<EntryCursor> cursors =
         sources.stream().map(source -> source.scanCursor(_ -> pace.run())).toList();
-    PartitionCopy copy =
-        new PartitionCopy(cursors, out, RowMerger.NEVER_SECONDS, _ -> Purge.NONE, _ -> true);
+    PartitionCopy copy = new PartitionCopy(cursors, out, _ -> true);
     copy.limitTo(stage.tokens);
     copy.convertRows(files.getFirst().columns());
     if (!copy.copy(task::isCancelled)) {

@@ -4,10 +4,7 @@ import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;
-import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.Purge;
-import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.table.PartitionCopy;
 import io.quorate.sstable.table.SSTableSeries;
@@ -139,9 +136,7 @@ public final class SnapshotCut {
       rows.getValue().freeze();
       SSTableSeries out = files.newTables(Objects.requireNonNull(tables.get(rows.getKey())));
       try {
-        List<EntryCursor> source = List.of(rows.getValue().scanCursor());
-        new PartitionCopy(source, out, RowMerger.NEVER_SECONDS, _ -> Purge.NONE, _ -> true)
-            .copy(() -> false);
+        new PartitionCopy(List.of(rows.getValue().scanCursor()), out, _ -> true).copy(() -> false);
         for (SSTable written : out.finish()) {
           written.obsolete(); // only the snapshot's link stays
           addedFiles.computeIfAbsent(rows.getKey(), _ -> new ArrayList<>()).add(written);

@@ -14,8 +14,6 @@ import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.ColumnMapping;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Mutation;
-import io.quorate.sstable.row.Purge;
-import io.quorate.sstable.row.RowMerger;
 import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.snapshot.SnapshotManifest.SavedTable;
@@ -732,12 +730,7 @@ public final class SnapshotImport {
       throws IOException {
     try {
       PartitionCopy copy =
-          new PartitionCopy(
-              rows,
-              out,
-              RowMerger.NEVER_SECONDS,
-              token -> Purge.NONE,
-              token -> TokenRange.anyContains(owned, token));
+          new PartitionCopy(rows, out, token -> TokenRange.anyContains(owned, token));
       copy.convertRows(columns);
       if (!copy.copy(task::isCancelled)) {
         task.failIfCancelled();

@@ -38,10 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionCopy {
   private final PartitionWalk walk;
   private final SSTableSeries out;
-  private final long nowSeconds;
-  private final LongFunction<Purge> purge;
   private final LongPredicate keeps;
-  private final boolean leavesOutValues;
   private final PartitionMerger merger = new PartitionMerger();
   private final ByteWriter key = new ByteWriter(128);
   private final ByteWriter value = new ByteWriter(128);
@@ -51,6 +48,9 @@ public final class PartitionCopy {
   /** Tombstones of the partition that are left out; null until it is needed. */
   private @Nullable Purge purgeHere;
 
+  private long nowSeconds = RowMerger.NEVER_SECONDS;
+  private LongFunction<Purge> purge = _ -> Purge.NONE;
+  private boolean leavesOutValues;
   private @Nullable ColumnMapping columns;
   private @Nullable LongFunction<List<Slice>> unwanted;
   private ErasedCells erased = ErasedCells.NONE;
@@ -88,35 +88,25 @@ public final class PartitionCopy {
   }
 
   /**
-   * @param nowSeconds values that expire up to this time become tombstones
-   * @param purge gives the tombstones that are left out, by the token of their partition
    * @param keeps selects the tokens whose partitions are copied
    */
-  public PartitionCopy(
-      List<EntryCursor> sources,
-      SSTableSeries out,
-      long nowSeconds,
-      LongFunction<Purge> purge,
-      LongPredicate keeps) {
-    this(sources, out, nowSeconds, purge, keeps, false);
+  public PartitionCopy(List<EntryCursor> sources, SSTableSeries out, LongPredicate keeps) {
+    this.walk = new PartitionWalk(sources);
+    this.out = out;
+    this.keeps = keeps;
   }
 
   /**
+   * Lets values expire, and purges tombstones.
+   *
+   * @param nowSeconds values that expire up to this time become tombstones
+   * @param purge gives the tombstones that are left out, by the token of their partition
    * @param leavesOutValues whether {@code purge} can leave out values, too. Then no row is copied
    *     without decoding it
    */
-  public PartitionCopy(
-      List<EntryCursor> sources,
-      SSTableSeries out,
-      long nowSeconds,
-      LongFunction<Purge> purge,
-      LongPredicate keeps,
-      boolean leavesOutValues) {
-    this.walk = new PartitionWalk(sources);
-    this.out = out;
+  public void purge(long nowSeconds, LongFunction<Purge> purge, boolean leavesOutValues) {
     this.nowSeconds = nowSeconds;
     this.purge = purge;
-    this.keeps = keeps;
     this.leavesOutValues = leavesOutValues;
   }
 

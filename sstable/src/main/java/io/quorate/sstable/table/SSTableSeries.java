@@ -1,20 +1,15 @@
 package io.quorate.sstable.table;
 
-import io.quorate.environment.FileSystem;
-import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.block.CompressionDictionary;
 import io.quorate.sstable.file.NewFile;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableSettings;
 import io.quorate.sstable.file.SSTableWriter;
 import io.quorate.sstable.index.SecondaryIndex;
-import io.quorate.sstable.row.Partitioner;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,16 +18,12 @@ import org.jspecify.annotations.Nullable;
  * background thread; not thread-safe.
  */
 public final class SSTableSeries {
-  private final FileSystem files;
+  private final TableFiles files;
   private final Table table;
-  private final LongSupplier numbers;
   private final long writtenSeconds;
-  private final BlockCache cache;
-  private final Partitioner partitioner;
   private final int level;
   private final long[] boundaries;
   private final long outputBytes;
-  private final int entryBytes;
 
   /** The memory in which the postings of all secondary indexes are sorted. */
   private long sortBytes;
@@ -55,27 +46,19 @@ public final class SSTableSeries {
     @Nullable CompressionDictionary find() throws IOException;
   }
 
-  public SSTableSeries(
-      FileSystem files,
+  SSTableSeries(
+      TableFiles files,
       Table table,
-      LongSupplier numbers,
       long writtenSeconds,
-      BlockCache cache,
-      Partitioner partitioner,
       int level,
-      List<Long> boundaries,
+      long[] boundaries,
       long outputBytes,
-      long sortBytes,
-      int entryBytes) {
-    this.entryBytes = entryBytes;
+      long sortBytes) {
     this.files = files;
     this.table = table;
-    this.numbers = numbers;
     this.writtenSeconds = writtenSeconds;
-    this.cache = cache;
-    this.partitioner = partitioner;
     this.level = level;
-    this.boundaries = boundaries.stream().mapToLong(Long::longValue).toArray();
+    this.boundaries = boundaries;
     this.outputBytes = outputBytes;
     this.sortBytes = sortBytes;
   }
@@ -83,22 +66,12 @@ public final class SSTableSeries {
   /** Returns an empty series for other tokens of the same sorted run. */
   public SSTableSeries another() {
     return new SSTableSeries(
-        files,
-        table,
-        numbers,
-        writtenSeconds,
-        cache,
-        partitioner,
-        level,
-        Arrays.stream(boundaries).boxed().toList(),
-        outputBytes,
-        sortBytes,
-        entryBytes);
+        files, table, writtenSeconds, level, boundaries, outputBytes, sortBytes);
   }
 
   /** Returns the size above which a row is written in pieces. */
   int entryBytes() {
-    return entryBytes;
+    return files.rowSizes.entryBytes();
   }
 
   /** Lets the series write nothing, and only count its {@link #dataBytes}. */
@@ -170,10 +143,10 @@ public final class SSTableSeries {
   private SSTableWriter openWriter() throws IOException {
     SSTableWriter open = writer;
     if (open == null) {
-      number = numbers.getAsLong();
-      file = new NewFile(files, table.pathOf(number));
+      number = files.numbers().next();
+      file = files.newFile(table, number);
       SSTableSettings settings = table.settings().sstable(dictionaries != null);
-      open = new SSTableWriter(file, settings, partitioner, writtenSeconds);
+      open = new SSTableWriter(file, settings, files.partitioner, writtenSeconds);
       writer = open;
       CompressionDictionary dictionary =
           dictionaries != null && settings.isStrong() ? dictionaries.find() : null;
@@ -195,8 +168,7 @@ public final class SSTableSeries {
 
   private void finishWriter(SSTableWriter open) throws IOException {
     open.finish();
-    Objects.requireNonNull(file).finish();
-    finished.add(SSTable.open(files, table.pathOf(number), number, level, cache, partitioner));
+    finished.add(files.finish(Objects.requireNonNull(file), table, number, level));
     file = null;
     writer = null;
   }

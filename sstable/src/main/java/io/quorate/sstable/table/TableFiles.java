@@ -45,12 +45,12 @@ public final class TableFiles {
 
   private final Environment environment;
   private final FileSystem files;
-  private final Partitioner partitioner;
+  final Partitioner partitioner;
   private final StorageEvents events;
   private final BlockCache cache;
   private final long reservedDiskBytes;
   private final long memtableBytes;
-  private final RowSizes rowSizes;
+  final RowSizes rowSizes;
   private final SSTableNumbers numbers = new SSTableNumbers();
   private final Quarantine quarantine;
   private final Truncations truncations;
@@ -230,18 +230,8 @@ public final class TableFiles {
    */
   public SSTableSeries newTables(
       Table table, int level, List<Long> boundaries, long outputBytes, long writtenSeconds) {
-    return new SSTableSeries(
-        files,
-        table,
-        numbers::next,
-        writtenSeconds,
-        cache,
-        partitioner,
-        level,
-        boundaries,
-        outputBytes,
-        sortBytes,
-        rowSizes.entryBytes());
+    long[] tokens = boundaries.stream().mapToLong(Long::longValue).toArray();
+    return new SSTableSeries(this, table, writtenSeconds, level, tokens, outputBytes, sortBytes);
   }
 
   /** Opens a writer for one SSTable that takes the place of another, in its level and run. */
