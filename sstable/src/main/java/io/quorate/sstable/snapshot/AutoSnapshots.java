@@ -5,7 +5,6 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
-import io.quorate.environment.IoCall;
 import io.quorate.environment.IoTask;
 import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
@@ -137,11 +136,7 @@ public final class AutoSnapshots {
    */
   private record Kept(SnapshotManifest manifest, long sinceNanos, boolean usesWallTime) {
     List<String> links() {
-      return manifest.tables().stream()
-          .flatMap(table -> table.files().stream())
-          .filter(file -> !file.missing())
-          .map(DataFile::exportedName)
-          .toList();
+      return manifest.files().filter(file -> !file.missing()).map(DataFile::exportedName).toList();
     }
   }
 
@@ -485,10 +480,10 @@ public final class AutoSnapshots {
 
   /** Deletes the snapshots with some names durably. */
   public void clear(Set<String> names, Callback<Done, IOException> answer) {
-    whenTaken(() -> IoCall.answer(answer, () -> clear(names)));
+    whenTaken(() -> IoTask.answer(answer, () -> clear(names)));
   }
 
-  private synchronized Done clear(Set<String> names) throws IOException {
+  private synchronized void clear(Set<String> names) throws IOException {
     List<Kept> cleared = names.stream().filter(kept::containsKey).map(kept::get).toList();
     if (cleared.stream().anyMatch(this::isExempt)) {
       throw new IOException(
@@ -501,7 +496,6 @@ public final class AutoSnapshots {
     if (files.exists(directory)) {
       files.syncDirectory(directory);
     }
-    return Done.DONE;
   }
 
   /** Deletes snapshots if the disk would be short of space with further bytes. Blocks. */

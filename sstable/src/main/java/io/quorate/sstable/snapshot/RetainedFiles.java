@@ -1,9 +1,12 @@
 package io.quorate.sstable.snapshot;
 
 import io.quorate.environment.Environment;
+import io.quorate.sstable.file.SSTable;
+import io.quorate.sstable.row.TokenRange;
 import io.quorate.sstable.snapshot.SnapshotManifest.DataFile;
 import io.quorate.sstable.table.Table;
 import io.quorate.sstable.table.TableFiles;
+import io.quorate.sstable.table.TableManifest;
 import io.quorate.sstable.table.Version;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,23 +47,15 @@ public final class RetainedFiles {
    */
   public static List<DataFile> describe(Version version, long epoch) {
     List<DataFile> all = new ArrayList<>();
-    version
-        .tables()
-        .forEach(sstable ->
-            all.add(
-                new DataFile(
-                    sstable.number(),
-                    sstable.fileBytes(),
-                    0,
-                    sstable.statistics().minToken(),
-                    sstable.statistics().maxToken(),
-                    false,
-                    epoch)));
-    version
-        .quarantined()
-        .forEach(aside ->
-            all.add(
-                new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true, 0)));
+    for (SSTable sstable : version.tables()) {
+      TokenRange tokens = sstable.tokens();
+      long bytes = sstable.fileBytes();
+      all.add(
+          new DataFile(sstable.number(), bytes, 0, tokens.first(), tokens.last(), false, epoch));
+    }
+    for (TableManifest.Listed aside : version.quarantined()) {
+      all.add(new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true, 0));
+    }
     return all;
   }
 

@@ -19,6 +19,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +64,8 @@ public final class SnapshotExport {
               + target
               + " already: choose another directory");
     }
-    Set<DataFile> known = since == null ? Set.of() : earlier(since).files();
+    Set<DataFile> known =
+        since == null ? Set.of() : earlier(since).files().collect(Collectors.toSet());
     task.begin(manifest.bytes());
     CheckedCopy copy = new CheckedCopy(files, pacer, task);
     Queue<DataFile> copied = new ConcurrentLinkedQueue<>();

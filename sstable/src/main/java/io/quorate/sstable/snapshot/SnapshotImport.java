@@ -214,14 +214,13 @@ public final class SnapshotImport {
       Compaction compaction,
       CommitLogArchive archive,
       long memtableBytes,
-      Map<UUID, Table> tables,
       Request request) {
     this.files = files;
     this.tableFiles = tableFiles;
     this.compaction = compaction;
     this.archive = archive;
     this.sharedBytes = memtableBytes / 4;
-    this.tables = tables;
+    this.tables = new TreeMap<>(tableFiles.tables());
     this.request = request;
     this.store = request.exports().store();
   }
@@ -576,10 +575,8 @@ public final class SnapshotImport {
       List<SSTable> sources = List.copyOf(last);
       tableFiles.requireSpace(table, sources.stream().mapToLong(SSTable::fileBytes).sum());
       Runnable pace = tableFiles.pacer().beginBlocking();
-      List<EntryCursor> cursors = new ArrayList<>();
-      for (SSTable source : sources) {
-        cursors.add(source.scanCursor(_ -> pace.run()));
-      }
+      List<EntryCursor> cursors =
+          sources.stream().map(source -> source.scanCursor(_ -> pace.run())).toList();
       List<SSTable> merged =
           convert(cursors, tableFiles.newTables(table), null, target.owned(), task);
       last.clear();

@@ -132,6 +132,10 @@ public record SnapshotManifest(
       return new DataFile(number, bytes, crc, minToken, maxToken, missing, backup);
     }
 
+    DataFile withCrc(int sum) {
+      return new DataFile(number, bytes, sum, minToken, maxToken, missing, uploadedBy);
+    }
+
     String fileName() {
       return number + ".sst";
     }
@@ -148,12 +152,12 @@ public record SnapshotManifest(
 
   /** Number of files. */
   public int fileCount() {
-    return tables.stream().mapToInt(table -> table.files().size()).sum();
+    return (int) files().count();
   }
 
   /** Returns whether some rows were not saved, for example those of a damaged file. */
   public boolean hasGap() {
-    return tables.stream().flatMap(table -> table.files().stream()).anyMatch(DataFile::missing);
+    return files().anyMatch(DataFile::missing);
   }
 
   SnapshotManifest withFile(UUID table, DataFile file) {
@@ -168,25 +172,18 @@ public record SnapshotManifest(
 
   /** Size of all files. */
   public long bytes() {
-    return tables.stream()
-        .flatMap(table -> table.files().stream())
-        .mapToLong(DataFile::bytes)
-        .sum();
+    return files().mapToLong(DataFile::bytes).sum();
   }
 
   /** Size of the files that {@code earlier} does not have. */
   public long bytesNotIn(SnapshotManifest earlier) {
-    Set<DataFile> known = earlier.files();
-    return tables.stream()
-        .flatMap(table -> table.files().stream())
-        .filter(file -> !known.contains(file))
-        .mapToLong(DataFile::bytes)
-        .sum();
+    Set<DataFile> known = earlier.files().collect(Collectors.toSet());
+    return files().filter(file -> !known.contains(file)).mapToLong(DataFile::bytes).sum();
   }
 
   /** Returns the files of all tables. Their numbers are unique in a node. */
-  Set<DataFile> files() {
-    return tables.stream().flatMap(table -> table.files().stream()).collect(Collectors.toSet());
+  Stream<DataFile> files() {
+    return tables.stream().flatMap(table -> table.files().stream());
   }
 
   public byte[] encode() {

@@ -14,7 +14,6 @@ import io.quorate.environment.steps.IrreversibleStep;
 import io.quorate.sstable.commitlog.CommitLogArchive;
 import io.quorate.sstable.compaction.Compaction;
 import io.quorate.sstable.file.SSTable;
-import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.RowKeys;
 import io.quorate.sstable.row.TokenRange;
@@ -35,10 +34,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -262,7 +259,8 @@ public final class Snapshots {
    *     drops do not change the snapshot
    */
   public SnapshotCut cut(Request request, Runnable frozen) {
-    SnapshotCut cut = new SnapshotCut(request, nowMillis(), tableFiles, thread, memtableBytes / 8);
+    SnapshotCut cut =
+        new SnapshotCut(request, clock.wallMillis(), tableFiles, thread, memtableBytes / 8);
     cuts.add(cut);
     archive.noteTime();
     cut.begin(cutter, frozen);
@@ -318,14 +316,12 @@ public final class Snapshots {
   /** Flushes the tables and makes a snapshot of them. */
   public StorageTask create(Request request, Callback<SnapshotManifest, IOException> answer) {
     StorageTask task = began(StorageTask.Kind.SNAPSHOT, request.name());
-    long beganMillis = nowMillis();
+    long beganMillis = clock.wallMillis();
     archive.noteTime();
     flusher.flush(
         request.tables().keySet()::contains,
         Callback.of(
-            flushed ->
-                tableFiles.execute(
-                    () -> create(request, beganMillis, tableFiles.tables(), task, answer)),
+            _ -> tableFiles.execute(() -> create(request, beganMillis, task, answer)),
             ending(task, answer)::failed));
     return task;
   }
@@ -333,18 +329,15 @@ public final class Snapshots {
   private void create(
       Request request,
       long beganMillis,
-      Map<UUID, Table> tables,
       StorageTask task,
       Callback<SnapshotManifest, IOException> answer) {
     List<Kept> kept = new ArrayList<>();
-    request
-        .tables()
-        .forEach((id, named) -> {
-          Table table = tables.get(id);
-          if (table != null) {
-            kept.add(new Kept(table, named, table.retainVersion()));
-          }
-        });
+    for (Map.Entry<UUID, Named> wanted : request.tables().entrySet()) {
+      Table table = tableFiles.tables().get(wanted.getKey());
+      if (table != null) {
+        kept.add(new Kept(table, wanted.getValue(), table.retainVersion()));
+      }
+    }
     run(task, answer, () -> make(request, beganMillis, kept, task));
   }
 
@@ -405,7 +398,7 @@ public final class Snapshots {
         backedUp = new HashMap<>();
         tables.forEach(table -> table.files().forEach(file -> backedUp.put(file.number(), file)));
       }
-      long now = nowMillis();
+      long now = clock.wallMillis();
       long expires =
           request.lifetimeMillis() == 0
               ? 0
@@ -449,49 +442,31 @@ public final class Snapshots {
   private List<SavedTable> describe(List<Kept> kept, Map<Long, DataFile> known, StorageTask task)
       throws IOException {
     CheckedCopy reader = new CheckedCopy(files, tableFiles.pacer(), task);
-    Map<SSTable, DataFile> described = new ConcurrentHashMap<>();
+    Map<Long, Integer> crcs = new ConcurrentHashMap<>();
     List<IoTask> checks = new ArrayList<>();
     for (Kept one : kept) {
       for (SSTable sstable : one.sstables()) {
         DataFile file = known.get(sstable.number());
         if (file != null && !file.missing() && file.bytes() == sstable.fileBytes()) {
           reader.advance(file.bytes());
-          described.put(sstable, file);
+          crcs.put(sstable.number(), file.crc());
         } else {
-          checks.add(() -> described.put(sstable, checked(one.table(), sstable, reader)));
+          checks.add(() -> crcs.put(sstable.number(), verifiedCrc(one.table(), sstable, reader)));
         }
       }
     }
     environment.parallelism().forEach("snapshots", checks, IoTask::run);
-    return kept.stream().map(one -> saved(one, described)).toList();
+    return kept.stream().map(one -> saved(one, crcs)).toList();
   }
 
-  private DataFile checked(Table table, SSTable sstable, CheckedCopy reader) throws IOException {
-    verify(table, sstable);
-    SSTableStatistics statistics = sstable.statistics();
-    return new DataFile(
-        sstable.number(),
-        sstable.fileBytes(),
-        reader.crc(sstable.path()),
-        statistics.minToken(),
-        statistics.maxToken(),
-        false,
-        0);
+  private static SavedTable saved(Kept kept, Map<Long, Integer> crcs) {
+    List<DataFile> described = RetainedFiles.describe(kept.version(), 0);
+    described.replaceAll(file -> file.withCrc(crcs.getOrDefault(file.number(), 0)));
+    return new SavedTable(kept.table().id(), kept.named().name(), described, kept.named().owned());
   }
 
-  private static SavedTable saved(Kept kept, Map<SSTable, DataFile> all) {
-    List<DataFile> described = new ArrayList<>();
-    kept.sstables().forEach(sstable -> described.add(Objects.requireNonNull(all.get(sstable))));
-    for (TableManifest.Listed aside : kept.version().quarantined()) {
-      described.add(
-          new DataFile(aside.number(), 0, 0, aside.minToken(), aside.maxToken(), true, 0));
-    }
-    Named named = kept.named();
-    return new SavedTable(kept.table().id(), named.name(), described, named.owned());
-  }
-
-  /** Verifies every block of an SSTable. */
-  private void verify(Table table, SSTable sstable) throws IOException {
+  /** Verifies every block of an SSTable, and returns the checksum of its file. */
+  private int verifiedCrc(Table table, SSTable sstable, CheckedCopy reader) throws IOException {
     try {
       sstable.verifySections();
       verifyBlocks(sstable, tableFiles.pacer());
@@ -499,6 +474,7 @@ public final class Snapshots {
       tableFiles.quarantine(table, e);
       throw e;
     }
+    return reader.crc(sstable.path());
   }
 
   static void verifyBlocks(SSTable sstable, Pacer pacer) throws IOException {
@@ -508,10 +484,6 @@ public final class Snapshots {
     while (more) {
       more = entries.next();
     }
-  }
-
-  private long nowMillis() {
-    return clock.wallMicros() / 1_000;
   }
 
   /** Returns a time that has passed even if this node's clock is wrong. */
@@ -530,14 +502,11 @@ public final class Snapshots {
   public void list(Callback<List<Listed>, IOException> answer) {
     tableFiles.execute(() -> {
       Set<String> live = new TreeSet<>();
-      tableFiles
-          .tables()
-          .forEach((id, table) ->
-              table
-                  .version()
-                  .tables()
-                  .forEach(sstable ->
-                      live.add(id + " " + sstable.number() + " " + sstable.fileBytes())));
+      for (Table table : tableFiles.tables().values()) {
+        for (SSTable sstable : table.version().tables()) {
+          live.add(table.id() + " " + sstable.number() + " " + sstable.fileBytes());
+        }
+      }
       answer(answer, () -> listed(live));
     });
   }
@@ -713,7 +682,7 @@ public final class Snapshots {
       expiry = null;
     }
     try {
-      long now = nowMillis();
+      long now = clock.wallMillis();
       long confirmed = confirmedMillis();
       long next = Long.MAX_VALUE;
       for (SnapshotManifest manifest : manifests()) {
@@ -776,14 +745,7 @@ public final class Snapshots {
   /** Gives the ids of the tables to which an import would add rows. */
   public void tablesOf(
       SnapshotImport.Request request, Callback<SortedSet<UUID>, IOException> answer) {
-    tableFiles.execute(() -> {
-      Map<UUID, Table> known = new TreeMap<>(tableFiles.tables());
-      answer(
-          transfers,
-          answer,
-          new SnapshotImport(files, tableFiles, compaction, archive, memtableBytes, known, request)
-              ::targetTables);
-    });
+    tableFiles.execute(() -> answer(transfers, answer, importOf(request)::targetTables));
   }
 
   /** Imports the rows of an exported snapshot that this node owns; see {@link SnapshotImport}. */
@@ -802,16 +764,15 @@ public final class Snapshots {
               imports.decrementAndGet();
             });
     tableFiles.execute(() -> {
-      Map<UUID, Table> known = new TreeMap<>(tableFiles.tables());
-      answer(
-          task,
-          ending,
-          () ->
-              new SnapshotImport(
-                      files, tableFiles, compaction, archive, memtableBytes, known, request)
-                  .run(task));
+      SnapshotImport work = importOf(request);
+      answer(task, ending, () -> work.run(task));
     });
     return task;
+  }
+
+  /** Prepares an import into the present tables. Called on the admin thread. */
+  private SnapshotImport importOf(SnapshotImport.Request request) {
+    return new SnapshotImport(files, tableFiles, compaction, archive, memtableBytes, request);
   }
 
   /** Returns whether an import has begun, and has not been answered. Called on any thread. */
