@@ -1,10 +1,10 @@
 package io.quorate.sstable.compaction;
 
 import io.quorate.sstable.table.StorageTask;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /** The last completed compactions, since the start of the node. Safe for concurrent use. */
 public final class CompactionHistory {
@@ -44,14 +44,8 @@ public final class CompactionHistory {
             job.inputs.size(),
             job.inputBytes(),
             job.writtenBytes);
-    entries.updateAndGet(before -> with(entry, before));
-  }
-
-  private static List<Entry> with(Entry newest, List<Entry> before) {
-    List<Entry> after = new ArrayList<>(MAX_ENTRIES);
-    after.add(newest);
-    after.addAll(before.subList(0, Math.min(before.size(), MAX_ENTRIES - 1)));
-    return List.copyOf(after);
+    entries.updateAndGet(before ->
+        Stream.concat(Stream.of(entry), before.stream()).limit(MAX_ENTRIES).toList());
   }
 
   /** Returns the compactions, newest first. */

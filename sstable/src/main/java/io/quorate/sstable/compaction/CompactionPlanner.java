@@ -62,8 +62,7 @@ record CompactionPlanner(
     List<CompactionPlan> reclaiming =
         queue(table).reclaiming.isEmpty() && !isBesideRequest ? merges.reclaiming() : List.of();
     JobReason reason = JobReason.STRATEGY;
-    List<CompactionPlan> plans =
-        settings.strategy().due(merges.candidates(), compaction.nowSeconds());
+    List<CompactionPlan> plans = dueMerges(table, merges.candidates());
     if (plans.isEmpty() && !isBesideRequest) {
       reason = JobReason.TOMBSTONES;
       plans = alone(table, tables, settings.tombstones());
@@ -164,12 +163,7 @@ record CompactionPlanner(
   @Nullable Due smallMerge(Table table, long mostBytes) {
     Merges merges = compaction.merges(table, compactable(table));
     StorageTask task = new StorageTask(StorageTask.Kind.COMPACTION, table.id());
-    for (CompactionPlan plan :
-        table
-            .settings()
-            .compaction()
-            .strategy()
-            .due(merges.candidates(), compaction.nowSeconds())) {
+    for (CompactionPlan plan : dueMerges(table, merges.candidates())) {
       boolean isSmall = plan.inputBytes() <= mostBytes && !plan.isMove();
       CompactionJob job = isSmall ? merges.jobThatFits(plan, false, task) : null;
       if (job != null) {
@@ -191,9 +185,11 @@ record CompactionPlanner(
     }
     List<CompactionCandidate> candidates =
         queue(table).candidates(compactable(table), files.lastSpace());
-    return settings
-        .strategy()
-        .due(candidates.stream().filter(c -> !c.busy()).toList(), compaction.nowSeconds());
+    return dueMerges(table, candidates.stream().filter(c -> !c.busy()).toList());
+  }
+
+  private List<CompactionPlan> dueMerges(Table table, List<CompactionCandidate> candidates) {
+    return table.settings().compaction().strategy().due(candidates, compaction.nowSeconds());
   }
 
   /** Returns how far the merges of a table are behind its writes. */
@@ -230,13 +226,6 @@ record CompactionPlanner(
       return isMerging && queue.garbage.isOverwritten(); // only such merges make room
     }
     List<CompactionCandidate> candidates = queue.candidates(compactable(table), files.lastSpace());
-    return isMerging
-        || (queue.isOpen()
-            && !table
-                .settings()
-                .compaction()
-                .strategy()
-                .due(candidates, compaction.nowSeconds())
-                .isEmpty());
+    return isMerging || (queue.isOpen() && !dueMerges(table, candidates).isEmpty());
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.sstable.compaction;
 
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
+import io.quorate.sstable.compaction.RewriteJob.LeftOut;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.Purge;
 import io.quorate.sstable.row.Slice;
@@ -228,7 +229,7 @@ public final class Maintenance {
       Callback<Done, IOException> answer) {
     Purge old = Purge.olderThan(beforeMicros);
     LongFunction<Purge> ofToken = token -> TokenRange.anyContains(tokens, token) ? old : Purge.NONE;
-    remove(tableId, tokens, beforeMicros, new RewriteJob.LeftOut(ofToken, null), answer);
+    remove(new Removal(tableId, tokens, beforeMicros, new LeftOut(ofToken, null)), answer);
   }
 
   /**
@@ -242,29 +243,20 @@ public final class Maintenance {
       List<TokenRange> tokens,
       LongFunction<List<Slice>> rows,
       Callback<Done, IOException> answer) {
-    remove(
-        tableId, tokens, Long.MAX_VALUE, new RewriteJob.LeftOut(token -> Purge.NONE, rows), answer);
+    LeftOut leftOut = new LeftOut(_ -> Purge.NONE, rows);
+    remove(new Removal(tableId, tokens, Long.MAX_VALUE, leftOut), answer);
   }
 
-  private void remove(
-      UUID tableId,
-      List<TokenRange> tokens,
-      long beforeMicros,
-      RewriteJob.LeftOut leftOut,
-      Callback<Done, IOException> answer) {
+  private record Removal(UUID table, List<TokenRange> tokens, long beforeMicros, LeftOut leftOut) {}
+
+  private void remove(Removal removal, Callback<Done, IOException> answer) {
     checkpoint.make(
-        tableId,
-        beforeMicros,
-        answer.onSuccess(_ -> removeFromFiles(tableId, tokens, beforeMicros, leftOut, answer)));
+        removal.table, removal.beforeMicros, answer.onSuccess(_ -> salvageFirst(removal, answer)));
   }
 
-  private void removeFromFiles(
-      UUID tableId,
-      List<TokenRange> tokens,
-      long beforeMicros,
-      RewriteJob.LeftOut leftOut,
-      Callback<Done, IOException> answer) {
-    if (hasWritesAside(tableId, tokens)) {
+  private void salvageFirst(Removal removal, Callback<Done, IOException> answer) {
+    UUID tableId = removal.table;
+    if (hasWritesAside(tableId, removal.tokens)) {
       answer.failed(
           new IOException(
               "writes of these rows are set aside in the quarantine; 'nodetool info' names them"));
@@ -272,21 +264,18 @@ public final class Maintenance {
     }
     Set<Long> quarantined = files.version(tableId).quarantinedNumbers();
     Callback<Done, IOException> removed =
-        Callback.of(
-            done -> {
-              if (quarantined.containsAll(files.version(tableId).quarantinedNumbers())) {
-                answer.succeeded(done);
-              } else {
-                answer.failed(new IOException("another SSTable is damaged"));
-              }
-            },
-            answer::failed);
-    Runnable rewrite =
-        () -> files.execute(() -> rewriteWithout(tableId, tokens, beforeMicros, leftOut, removed));
+        answer.onSuccess(done -> {
+          if (quarantined.containsAll(files.version(tableId).quarantinedNumbers())) {
+            answer.succeeded(done);
+          } else {
+            answer.failed(new IOException("another SSTable is damaged"));
+          }
+        });
+    Runnable rewrite = () -> files.execute(() -> rewriteWithout(removal, removed));
     if (quarantined.isEmpty()) {
       rewrite.run();
     } else {
-      salvage(tableId, Callback.of(done -> rewrite.run(), answer::failed));
+      salvage(tableId, answer.onSuccess(_ -> rewrite.run()));
     }
   }
 
@@ -294,33 +283,26 @@ public final class Maintenance {
     Table table = files.tables().get(tableId);
     return table != null
         && files.quarantined().writesOf(table).stream()
-            .map(listed -> List.of(new TokenRange(listed.minToken(), listed.maxToken())))
-            .anyMatch(aside -> !TokenRange.intersection(aside, TokenRange.union(tokens)).isEmpty());
+            .anyMatch(aside -> TokenRange.anyMeets(tokens, aside.minToken(), aside.maxToken()));
   }
 
-  private void rewriteWithout(
-      UUID tableId,
-      List<TokenRange> tokens,
-      long beforeMicros,
-      RewriteJob.LeftOut leftOut,
-      Callback<Done, IOException> answer) {
-    Table present = files.tables().get(tableId);
-    if (present == null || withOld(present, tokens, beforeMicros).isEmpty()) {
+  private void rewriteWithout(Removal removal, Callback<Done, IOException> answer) {
+    Table present = files.tables().get(removal.table);
+    if (present == null || withOld(present, removal).isEmpty()) {
       answer.succeeded(Done.DONE);
       return;
     }
     request(
         StorageTask.Kind.REFILL,
-        tableId,
+        removal.table,
         answer,
         (table, task) ->
-            RewriteJob.ofEach(
-                compaction, table, withOld(table, tokens, beforeMicros), leftOut, task));
+            RewriteJob.ofEach(compaction, table, withOld(table, removal), removal.leftOut, task));
   }
 
-  private List<SSTable> withOld(Table table, List<TokenRange> tokens, long beforeMicros) {
-    return files.withEntriesIn(table, tokens).stream()
-        .filter(sstable -> sstable.statistics().minTimestampMicros() < beforeMicros)
+  private List<SSTable> withOld(Table table, Removal removal) {
+    return files.withEntriesIn(table, removal.tokens).stream()
+        .filter(sstable -> sstable.statistics().minTimestampMicros() < removal.beforeMicros)
         .toList();
   }
 
