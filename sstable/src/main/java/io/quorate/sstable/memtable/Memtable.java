@@ -415,14 +415,10 @@ public final class Memtable {
    * @param effort the most postings, and the most rows, that are read
    */
   public void search(CandidateSearch search, int effort) throws IOException {
-    for (Postings ofIndex : postings) {
-      if (ofIndex.index().signature().equals(search.index().signature())
-          && ofIndex.isComplete()
-          && search.search(ofIndex.cursor(), effort) < effort) {
-        return;
-      }
+    EntryCursor complete = postings(search.index().signature());
+    if (complete == null || search.search(complete, effort) >= effort) {
+      search.scan(cursor(), RowKeys.LOWEST, null, effort);
     }
-    search.scan(cursor(), RowKeys.LOWEST, null, effort);
   }
 
   /**
@@ -567,9 +563,7 @@ public final class Memtable {
       } else {
         PartitionHead head =
             PartitionHead.read(at.valueBytes(), at.valueOffset(), at.valueLength());
-        if (!head.deletion().isNone()) {
-          out.partitionDeletion(head.deletion().timestampMicros(), head.deletion().date());
-        }
+        out.partitionDeletion(head.deletion());
         RangeTombstone range =
             head.hasRanges() ? at.rangeTombstones(entryKey).firstEndingAfter(RowKeys.LOWEST) : null;
         for (; range != null; range = at.rangeTombstones(entryKey).firstEndingAfter(range.end())) {

@@ -192,7 +192,7 @@ final class CellMerger {
   /**
    * Compares two values, tombstones or complex deletions of the same cell. The greater one wins.
    */
-  private static int compareWeight(RowReader left, RowReader right) {
+  static int compareWeight(RowReader left, RowReader right) {
     if (left.timestampMicros() != right.timestampMicros()) {
       return Long.compare(left.timestampMicros(), right.timestampMicros());
     }

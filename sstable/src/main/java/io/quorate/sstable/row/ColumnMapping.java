@@ -51,10 +51,7 @@ public final class ColumnMapping {
   byte[] convertFragment(byte[] fragment) {
     FragmentReader in = new FragmentReader().reset(fragment);
     FragmentWriter converted = new FragmentWriter().begin();
-    Deletion deletion = in.partitionDeletion();
-    if (!deletion.isNone()) {
-      converted.partitionDeletion(deletion.timestampMicros(), deletion.date());
-    }
+    converted.partitionDeletion(in.partitionDeletion());
     for (FragmentReader.Entry entry = in.next();
         entry != FragmentReader.Entry.END;
         entry = in.next()) {

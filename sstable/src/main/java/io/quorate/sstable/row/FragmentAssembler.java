@@ -70,10 +70,7 @@ public final class FragmentAssembler {
     readFrom = RowKeys.LOWEST;
     readTo = RowKeys.HIGHEST;
     out.begin();
-    Deletion deletion = partition.partitionDeletion();
-    if (!deletion.isNone()) {
-      out.partitionDeletion(deletion.timestampMicros(), deletion.date());
-    }
+    out.partitionDeletion(partition.partitionDeletion());
     boolean direct = !partition.hasRanges() && !limits.reversed();
     boolean staticLeads = limits.includeStatic() && !limits.reversed() && beginsLow(limits);
     if (limits.includeStatic() && !staticLeads) {

@@ -14,10 +14,7 @@ public final class FragmentDeletions {
     }
     FragmentReader in = new FragmentReader().reset(fragment);
     FragmentWriter out = new FragmentWriter().begin();
-    Deletion ofPartition = in.partitionDeletion();
-    if (!ofPartition.isNone()) {
-      out.partitionDeletion(ofPartition.timestampMicros(), ofPartition.date());
-    }
+    out.partitionDeletion(in.partitionDeletion());
     RowReader row = new RowReader();
     for (Entry entry = in.next(); entry != Entry.END; entry = in.next()) {
       if (entry == Entry.RANGE_TOMBSTONE) {

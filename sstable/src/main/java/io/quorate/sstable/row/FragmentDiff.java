@@ -162,23 +162,11 @@ public final class FragmentDiff {
       while (hasCell && RowReader.compareCells(has, wanted) < 0) {
         hasCell = has.nextCell();
       }
-      if (!hasCell || RowReader.compareCells(has, wanted) != 0 || !sameCell(has, wanted)) {
+      if (!hasCell
+          || RowReader.compareCells(has, wanted) != 0
+          || CellMerger.compareWeight(has, wanted) != 0) {
         out.copyCell(wanted);
       }
     }
-  }
-
-  private static boolean sameCell(RowReader left, RowReader right) {
-    return left.timestampMicros() == right.timestampMicros()
-        && left.isTombstone() == right.isTombstone()
-        && left.date() == right.date()
-        && left.ttlSeconds() == right.ttlSeconds()
-        && Arrays.equals(
-            left.bytes(),
-            left.valueOffset(),
-            left.valueOffset() + left.valueLength(),
-            right.bytes(),
-            right.valueOffset(),
-            right.valueOffset() + right.valueLength());
   }
 }

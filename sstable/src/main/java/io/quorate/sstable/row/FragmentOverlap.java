@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,15 +64,21 @@ public final class FragmentOverlap {
   private FragmentOverlap(byte[] change) {
     FragmentReader entries = new FragmentReader().reset(change);
     deletesPartition = !entries.partitionDeletion().isNone();
+    deletedRanges = read(entries, (key, row) -> rows.put(key, new ChangedRow(row)));
+  }
+
+  /** Visits each row with its key, and returns the range tombstones in canonical form. */
+  private static List<RangeTombstone> read(
+      FragmentReader entries, BiConsumer<byte[], RowReader> visitor) {
     List<RangeTombstone> ranges = new ArrayList<>();
     for (var entry = entries.next(); entry != FragmentReader.Entry.END; entry = entries.next()) {
       if (entry == FragmentReader.Entry.ROW) {
-        rows.put(key(entries), new ChangedRow(entries.row(new RowReader())));
+        visitor.accept(entries.rowKey(), entries.row(new RowReader()));
       } else {
         ranges.add(entries.rangeTombstone());
       }
     }
-    deletedRanges = RangeTombstone.canonical(ranges);
+    return RangeTombstone.canonical(ranges);
   }
 
   /**
@@ -105,17 +112,11 @@ public final class FragmentOverlap {
     if (entries.partitionDeletion().timestampMicros() >= micros) {
       return true;
     }
-    List<RangeTombstone> ranges = new ArrayList<>();
-    for (var entry = entries.next(); entry != FragmentReader.Entry.END; entry = entries.next()) {
-      if (entry == FragmentReader.Entry.ROW) {
-        RowReader row = entries.row(new RowReader());
-        rows.computeIfPresent(
-            key(entries), (_, change) -> touchesOnlyDataSince(micros, row, change) ? null : change);
-      } else {
-        ranges.add(entries.rangeTombstone());
-      }
-    }
-    List<RangeTombstone> storedRanges = RangeTombstone.canonical(ranges);
+    BiConsumer<byte[], RowReader> forgetNewer =
+        (key, row) ->
+            rows.computeIfPresent(
+                key, (_, change) -> touchesOnlyDataSince(micros, row, change) ? null : change);
+    List<RangeTombstone> storedRanges = read(entries, forgetNewer);
     return !deletesPartition
         && deletedRanges.isEmpty()
         && rows.keySet().stream()
@@ -148,15 +149,7 @@ public final class FragmentOverlap {
 
   private long newestOf(byte[] stored) {
     FragmentReader entries = new FragmentReader().reset(stored);
-    List<RangeTombstone> ranges = new ArrayList<>();
-    for (var entry = entries.next(); entry != FragmentReader.Entry.END; entry = entries.next()) {
-      if (entry == FragmentReader.Entry.ROW) {
-        visit(key(entries), entries.row(new RowReader()));
-      } else {
-        ranges.add(entries.rangeTombstone());
-      }
-    }
-    List<RangeTombstone> storedRanges = RangeTombstone.canonical(ranges);
+    List<RangeTombstone> storedRanges = read(entries, this::visit);
     rows.forEach((key, row) -> {
       if (row.writes()) {
         exceed(row, entries.partitionDeletion().timestampMicros());
@@ -212,10 +205,5 @@ public final class FragmentOverlap {
             ? null
             : RangeTombstone.covering(ranges, key, 0, key.length);
     return range == null ? Deletion.NONE : range.deletion();
-  }
-
-  private static byte[] key(FragmentReader entry) {
-    return Arrays.copyOfRange(
-        entry.bytes(), entry.keyOffset(), entry.keyOffset() + entry.keyLength());
   }
 }

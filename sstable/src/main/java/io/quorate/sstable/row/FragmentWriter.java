@@ -75,6 +75,13 @@ public final class FragmentWriter {
     return this;
   }
 
+  /** Copies the deletion of a partition, unless it is {@link Deletion#NONE}. Must come first. */
+  public FragmentWriter partitionDeletion(Deletion deletion) {
+    return deletion.isNone()
+        ? this
+        : partitionDeletion(deletion.timestampMicros(), deletion.date());
+  }
+
   /** Deletes the rows with {@code start <= key < end} up to a timestamp. */
   public FragmentWriter rangeTombstone(byte[] start, byte[] end, long timestampMicros, long date) {
     Invariant.check(bodyStart < 0, "the row before has ended");

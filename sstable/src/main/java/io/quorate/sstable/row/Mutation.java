@@ -83,10 +83,8 @@ public final class Mutation {
    * @param columns null if the columns have the same ids there
    */
   public Mutation into(UUID tableId, @Nullable ColumnMapping columns) {
-    byte[] fragment = Arrays.copyOfRange(bytes, fragmentOffset(), bytes.length);
-    byte[] key = Arrays.copyOfRange(bytes, KEY_OFFSET, fragmentOffset());
-    return of(
-        tableId, token(), key, columns == null ? fragment : columns.convertFragment(fragment));
+    byte[] rows = columns == null ? fragment() : columns.convertFragment(fragment());
+    return of(tableId, token(), key(), rows);
   }
 
   /** Returns one mutation that has the effect of several mutations of the same partition. */

@@ -67,9 +67,7 @@ final class MutationMerger {
     rows.sort(Row::compareKey);
     ranges.sort(Comparator.comparing(RangeTombstone::start, Arrays::compareUnsigned));
     FragmentWriter out = new FragmentWriter(fragmentBytes).begin();
-    if (!partitionDeletion.isNone()) {
-      out.partitionDeletion(partitionDeletion.timestampMicros(), partitionDeletion.date());
-    }
+    out.partitionDeletion(partitionDeletion);
     int nextRange = 0;
     for (int next = 0; next < rows.size(); ) {
       int first = next++;

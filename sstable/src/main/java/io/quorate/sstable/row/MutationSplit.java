@@ -2,7 +2,6 @@ package io.quorate.sstable.row;
 
 import io.quorate.sstable.row.FragmentReader.Entry;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /** Divides a mutation that is too large for the commit log. Used once. */
@@ -24,10 +23,7 @@ final class MutationSplit {
   List<Mutation> parts() {
     entry.reset(whole.bytes(), whole.fragmentOffset(), whole.fragmentLength());
     begin();
-    Deletion deletion = entry.partitionDeletion();
-    if (!deletion.isNone()) {
-      out.partitionDeletion(deletion.timestampMicros(), deletion.date());
-    }
+    out.partitionDeletion(entry.partitionDeletion());
     for (Entry kind = entry.next(); kind != Entry.END; kind = entry.next()) {
       if (!out.isEmpty() && !fits(entry.keyLength() + entry.bodyLength())) {
         endPart();
@@ -60,8 +56,7 @@ final class MutationSplit {
   }
 
   private void begin() {
-    byte[] key = Arrays.copyOfRange(whole.bytes(), whole.keyOffset(), whole.fragmentOffset());
-    out.begin(whole.tableId(), whole.token(), key);
+    out.begin(whole.tableId(), whole.token(), whole.key());
   }
 
   private void endPart() {

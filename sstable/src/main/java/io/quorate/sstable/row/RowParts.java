@@ -57,10 +57,7 @@ public final class RowParts {
   public byte[] replaceIn(byte[] fragment, boolean isComplete) {
     FragmentReader in = new FragmentReader().reset(fragment);
     FragmentWriter out = new FragmentWriter().begin();
-    Deletion deletion = in.partitionDeletion();
-    if (!deletion.isNone()) {
-      out.partitionDeletion(deletion.timestampMicros(), deletion.date());
-    }
+    out.partitionDeletion(in.partitionDeletion());
     for (Entry entry = in.next(); entry != Entry.END; entry = in.next()) {
       if (entry == Entry.RANGE_TOMBSTONE) {
         out.rangeTombstone(in.rangeTombstone());
