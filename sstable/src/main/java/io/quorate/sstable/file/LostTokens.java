@@ -7,7 +7,6 @@ import java.util.List;
 /** Collects the tokens of unreadable blocks. Not thread-safe. */
 public final class LostTokens {
   private final List<TokenRange> ranges = new ArrayList<>();
-  private int blocks;
 
   /** The least token that the SSTable may have. */
   private long leastToken = Long.MIN_VALUE;
@@ -17,25 +16,16 @@ public final class LostTokens {
     leastToken = token;
   }
 
-  /** Adds the tokens of one or more blocks. Blocks must come in order. */
+  /** Adds the tokens of one or more blocks. */
   void add(long first, long last) {
-    TokenRange block = new TokenRange(Math.clamp(leastToken, first, last), last);
-    blocks++;
-    if (!ranges.isEmpty() && ranges.getLast().last() >= block.first() - 1) {
-      TokenRange before = ranges.removeLast();
-      ranges.add(
-          new TokenRange(
-              Math.min(before.first(), block.first()), Math.max(before.last(), block.last())));
-    } else {
-      ranges.add(block);
-    }
+    ranges.add(new TokenRange(Math.clamp(leastToken, first, last), last));
   }
 
   public int blocks() {
-    return blocks;
+    return ranges.size();
   }
 
   public List<TokenRange> ranges() {
-    return ranges;
+    return TokenRange.union(ranges);
   }
 }

@@ -38,21 +38,7 @@ public record TokenRange(long first, long last) {
 
   /** Returns whether all tokens from {@code first} to {@code last} are in the ranges. */
   public static boolean allContain(List<TokenRange> ranges, long first, long last) {
-    long reached = first;
-    while (true) {
-      long before = reached;
-      for (TokenRange range : ranges) {
-        if (reached >= range.first && reached <= range.last) {
-          if (range.last >= last) {
-            return true;
-          }
-          reached = range.last + 1;
-        }
-      }
-      if (reached == before) {
-        return false;
-      }
-    }
+    return !anyMeets(complement(ranges), first, last);
   }
 
   /** Returns the tokens that are in both lists. If the lists are in order, so is the result. */

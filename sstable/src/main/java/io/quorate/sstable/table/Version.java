@@ -4,7 +4,6 @@ import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.file.SSTableStatistics;
 import io.quorate.sstable.row.TokenRange;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -119,19 +118,8 @@ public final class Version {
 
   /** Returns the tokens of the quarantined SSTables, without overlaps and in order. */
   public List<TokenRange> damagedTokens() {
-    List<TokenRange> ranges = new ArrayList<>();
-    List<TableManifest.Listed> sorted = new ArrayList<>(quarantined);
-    sorted.sort(Comparator.comparingLong(TableManifest.Listed::minToken));
-    for (TableManifest.Listed aside : sorted) {
-      TokenRange last = ranges.isEmpty() ? null : ranges.getLast();
-      if (last != null && aside.minToken() <= last.last()) {
-        ranges.removeLast();
-        ranges.add(new TokenRange(last.first(), Math.max(last.last(), aside.maxToken())));
-      } else {
-        ranges.add(new TokenRange(aside.minToken(), aside.maxToken()));
-      }
-    }
-    return ranges;
+    return TokenRange.union(
+        quarantined.stream().map(it -> new TokenRange(it.minToken(), it.maxToken())).toList());
   }
 
   public Set<Long> quarantinedNumbers() {
