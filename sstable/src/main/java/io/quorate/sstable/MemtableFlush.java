@@ -5,6 +5,7 @@ import io.quorate.environment.Backoff;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
+import io.quorate.environment.IoTask;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.sstable.compaction.Compaction;
@@ -411,18 +412,13 @@ final class MemtableFlush implements FileTransfers.Flushes {
    * dropped their memtables.
    */
   void endTruncation(Table table, long epoch, Callback<Done, IOException> answer) {
-    runBetweenFlushes(
-        table,
+    IoTask end =
         () -> {
-          try {
-            files.retire(table.truncate());
-            files.truncations().note(table.id(), epoch);
-            compaction.recount(table);
-            answer.succeeded(Done.DONE);
-          } catch (IOException e) {
-            answer.failed(e);
-          }
-        });
+          files.retire(table.truncate());
+          files.truncations().note(table.id(), epoch);
+          compaction.recount(table);
+        };
+    runBetweenFlushes(table, () -> IoTask.answer(answer, end));
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.quorate.sstable;
 
 import io.quorate.environment.FileSystem;
-import io.quorate.sstable.block.BlockCache;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.EntryCursor;
 import io.quorate.sstable.row.Partitioner;
@@ -24,16 +23,12 @@ public final class OfflineScan {
    */
   public static void read(FileSystem files, Path path, Partitioner partitioner, EntryReader reader)
       throws IOException {
-    BlockCache cache = new BlockCache(0);
+    SSTable sstable =
+        SSTable.openForeign(files.open(path, FileSystem.Mode.READ), path, partitioner);
     try {
-      SSTable sstable = SSTable.open(files, path, 0, 0, cache, partitioner);
-      try {
-        reader.read(sstable.scanCursor(bytes -> {}));
-      } finally {
-        sstable.release();
-      }
+      reader.read(sstable.scanCursor(_ -> {}));
     } finally {
-      cache.close();
+      sstable.release();
     }
   }
 }

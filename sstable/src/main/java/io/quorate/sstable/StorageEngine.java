@@ -6,6 +6,7 @@ import io.quorate.environment.Environment;
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Invariant;
 import io.quorate.environment.IoCall;
+import io.quorate.environment.IoTask;
 import io.quorate.environment.Pacer;
 import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
@@ -494,14 +495,9 @@ public final class StorageEngine {
   private void removeDirectory(Table table, Callback<Done, IOException> answer) {
     if (snapshots.removesLater(table)) {
       answer.succeeded(Done.DONE);
-      return;
-    }
-    try {
-      TableDirectory.remove(disk, table.directory());
-      answer.succeeded(Done.DONE);
-    } catch (IOException e) {
-      // The next start removes the rest.
-      answer.failed(e);
+    } else {
+      // After a failure, the next start removes the rest.
+      IoTask.answer(answer, () -> TableDirectory.remove(disk, table.directory()));
     }
   }
 

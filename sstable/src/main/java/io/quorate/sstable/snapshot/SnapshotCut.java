@@ -2,6 +2,7 @@ package io.quorate.sstable.snapshot;
 
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
+import io.quorate.environment.IoTask;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.memtable.Memtable;
 import io.quorate.sstable.row.Mutation;
@@ -120,14 +121,8 @@ public final class SnapshotCut {
           addedRows.computeIfAbsent(write.tableId(), _ -> new Memtable()).put(write);
         }
       }
-      try {
-        if (addedRows.values().stream().mapToLong(Memtable::dataBytes).sum() > limitBytes) {
-          writeAddedRows();
-        }
-        answer.succeeded(Done.DONE);
-      } catch (IOException e) {
-        answer.failed(e);
-      }
+      long bytes = addedRows.values().stream().mapToLong(Memtable::dataBytes).sum();
+      IoTask.answer(answer, bytes > limitBytes ? this::writeAddedRows : () -> {});
     });
   }
 

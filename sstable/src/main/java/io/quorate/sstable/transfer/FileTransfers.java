@@ -7,6 +7,7 @@ import io.quorate.environment.CorruptFileException;
 import io.quorate.environment.Countdown;
 import io.quorate.environment.Done;
 import io.quorate.environment.Environment;
+import io.quorate.environment.IoTask;
 import io.quorate.sstable.compaction.Compaction;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.row.TokenRange;
@@ -406,18 +407,12 @@ public final class FileTransfers {
 
   void install(IncomingFiles part, Callback<Done, IOException> answer) {
     forget(part);
-    flushes.runBetweenFlushes(
-        part.table,
+    IoTask install =
         () -> {
-          try {
-            part.install();
-          } catch (IOException e) {
-            answer.failed(e);
-            return;
-          }
+          part.install();
           compaction.consider(part.table);
-          answer.succeeded(Done.DONE);
-        });
+        };
+    flushes.runBetweenFlushes(part.table, () -> IoTask.answer(answer, install));
   }
 
   /**
