@@ -2,6 +2,7 @@ package io.quorate.sstable.table;
 
 import io.quorate.environment.FileSystem;
 import io.quorate.environment.Histogram;
+import io.quorate.environment.IoTask;
 import io.quorate.sstable.file.PartitionSizes;
 import io.quorate.sstable.file.SSTable;
 import io.quorate.sstable.index.SecondaryIndex;
@@ -16,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -234,12 +236,7 @@ public final class Table {
    * @param number an unused number of an SSTable
    */
   public void noteLostWrites(long number) throws IOException {
-    editing.lock();
-    try {
-      publish(version.quarantining(List.of(TableManifest.Listed.ofDamagedLog(number))));
-    } finally {
-      editing.unlock();
-    }
+    edit(() -> publish(version.quarantining(List.of(TableManifest.Listed.ofDamagedLog(number)))));
   }
 
   /**
@@ -250,19 +247,9 @@ public final class Table {
    */
   public boolean replace(int expectedGeneration, List<SSTable> removed, List<SSTable> added)
       throws IOException {
-    editing.lock();
-    try {
-      Version now = version;
-      if (dropped
-          || generation != expectedGeneration
-          || !(removed.isEmpty() || now.hasAll(removed))) {
-        return false;
-      }
-      publishNew(now.with(removed, added), added);
-      return true;
-    } finally {
-      editing.unlock();
-    }
+    return editIf(
+        () -> generation == expectedGeneration && (removed.isEmpty() || version.hasAll(removed)),
+        () -> publishNew(version.with(removed, added), added));
   }
 
   /**
@@ -274,17 +261,12 @@ public final class Table {
   public boolean addFlushed(
       int expectedGeneration, List<SSTable> added, List<TableManifest.Listed> setAside)
       throws IOException {
-    editing.lock();
-    try {
-      if (dropped || generation != expectedGeneration) {
-        return false;
-      }
-      publishNew(version.with(List.of(), added).quarantining(setAside), added);
-      flushedRuns.incrementAndGet();
-      return true;
-    } finally {
-      editing.unlock();
-    }
+    return editIf(
+        () -> generation == expectedGeneration,
+        () -> {
+          publishNew(version.with(List.of(), added).quarantining(setAside), added);
+          flushedRuns.incrementAndGet();
+        });
   }
 
   /**
@@ -292,38 +274,24 @@ public final class Table {
    * any more.
    */
   public boolean move(SSTable sstable, int level) throws IOException {
-    editing.lock();
-    try {
-      if (dropped || !version.tables().contains(sstable)) {
-        return false;
-      }
-      int before = sstable.level();
-      sstable.moveTo(level);
-      try {
-        publish(version);
-      } catch (IOException e) {
-        sstable.moveTo(before);
-        throw e;
-      }
-      return true;
-    } finally {
-      editing.unlock();
-    }
+    return editIf(
+        () -> version.tables().contains(sstable),
+        () -> {
+          int before = sstable.level();
+          sstable.moveTo(level);
+          try {
+            publish(version);
+          } catch (IOException e) {
+            sstable.moveTo(before);
+            throw e;
+          }
+        });
   }
 
   /** Removes a damaged SSTable from the table; false when the table does not have it any more. */
   public boolean quarantine(SSTable damaged) throws IOException {
-    editing.lock();
-    try {
-      Version now = version;
-      if (dropped || !now.tables().contains(damaged)) {
-        return false;
-      }
-      publish(now.quarantining(damaged));
-      return true;
-    } finally {
-      editing.unlock();
-    }
+    return editIf(
+        () -> version.tables().contains(damaged), () -> publish(version.quarantining(damaged)));
   }
 
   /**
@@ -341,20 +309,14 @@ public final class Table {
       List<SSTable> added,
       List<TableManifest.Listed> lost)
       throws IOException {
-    editing.lock();
-    try {
-      boolean there =
-          damaged == null
-              ? version.quarantined().stream().anyMatch(listed -> listed.number() == number)
-              : version.tables().contains(damaged);
-      if (dropped || generation != expectedGeneration || !there) {
-        return false;
-      }
-      publishNew(version.salvaging(number, added, lost), added);
-      return true;
-    } finally {
-      editing.unlock();
-    }
+    BooleanSupplier isThere =
+        () ->
+            damaged == null
+                ? version.quarantinedNumbers().contains(number)
+                : version.tables().contains(damaged);
+    return editIf(
+        () -> generation == expectedGeneration && isThere.getAsBoolean(),
+        () -> publishNew(version.salvaging(number, added, lost), added));
   }
 
   /**
@@ -364,23 +326,17 @@ public final class Table {
    * @param keptTokens the tokens that stay quarantined
    */
   public void forgetQuarantined(Set<Long> numbers, List<TokenRange> keptTokens) throws IOException {
-    editing.lock();
-    try {
+    edit(() -> {
       publish(version.narrowing(numbers, keptTokens));
       refillTrouble = null;
-    } finally {
-      editing.unlock();
-    }
+    });
   }
 
   public void changeSettings(TableSettings next) throws IOException {
-    editing.lock();
-    try {
+    edit(() -> {
       settings = next;
       publish(version);
-    } finally {
-      editing.unlock();
-    }
+    });
   }
 
   /** Hides the SSTables from reads. Without the memtables, they would show outdated values. */
@@ -453,6 +409,29 @@ public final class Table {
   /** Returns the tokens whose tombstones must not be purged now. */
   public List<TokenRange> keptTombstones() {
     return List.copyOf(incoming);
+  }
+
+  private void edit(IoTask change) throws IOException {
+    editing.lock();
+    try {
+      change.run();
+    } finally {
+      editing.unlock();
+    }
+  }
+
+  /** Makes a change under the lock, if the table is not dropped and a condition holds. */
+  private boolean editIf(BooleanSupplier condition, IoTask change) throws IOException {
+    editing.lock();
+    try {
+      if (dropped || !condition.getAsBoolean()) {
+        return false;
+      }
+      change.run();
+      return true;
+    } finally {
+      editing.unlock();
+    }
   }
 
   /** Publishes a version that contains new SSTables. */
