@@ -4,9 +4,6 @@ import io.quorate.environment.Crc32c;
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.row.ByteWriter;
 import java.io.IOException;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -60,10 +57,6 @@ final class CommitLogFormat {
 
   private static final String PREFIX = "commitlog-";
   private static final String SUFFIX = ".log";
-  private static final VarHandle INT =
-      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-  private static final VarHandle LONG =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private CommitLogFormat() {}
 
@@ -138,9 +131,9 @@ final class CommitLogFormat {
 
   static int headCrc(long segmentId, int position, int length) {
     byte[] covered = new byte[16];
-    LONG.set(covered, 0, segmentId);
-    INT.set(covered, 8, position);
-    INT.set(covered, 12, length);
+    ByteWriter.setLong(covered, 0, segmentId);
+    ByteWriter.setInt(covered, 8, position);
+    ByteWriter.setInt(covered, 12, length);
     return Crc32c.of(covered);
   }
 }

@@ -145,11 +145,7 @@ public final class CommitLogReplay {
 
   /** A number greater than that of every segment found. */
   public long nextSegmentId() {
-    long greatest = 0;
-    for (Segment segment : segments) {
-      greatest = Math.max(greatest, segment.id());
-    }
-    return greatest + 1;
+    return 1 + segments.stream().mapToLong(Segment::id).reduce(0, Math::max);
   }
 
   /** Number of delivered mutations. */

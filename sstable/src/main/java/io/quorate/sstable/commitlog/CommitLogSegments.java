@@ -226,15 +226,9 @@ final class CommitLogSegments {
   /** Asks for flushes when the log is too long, so that about its oldest quarter can be deleted. */
   private void flushForTheOldest() {
     int tooMany = closed.size() + 1 - (int) (options.totalBytes() / options.segmentBytes());
-    if (tooMany > 0) {
+    if (tooMany > 0 && !closed.isEmpty()) {
       int count = Math.min(closed.size(), tooMany + closed.size() / 4);
-      long last = 0;
-      for (ClosedSegment segment : closed) {
-        if (count-- > 0) {
-          last = segment.id();
-        }
-      }
-      tooLong.accept(last + 1);
+      tooLong.accept(List.copyOf(closed).get(count - 1).id() + 1);
     }
   }
 

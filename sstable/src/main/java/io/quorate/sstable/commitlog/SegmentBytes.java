@@ -29,7 +29,7 @@ final class SegmentBytes {
   private final Segment segment;
   private final byte[] bytes;
 
-  private SegmentBytes(Segment segment, byte[] bytes) {
+  SegmentBytes(Segment segment, byte[] bytes) {
     this.segment = segment;
     this.bytes = bytes;
   }
@@ -108,20 +108,20 @@ final class SegmentBytes {
     if (left < 0) {
       return true;
     }
-    int length = ByteReader.intAt(bytes, position);
-    return CommitLogFormat.payloadBytes(length) > left
-        && ByteReader.intAt(bytes, position + 4)
-            == CommitLogFormat.headCrc(segment.id(), position, length);
+    return payloadBytes(position) > left && headCrcIsRight(position);
+  }
+
+  private boolean headCrcIsRight(int position) {
+    return ByteReader.intAt(bytes, position + 4)
+        == CommitLogFormat.headCrc(segment.id(), position, ByteReader.intAt(bytes, position));
   }
 
   /** Returns whether a record with a valid head is here. Then its length is right. */
   boolean headIsValid(int position) {
-    int length = ByteReader.intAt(bytes, position);
-    int payload = CommitLogFormat.payloadBytes(length);
+    int payload = payloadBytes(position);
     return payload > 0
         && payload <= bytes.length - position - CommitLogFormat.RECORD_HEAD_BYTES
-        && ByteReader.intAt(bytes, position + 4)
-            == CommitLogFormat.headCrc(segment.id(), position, length);
+        && headCrcIsRight(position);
   }
 
   /** Returns whether the payload of a record with a valid head is valid. */
@@ -223,11 +223,7 @@ final class SegmentBytes {
 
   /** Returns whether the head of a record here would have zeros only: nothing was written. */
   boolean isBlank(int position) {
-    for (int i = position; i < position + CommitLogFormat.RECORD_HEAD_BYTES; i++) {
-      if (bytes[i] != 0) {
-        return false;
-      }
-    }
-    return true;
+    int length = CommitLogFormat.RECORD_HEAD_BYTES;
+    return Arrays.equals(bytes, position, position + length, ZEROS, 0, length);
   }
 }

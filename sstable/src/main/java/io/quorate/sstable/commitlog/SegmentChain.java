@@ -1,6 +1,5 @@
 package io.quorate.sstable.commitlog;
 
-import io.quorate.environment.Crc32c;
 import io.quorate.environment.FileSystem;
 import io.quorate.sstable.commitlog.CommitLogFormat.Segment;
 import io.quorate.sstable.row.ByteReader;
@@ -11,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The links between the segments of a commit log. Each segment states where the valid part of the
@@ -48,23 +48,17 @@ final class SegmentChain {
 
   /** Returns whether only the header was written. Segments are created before they are needed. */
   private static boolean isZero(byte[] head) {
-    for (int i = CommitLogFormat.HEADER_BYTES; i < head.length; i++) {
-      if (head[i] != 0) {
-        return false;
-      }
-    }
-    return true;
+    return IntStream.range(CommitLogFormat.HEADER_BYTES, head.length).allMatch(i -> head[i] == 0);
   }
 
   private void note(Segment segment, byte[] head, Set<Long> before) {
     int at = CommitLogFormat.HEADER_BYTES;
     int payload = at + CommitLogFormat.RECORD_HEAD_BYTES;
+    SegmentBytes first = new SegmentBytes(segment, head);
     boolean valid =
         ByteReader.intAt(head, at) == CommitLogFormat.BEGIN
-            && ByteReader.intAt(head, at + 4)
-                == CommitLogFormat.headCrc(segment.id(), at, CommitLogFormat.BEGIN)
-            && ByteReader.intAt(head, at + 8)
-                == Crc32c.of(head, payload, CommitLogFormat.BEGIN_PAYLOAD_BYTES);
+            && first.headIsValid(at)
+            && first.payloadIsValid(at);
     long previous = ByteReader.longAt(head, payload);
     if (valid && previous != 0) {
       ends.put(previous, ByteReader.intAt(head, payload + 8));
