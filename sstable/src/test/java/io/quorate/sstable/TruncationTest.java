@@ -85,7 +85,7 @@ class TruncationTest {
     UUID next = new UUID(9, 9);
     fixture.createTable(next, TableSettings.DEFAULT);
     fixture.succeed(done -> fixture.engine.truncate(next, 8, done));
-    Truncations stored = Truncations.load(fixture.host.disk(), EngineFixture.DIRECTORY);
+    Truncations stored = new Truncations(fixture.host.disk(), EngineFixture.DIRECTORY);
     assertThat(stored.epochOf(TABLE)).isZero();
     assertThat(stored.epochOf(next)).isEqualTo(8);
   }
@@ -102,7 +102,7 @@ class TruncationTest {
     for (long bit = 0; bit < size * 8; bit++) {
       long damaged = bit;
       fixture.host.disk().flipBit(FILE, damaged);
-      assertThatThrownBy(() -> Truncations.load(fixture.host.disk(), EngineFixture.DIRECTORY))
+      assertThatThrownBy(() -> new Truncations(fixture.host.disk(), EngineFixture.DIRECTORY))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("TRUNCATIONS");
       fixture.host.disk().flipBit(FILE, damaged);

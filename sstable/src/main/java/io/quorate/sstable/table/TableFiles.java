@@ -105,8 +105,8 @@ public final class TableFiles {
     this.rowSizes = limits.rowSizes();
     this.reservedDiskBytes = limits.reservedDiskBytes();
     this.memtableBytes = limits.memtableBytes();
-    this.truncations = Truncations.load(files, directory);
-    this.unrepaired = UnrepairedTimestamps.load(files, directory);
+    this.truncations = new Truncations(files, directory);
+    this.unrepaired = new UnrepairedTimestamps(files, directory);
     this.lastSpace = new DiskSpace(usableBytes(directory), files.totalBytes(directory));
     this.cache = new BlockCache(limits.blockCacheBytes());
     this.quarantine = new Quarantine(files, directory.resolve("quarantine"), cache, partitioner);

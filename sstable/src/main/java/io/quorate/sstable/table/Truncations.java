@@ -28,25 +28,18 @@ public final class Truncations {
 
   private final FileSystem files;
   private final Path path;
-  private final Map<UUID, Long> epochs;
-
-  private Truncations(FileSystem files, Path path, Map<UUID, Long> epochs) {
-    this.files = files;
-    this.path = path;
-    this.epochs = epochs;
-  }
+  private final Map<UUID, Long> epochs = new TreeMap<>();
 
   /** Reads the file in a directory. Without the file, no table was truncated. */
-  public static Truncations load(FileSystem files, Path directory) throws IOException {
-    Path path = directory.resolve(FILE_NAME);
-    Map<UUID, Long> epochs = new TreeMap<>();
+  public Truncations(FileSystem files, Path directory) throws IOException {
+    this.files = files;
+    this.path = directory.resolve(FILE_NAME);
     if (files.exists(path)) {
       ByteReader in = ByteReader.of(FORMAT.read(files, path));
       for (int left = in.readInt(); left > 0; left--) {
         epochs.put(in.readUuid(), in.readLong());
       }
     }
-    return new Truncations(files, path, epochs);
   }
 
   /** The epoch of the last truncation of a table; 0 when there was none. */

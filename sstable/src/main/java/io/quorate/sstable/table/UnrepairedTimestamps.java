@@ -52,27 +52,20 @@ public final class UnrepairedTimestamps {
 
   private final FileSystem files;
   private final Path path;
-  private final Map<UUID, Since> tables;
+  private final Map<UUID, Since> tables = new TreeMap<>();
 
   /** The least timestamps of data that is about to be added. */
   private final Map<UUID, Long> expected = new ConcurrentHashMap<>();
 
-  private UnrepairedTimestamps(FileSystem files, Path path, Map<UUID, Since> tables) {
+  public UnrepairedTimestamps(FileSystem files, Path directory) throws IOException {
     this.files = files;
-    this.path = path;
-    this.tables = tables;
-  }
-
-  public static UnrepairedTimestamps load(FileSystem files, Path directory) throws IOException {
-    Path path = directory.resolve(FILE_NAME);
-    Map<UUID, Since> tables = new TreeMap<>();
+    this.path = directory.resolve(FILE_NAME);
     if (files.exists(path)) {
       ByteReader in = ByteReader.of(FORMAT.read(files, path));
       for (int left = in.readInt(); left > 0; left--) {
         tables.put(in.readUuid(), new Since(in.readLong(), in.readLong()));
       }
     }
-    return new UnrepairedTimestamps(files, path, tables);
   }
 
   /**

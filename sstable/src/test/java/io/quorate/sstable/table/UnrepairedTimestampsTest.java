@@ -22,7 +22,7 @@ class UnrepairedTimestampsTest {
   @Test
   void aReportCountsUntilItIsAcknowledgedAlsoAfterARestart() throws IOException {
     files.createDirectories(DIRECTORY);
-    UnrepairedTimestamps unrepaired = UnrepairedTimestamps.load(files, DIRECTORY);
+    UnrepairedTimestamps unrepaired = new UnrepairedTimestamps(files, DIRECTORY);
     assertThat(unrepaired.report()).isEmpty();
     unrepaired.add(TABLE, 100);
     unrepaired.add(TABLE, 40);
@@ -32,7 +32,7 @@ class UnrepairedTimestampsTest {
     unrepaired.add(OTHER, 7);
 
     files.losePower();
-    UnrepairedTimestamps afterwards = UnrepairedTimestamps.load(files, DIRECTORY);
+    UnrepairedTimestamps afterwards = new UnrepairedTimestamps(files, DIRECTORY);
     assertThat(afterwards.report()).isEqualTo(Map.of(TABLE, 40L, OTHER, 7L));
     afterwards.add(TABLE, 300);
     afterwards.acknowledge();
