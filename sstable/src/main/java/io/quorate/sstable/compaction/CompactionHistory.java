@@ -44,8 +44,8 @@ public final class CompactionHistory {
             job.inputs.size(),
             job.inputBytes(),
             job.writtenBytes);
-    entries.updateAndGet(before ->
-        Stream.concat(Stream.of(entry), before.stream()).limit(MAX_ENTRIES).toList());
+    entries.updateAndGet(
+        before -> Stream.concat(Stream.of(entry), before.stream()).limit(MAX_ENTRIES).toList());
   }
 
   /** Returns the compactions, newest first. */
