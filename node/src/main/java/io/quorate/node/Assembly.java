@@ -129,7 +129,7 @@ final class Assembly {
     AccessParts access = AccessParts.of(core, opened.superuserPassword());
     LocalActivity activity = new LocalActivity(core, data.hints());
     ClientParts clients = ClientParts.of(core, data, access, activity);
-    activity.show(clients.server());
+    activity.show(clients.cql());
     core.membership().addListener(new PeerEvents(core, data, clients.server()));
 
     // Background work

@@ -7,8 +7,8 @@ import io.quorate.environment.Shard;
 import io.quorate.environment.Shards;
 import io.quorate.gossip.Membership;
 import io.quorate.node.clients.ClientIdentity;
-import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.ConnectedClient;
+import io.quorate.node.clients.CqlServer;
 import io.quorate.node.clients.RunningRequest;
 import io.quorate.node.core.NodeCore;
 import io.quorate.node.core.RemovalManifests;
@@ -47,7 +47,7 @@ final class LocalActivity implements NodeActivity {
   private final HintedHandoff hints;
 
   /** Set last, because the server for clients needs the tables first. */
-  private volatile @Nullable Clients clients;
+  private volatile @Nullable CqlServer clients;
 
   LocalActivity(NodeCore node, HintedHandoff hints) {
     this.node = node;
@@ -58,7 +58,7 @@ final class LocalActivity implements NodeActivity {
     this.tasks = node.tasks();
   }
 
-  void show(Clients server) {
+  void show(CqlServer server) {
     clients = server;
   }
 
@@ -91,7 +91,7 @@ final class LocalActivity implements NodeActivity {
     Shard here = shards.currentOrFirst();
     Objects.requireNonNull(clients)
         .running(
-            Clients.MAX_LISTED_REQUESTS,
+            CqlServer.MAX_LISTED_REQUESTS,
             running ->
                 here.execute(
                     () -> answer.accept(running.stream().map(LocalActivity::query).toList())));

@@ -53,6 +53,6 @@ public record NodeParts(
 
   /** Returns whether the node has joined the cluster, and serves clients unless it is a witness. */
   public boolean isServing() {
-    return core.life().isNormal() && (core.config().isWitness() || clients.server().isListening());
+    return core.life().isNormal() && (core.config().isWitness() || clients.cql().isListening());
   }
 }

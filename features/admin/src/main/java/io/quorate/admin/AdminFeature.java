@@ -70,7 +70,7 @@ public final class AdminFeature implements MonitoredFeature {
     Canaries canaries = new Canaries(core.core(), core.data().coordinator());
     ProblemWatch problems = new ProblemWatch(core, canaries);
     RequestCounts requests = new RequestCounts(core, problems.thread());
-    core.clients().server().observe(requests);
+    core.clients().cql().observe(requests);
     HistoryRecorder recorder =
         new HistoryRecorder(core, problems, requests.consistency(), history());
     built = new Built(core, canaries, problems, requests, recorder);

@@ -81,7 +81,7 @@ class NodeEventsTest {
   }
 
   private void record(Response response, SimulatedHost watched) {
-    boolean isOpen = story.cluster.serves(watched) && clientsOf(watched).isListening();
+    boolean isOpen = story.cluster.serves(watched) && clientsOf(watched).cql().isListening();
     String port = isOpen ? ", open" : ", closed";
     switch (response) {
       case Response.TopologyEvent event -> events.add(event.change() + port);

@@ -252,7 +252,7 @@ class OutdatedRightsTest {
     assertThat(cluster.node(healthy).raft().status().commitIndex() - entries)
         .as("the changes that the ring has refused")
         .isGreaterThan(20);
-    assertThat(cluster.node(healthy).parts().clients().server().blocks().all()).isEmpty();
+    assertThat(cluster.node(healthy).parts().clients().cql().blocks().all()).isEmpty();
   }
 
   /** Some commands first wait for the newest metadata. The role may be dropped just afterwards. */

@@ -31,6 +31,10 @@ public record ClientParts(
     Queries queries,
     Clients server) {
 
+  public CqlServer cql() {
+    return server.cql();
+  }
+
   /**
    * @param activity gives the rows of the system tables that describe this node
    */

@@ -1,11 +1,9 @@
 package io.quorate.node.clients;
 
 import io.quorate.coordinator.tracing.Tracing;
-import io.quorate.cql.request.RequestKind;
 import io.quorate.cql.system.ClientAddresses;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
-import io.quorate.environment.Histogram;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Network;
 import io.quorate.gossip.Member;
@@ -14,7 +12,6 @@ import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.node.config.NodeConfig;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.core.NodeCore;
-import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.Response;
 import io.quorate.protocol.Response.StatusEvent.Status;
 import java.io.IOException;
@@ -26,7 +23,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -36,12 +32,8 @@ import java.util.function.LongSupplier;
  * at once. Metadata and membership events arrive on the first shard.
  */
 public final class Clients {
-  /** The most running requests that a node lists. Their texts fit into one message. */
-  public static final int MAX_LISTED_REQUESTS = 100;
-
   private final NodeConfig config;
   private final NodeCore node;
-  private final MemoryBudget requestMemory;
   private final CqlServer cql;
   private final List<CqlServer.Port> ports;
   private final Map<ClientAddresses, AddressEvents> events = new LinkedHashMap<>();
@@ -66,7 +58,6 @@ public final class Clients {
     NodeSettings settings = node.settings();
     this.node = node;
     this.config = settings.current();
-    this.requestMemory = requestMemory;
     SlowQueryLog slowQueries =
         new SlowQueryLog(environment.shards(), config.monitoring().slowQueryMillis());
     this.cql =
@@ -133,74 +124,15 @@ public final class Clients {
 
   /**
    * Accepts a client inside this node, under the same rules as a client of the port. Call it on the
-   * shard of the connection, and only while {@link #isListening}.
+   * shard of the connection, and only while {@link CqlServer#isListening}.
    */
   public Network.Handler accept(Network.Connection connection) {
     return cql.accept(connection, config.security().tls().clients(), ports.getFirst().addresses());
   }
 
-  /** Returns the memory budget that all client requests share. */
-  public MemoryBudget requestMemory() {
-    return requestMemory;
-  }
-
-  public boolean isListening() {
-    return cql.isListening();
-  }
-
-  /** Describes the connections of all clients. {@code answer} is called on a shard. */
-  public void describe(Consumer<List<ConnectedClient>> answer) {
-    cql.describe(answer);
-  }
-
-  /** Shows each request to a feature. Called while the node is built. */
-  public void observe(RequestObserver feature) {
-    cql.stats().forEach(shard -> shard.observe(feature));
-  }
-
-  /** Lists the requests that have been running longest. {@code answer} is called on a shard. */
-  public void running(int count, Consumer<List<RunningRequest>> answer) {
-    cql.running(Math.min(count, MAX_LISTED_REQUESTS), answer);
-  }
-
-  /**
-   * Cancels a request if it {@linkplain RunningRequest#isCancellable can be cancelled}.
-   *
-   * @param answer gets the request, or nothing if it is not running here. Called on a shard
-   */
-  public void cancel(String id, Consumer<List<RunningRequest>> answer) {
-    cql.cancel(id, answer);
-  }
-
-  /**
-   * Closes connections, which ends their reads.
-   *
-   * @param port the client's port of one connection; 0 for all connections
-   * @param answer gets their number, on a shard
-   */
-  public void disconnect(ClientFilter clients, int port, Consumer<Integer> answer) {
-    cql.disconnect(clients, port, answer);
-  }
-
-  public ClientBlocks blocks() {
-    return cql.blocks();
-  }
-
-  public int connectionCount() {
-    return cql.connectionCount();
-  }
-
-  /** Returns the statistics of each shard, by index. */
-  public List<ShardStats> shardStats() {
-    return cql.stats();
-  }
-
-  /** Returns the durations of the requests of some kinds and levels, in microseconds. */
-  public Histogram requestMicros(BiPredicate<RequestKind, ConsistencyLevel> wanted) {
-    return cql.stats().stream()
-        .flatMap(shard -> shard.requests(wanted))
-        .map(RequestStats::micros)
-        .reduce(Histogram.EMPTY, Histogram::plus);
+  /** Returns the server, which has the connections and their requests. */
+  public CqlServer cql() {
+    return cql;
   }
 
   public void metadataChanged(ClusterMetadata metadata) {

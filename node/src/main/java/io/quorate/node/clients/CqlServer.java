@@ -1,10 +1,12 @@
 package io.quorate.node.clients;
 
 import io.netty.buffer.ByteBuf;
+import io.quorate.cql.request.RequestKind;
 import io.quorate.cql.request.ResponseReceiver;
 import io.quorate.cql.system.ClientAddresses;
 import io.quorate.environment.Endpoint;
 import io.quorate.environment.Environment;
+import io.quorate.environment.Histogram;
 import io.quorate.environment.LogLimit;
 import io.quorate.environment.MemoryBudget;
 import io.quorate.environment.Network;
@@ -17,6 +19,7 @@ import io.quorate.environment.WorkloadId;
 import io.quorate.node.config.RequestLimits;
 import io.quorate.protocol.Compression;
 import io.quorate.protocol.ConditionalMark;
+import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.protocol.QueryParameters;
 import io.quorate.protocol.Request;
 import io.quorate.protocol.Response;
@@ -33,10 +36,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -49,6 +52,9 @@ import org.slf4j.LoggerFactory;
  * owned by the shard that accepted it.
  */
 public final class CqlServer {
+  /** The most running requests that a node lists. Their texts fit into one message. */
+  public static final int MAX_LISTED_REQUESTS = 100;
+
   private static final Logger log = LoggerFactory.getLogger(CqlServer.class);
 
   /** Time without a request after which a draining connection is closed. */
@@ -209,7 +215,7 @@ public final class CqlServer {
     listeners = List.copyOf(opened);
   }
 
-  boolean isListening() {
+  public boolean isListening() {
     return !listeners.isEmpty();
   }
 
@@ -319,72 +325,91 @@ public final class CqlServer {
     return new Response.Supported(options);
   }
 
-  int connectionCount() {
+  public int connectionCount() {
     return connectionCount.get();
   }
 
   /** Returns the statistics of each shard, by index. */
-  List<ShardStats> stats() {
+  public List<ShardStats> stats() {
     return stats;
   }
 
-  /** Describes all connections. {@code answer} is called on a shard. */
-  void describe(Consumer<List<ConnectedClient>> answer) {
-    collect(
-        0,
-        shard -> connectionsByShard.get(shard).stream().map(CqlConnection::describe).toList(),
-        new ArrayList<>(),
-        answer);
+  /** Returns the memory budget that all client requests share. */
+  public MemoryBudget requestMemory() {
+    return memory;
   }
 
-  ClientBlocks blocks() {
+  /** Shows each request to a feature. Called while the node is built. */
+  public void observe(RequestObserver feature) {
+    stats.forEach(shard -> shard.observe(feature));
+  }
+
+  /** Returns the durations of the requests of some kinds and levels, in microseconds. */
+  public Histogram requestMicros(BiPredicate<RequestKind, ConsistencyLevel> wanted) {
+    return stats.stream()
+        .flatMap(shard -> shard.requests(wanted))
+        .map(RequestStats::micros)
+        .reduce(Histogram.EMPTY, Histogram::plus);
+  }
+
+  /** Describes all connections. {@code answer} is called on a shard. */
+  public void describe(Consumer<List<ConnectedClient>> answer) {
+    collect(connections -> connections.stream().map(CqlConnection::describe).toList(), answer);
+  }
+
+  public ClientBlocks blocks() {
     return blocks;
   }
 
-  /** See {@link Clients#running}. */
-  void running(int count, Consumer<List<RunningRequest>> answer) {
+  /** Lists the requests that have been running longest. {@code answer} is called on a shard. */
+  public void running(int count, Consumer<List<RunningRequest>> answer) {
+    int most = Math.min(count, MAX_LISTED_REQUESTS);
     collect(
-        0,
-        shard ->
-            runningOn(shard)
+        connections ->
+            runningOn(connections)
                 .sorted(Comparator.comparingLong(UnderWay::beganNanos))
-                .limit(count)
+                .limit(most)
                 .map(UnderWay::describe)
                 .toList(),
-        new ArrayList<RunningRequest>(),
         all ->
             answer.accept(
                 all.stream()
                     .sorted(Comparator.comparingLong(RunningRequest::runningMicros).reversed())
-                    .limit(count)
+                    .limit(most)
                     .toList()));
   }
 
-  private Stream<UnderWay> runningOn(int shard) {
-    return connectionsByShard.get(shard).stream().flatMap(each -> each.running().stream());
+  private static Stream<UnderWay> runningOn(Set<CqlConnection> connections) {
+    return connections.stream().flatMap(each -> each.running().stream());
   }
 
-  /** See {@link Clients#cancel}. */
-  void cancel(String id, Consumer<List<RunningRequest>> answer) {
+  /**
+   * Cancels a request if it {@linkplain RunningRequest#isCancellable can be cancelled}.
+   *
+   * @param answer gets the request, or nothing if it is not running here. Called on a shard
+   */
+  public void cancel(String id, Consumer<List<RunningRequest>> answer) {
     collect(
-        0,
-        shard -> {
+        connections -> {
           Optional<UnderWay> found =
-              runningOn(shard).filter(each -> each.id().equals(id)).findAny();
+              runningOn(connections).filter(each -> each.id().equals(id)).findAny();
           found.ifPresent(UnderWay::cancel);
           return found.map(UnderWay::describe).stream().toList();
         },
-        new ArrayList<>(),
         answer);
   }
 
-  /** See {@link Clients#disconnect}. */
-  void disconnect(ClientFilter clients, int port, Consumer<Integer> answer) {
+  /**
+   * Closes connections, which ends their reads.
+   *
+   * @param port the client's port of one connection; 0 for all connections
+   * @param answer gets their number, on a shard
+   */
+  public void disconnect(ClientFilter clients, int port, Consumer<Integer> answer) {
     collect(
-        0,
-        shard -> {
+        connections -> {
           List<CqlConnection> found =
-              connectionsByShard.get(shard).stream()
+              connections.stream()
                   .filter(each ->
                       clients.matches(each.identity())
                           && (port == 0 || port == each.remote().getPort()))
@@ -392,24 +417,18 @@ public final class CqlServer {
           found.forEach(CqlConnection::end);
           return found;
         },
-        new ArrayList<CqlConnection>(),
         closed -> answer.accept(closed.size()));
   }
 
-  /** Runs a function on one shard after the other, beginning with {@code shard}. */
+  /** Runs a function on the connections of one shard after the other. */
   private <T> void collect(
-      int shard, IntFunction<List<T>> ofShard, List<T> found, Consumer<List<T>> answer) {
-    if (shard == connectionsByShard.size()) {
-      answer.accept(found);
-      return;
-    }
+      Function<Set<CqlConnection>, List<T>> ofShard, Consumer<List<T>> answer) {
+    List<T> found = new ArrayList<>();
     environment
         .shards()
-        .get(shard)
-        .execute(() -> {
-          found.addAll(ofShard.apply(shard));
-          collect(shard + 1, ofShard, found, answer);
-        });
+        .onEach(
+            shard -> found.addAll(ofShard.apply(connectionsByShard.get(shard.index()))),
+            () -> answer.accept(found));
   }
 
   /** Sends an event to the clients that are told these addresses, and have registered for it. */

@@ -79,13 +79,13 @@ public final class AdminPort {
     new ClientsApi(node, clients).addTo(server, cluster);
     new SessionApi(node, access, sessions).addTo(server);
     server.forAnyRole("POST /v1/query", new QueryApi(node, clients, parts.clients().tracing()));
-    new ThreadsApi(node, clients).addTo(server);
+    new ThreadsApi(node, clients.cql()).addTo(server);
     new SettingsApi(node, parts.data().coordinator()).addTo(server);
     new InitScriptsApi(node).addTo(server);
     new UpgradeApi(node).addTo(server);
     new TablesApi(node).addTo(server);
     new PartitionsApi(node).addTo(cluster);
-    new HistogramsApi(node, clients).addTo(server);
+    new HistogramsApi(node, clients.cql()).addTo(server);
     new MaintenanceApi(node, ownership.rebuild(), parts.repair()).addTo(server, cluster);
     EncryptionApi.addTo(server, node, parts.encryption());
     new OwnershipApi(

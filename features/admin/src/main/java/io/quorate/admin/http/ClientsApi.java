@@ -13,6 +13,7 @@ import io.quorate.node.clients.ClientBlocks.BlockedClients;
 import io.quorate.node.clients.ClientFilter;
 import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.ConnectedClient;
+import io.quorate.node.clients.CqlServer;
 import io.quorate.node.clients.RunningRequest;
 import io.quorate.node.core.NodeCore;
 import java.io.IOException;
@@ -31,16 +32,17 @@ record ClientsApi(NodeCore node, Clients clients) {
         NodeAnswers.CLIENTS,
         this::list,
         TopRows.by(ClientList::connections, ConnectedClient::requests));
+    CqlServer cql = clients.cql();
     cluster.get(
         NodeAnswers.QUERIES,
         (request, reply) ->
-            clients.running(
+            cql.running(
                 request.count(Integer.MAX_VALUE),
                 running -> reply.json(describe(running, request))),
         TopRows.<RunningQuery[], RunningQuery>by(List::of, RunningQuery::runningMicros));
     cluster.get(
         NodeAnswers.BLOCKED_CLIENTS,
-        AdminServer.json(_ -> clients.blocks().all()),
+        AdminServer.json(_ -> cql.blocks().all()),
         TopRows.<BlockedClients[], BlockedClients>by(List::of, BlockedClients::remainingSeconds));
     cluster.post(NodeAnswers.CANCEL_QUERY, this::cancel);
     cluster.post(NodeAnswers.DISCONNECT, this::disconnect);
@@ -70,7 +72,7 @@ record ClientsApi(NodeCore node, Clients clients) {
 
   private Action<RunningQuery> cancel(Request request) {
     String id = request.required("id");
-    return result -> clients.cancel(id, found -> result.accept(describe(found, request)));
+    return result -> clients.cql().cancel(id, found -> result.accept(describe(found, request)));
   }
 
   private Action<Affected> disconnect(Request request) {
@@ -84,16 +86,18 @@ record ClientsApi(NodeCore node, Clients clients) {
     }
     return result -> {
       if (blockSeconds > 0) {
-        clients.blocks().add(filter, blockSeconds);
+        clients.cql().blocks().add(filter, blockSeconds);
         log.info("clients with {} are blocked for {} s", filter, blockSeconds);
       }
-      clients.disconnect(filter, port, closed -> result.accept(List.of(new Affected(closed))));
+      clients
+          .cql()
+          .disconnect(filter, port, closed -> result.accept(List.of(new Affected(closed))));
     };
   }
 
   private Action<Affected> unblock(Request request) {
     ClientFilter filter = filter(request);
-    return result -> result.accept(List.of(new Affected(clients.blocks().lift(filter))));
+    return result -> result.accept(List.of(new Affected(clients.cql().blocks().lift(filter))));
   }
 
   private static ClientFilter filter(Request request) {
@@ -130,9 +134,9 @@ record ClientsApi(NodeCore node, Clients clients) {
 
   private void list(Request request, Responder reply) {
     int count = request.count(Integer.MAX_VALUE);
-    clients.describe(open ->
-        reply.json(
-            new ClientList(clients.isListening(), busiest(open, count), clients.blocks().all())));
+    CqlServer cql = clients.cql();
+    cql.describe(open ->
+        reply.json(new ClientList(cql.isListening(), busiest(open, count), cql.blocks().all())));
   }
 
   private static List<ConnectedClient> busiest(List<ConnectedClient> all, int count) {

@@ -7,7 +7,7 @@ import io.quorate.admin.api.TableAnswers.TableDistributions;
 import io.quorate.admin.http.AdminServer.Request;
 import io.quorate.cql.request.RequestKind;
 import io.quorate.metadata.schema.TableMetadata;
-import io.quorate.node.clients.Clients;
+import io.quorate.node.clients.CqlServer;
 import io.quorate.node.core.NodeCore;
 import io.quorate.protocol.ConsistencyLevel;
 import io.quorate.sstable.table.TableHistograms;
@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 
 /** The distribution of latencies and sizes since the start of the node. */
-record HistogramsApi(NodeCore node, Clients clients) {
+record HistogramsApi(NodeCore node, CqlServer clients) {
   void addTo(AdminServer server) {
     server.answer(TableAnswers.PROXY_HISTOGRAMS, request -> requests());
     server.add(TableAnswers.TABLE_HISTOGRAMS, AdminServer.json(this::tables));

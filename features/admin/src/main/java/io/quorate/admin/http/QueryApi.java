@@ -126,7 +126,7 @@ final class QueryApi implements AdminServer.RoleRoute {
       reply.error(400, "the body is not a query: " + e.getMessage());
       return;
     }
-    if (!clients.isListening()) {
+    if (!clients.cql().isListening()) {
       reply.error(503, "this node does not accept clients now; use another node");
     } else if (!running.tryAcquire()) {
       reply.error(429, MAX_RUNNING + " statements of editors are running; try again");

@@ -212,7 +212,7 @@ final class StatusApi {
         Metrics.usedHeap(),
         Runtime.getRuntime().maxMemory(),
         node.environment().shards().count(),
-        parts.clients().server().connectionCount(),
+        parts.clients().cql().connectionCount(),
         node.metadata().epoch(),
         node.engine().status().cachedBytes(),
         parts.watch().metrics().indexBytes(),

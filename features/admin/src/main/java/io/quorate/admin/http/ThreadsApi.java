@@ -7,8 +7,8 @@ import io.quorate.admin.api.NodeAnswers.Threads;
 import io.quorate.admin.http.AdminServer.Request;
 import io.quorate.admin.http.AdminServer.Responder;
 import io.quorate.environment.Shard;
-import io.quorate.node.clients.Clients;
 import io.quorate.node.clients.ConnectedClient;
+import io.quorate.node.clients.CqlServer;
 import io.quorate.node.core.NodeCore;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The threads of this node, and the work that waits for them. */
-record ThreadsApi(NodeCore node, Clients clients) {
+record ThreadsApi(NodeCore node, CqlServer clients) {
   /** Time limit for the answer. A shard that takes longer is reported without metrics. */
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -82,7 +82,7 @@ public final class HistoryRecorder {
     this.consistency = consistency;
     this.history = history;
     this.workLog = new WorkLog(node.tasks(), parts.watch().reports(), node::tableName);
-    this.lastTotals = LoadTotals.of(node, parts.clients().server());
+    this.lastTotals = LoadTotals.of(node, parts.clients().cql());
   }
 
   /**
@@ -153,7 +153,7 @@ public final class HistoryRecorder {
   }
 
   private void sample() {
-    Load load = new Load(lastTotals, LoadTotals.of(node, parts.clients().server()));
+    Load load = new Load(lastTotals, LoadTotals.of(node, parts.clients().cql()));
     long compactedBytes = node.engine().maintenance().stats().writtenBytes();
     long newlyCompacted = compactedBytes - lastCompactedBytes;
     long newlyFlushed = parts.watch().reports().flushedBytes() - lastFlushedBytes;
@@ -185,7 +185,7 @@ public final class HistoryRecorder {
       case READ_P99_MICROS -> Math.ceil(load.reads().percentile(0.99));
       case WRITE_P50_MICROS -> Math.ceil(load.writes().percentile(0.5));
       case WRITE_P99_MICROS -> Math.ceil(load.writes().percentile(0.99));
-      case CONNECTIONS -> parts.clients().server().connectionCount();
+      case CONNECTIONS -> parts.clients().cql().connectionCount();
       case HINTS -> (double) parts.data().hints().stats().pending();
       case PENDING_COMPACTIONS -> node.engine().maintenance().stats().pending();
       case COMPACTED_BYTES_PER_SECOND -> load.perSecond(compactedBytes);

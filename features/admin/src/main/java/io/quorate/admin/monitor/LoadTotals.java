@@ -2,7 +2,7 @@ package io.quorate.admin.monitor;
 
 import io.quorate.cql.request.RequestKind;
 import io.quorate.environment.Histogram;
-import io.quorate.node.clients.Clients;
+import io.quorate.node.clients.CqlServer;
 import io.quorate.node.clients.RequestStats;
 import io.quorate.node.core.NodeCore;
 import io.quorate.sstable.StorageEngine;
@@ -38,10 +38,10 @@ record LoadTotals(
     long cacheHits,
     long cacheMisses) {
 
-  static LoadTotals of(NodeCore node, Clients clients) {
+  static LoadTotals of(NodeCore node, CqlServer clients) {
     long nowNanos = node.clock().nanos();
     List<RequestStats> all =
-        clients.shardStats().stream()
+        clients.stats().stream()
             .flatMap(shard ->
                 Stream.concat(shard.requests((_, _) -> true), Stream.of(shard.otherRequests())))
             .toList();

@@ -62,7 +62,7 @@ public final class Metrics {
         "Lines of the log that a blocked or failing output has lost",
         _ -> lostLogLines);
     ProcessMetrics.addTo(scrape, problems.machine());
-    new RequestMetrics(parts.clients().server().shardStats()).addTo(scrape);
+    new RequestMetrics(parts.clients().cql().stats()).addTo(scrape);
     new TableMetrics(node).addTo(scrape);
     new ProblemMetrics(problems).addTo(scrape);
     return scrape;
@@ -195,11 +195,11 @@ public final class Metrics {
     gauge(
         "quorate.connections",
         "Open CQL connections",
-        _ -> parts.clients().server().connectionCount());
+        _ -> parts.clients().cql().connectionCount());
     gauge(
         "quorate.request.memory.bytes",
         "Memory of client requests in progress",
-        _ -> parts.clients().server().requestMemory().usedBytes());
+        _ -> parts.clients().cql().requestMemory().usedBytes());
     gauge(
         "quorate.background.read.bytes",
         "Memory of vector searches in progress, and of reads that wait for the disk",

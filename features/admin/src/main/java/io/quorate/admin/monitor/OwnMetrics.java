@@ -94,7 +94,7 @@ public final class OwnMetrics {
             latency(load, load.writes()),
             parts.watch().metrics().tableBytes(),
             tables.stream().mapToLong(table -> memtables.getOrDefault(table.id(), 0L)).sum(),
-            parts.clients().server().connectionCount(),
+            parts.clients().cql().connectionCount(),
             space.usableBytes(),
             space.totalBytes(),
             parts.watch().fullInSeconds(),

@@ -103,7 +103,7 @@ public final class ProblemWatch {
     this.thread = node.environment().background().serial("metrics");
     this.parts = parts;
     long now = node.clock().nanos();
-    this.recentLoad = new RecentLoad(node, parts.clients().server());
+    this.recentLoad = new RecentLoad(node, parts.clients().cql());
     this.peerProblems = new PeerProblems(node);
     this.clusterRisks = new ClusterRisks(parts);
     this.machine = new MachineWatch(parts.watch().files().unwatched());
@@ -141,7 +141,7 @@ public final class ProblemWatch {
     long now = node.clock().nanos();
     LoadTotals totals = recentLoad.now().to();
     List<RequestedPartition> withTombstones =
-        parts.clients().server().shardStats().stream()
+        parts.clients().cql().stats().stream()
             .map(ShardStats::takeTombstonePartition)
             .filter(Objects::nonNull)
             .toList();

@@ -1,6 +1,6 @@
 package io.quorate.admin.monitor;
 
-import io.quorate.node.clients.Clients;
+import io.quorate.node.clients.CqlServer;
 import io.quorate.node.core.NodeCore;
 import java.util.concurrent.TimeUnit;
 
@@ -12,14 +12,14 @@ final class RecentLoad {
   private static final long LEAST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final NodeCore node;
-  private final Clients clients;
+  private final CqlServer clients;
 
   /** The last two moments that are at least a second apart. */
   private LoadTotals older;
 
   private LoadTotals newer;
 
-  RecentLoad(NodeCore node, Clients clients) {
+  RecentLoad(NodeCore node, CqlServer clients) {
     this.node = node;
     this.clients = clients;
     this.newer = LoadTotals.of(node, clients);
