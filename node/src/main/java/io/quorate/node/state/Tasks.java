@@ -8,8 +8,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +21,6 @@ public final class Tasks {
   private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Clock clock;
-  private final ReentrantLock lock = new ReentrantLock();
   private final Map<Long, Task> tasks = new TreeMap<>();
   private final IdentityHashMap<StorageTask, Task> byWork = new IdentityHashMap<>();
 
@@ -54,17 +51,12 @@ public final class Tasks {
   }
 
   /** Adds a task. */
-  public void add(StorageTask work) {
-    lock.lock();
-    try {
-      Task task = new Task(++lastId, clock.wallMicros(), work);
-      tasks.put(task.id(), task);
-      byWork.put(work, task);
-      if (clock.nanos() - sweptNanos >= KEPT_NANOS) {
-        sweep();
-      }
-    } finally {
-      lock.unlock();
+  public synchronized void add(StorageTask work) {
+    Task task = new Task(++lastId, clock.wallMicros(), work);
+    tasks.put(task.id(), task);
+    byWork.put(work, task);
+    if (clock.nanos() - sweptNanos >= KEPT_NANOS) {
+      sweep();
     }
   }
 
@@ -79,27 +71,17 @@ public final class Tasks {
   }
 
   /** Returns all known tasks, oldest first. */
-  public List<Task> all() {
-    return locked(() -> List.copyOf(tasks.values()));
+  public synchronized List<Task> all() {
+    return List.copyOf(tasks.values());
   }
 
-  public @Nullable Task find(long id) {
-    return this.<@Nullable Task>locked(() -> tasks.get(id));
+  public synchronized @Nullable Task find(long id) {
+    return tasks.get(id);
   }
 
   /** Returns the IDs of those tasks that are known. */
-  public List<Long> ids(List<StorageTask> works) {
-    return locked(
-        () -> works.stream().map(byWork::get).filter(Objects::nonNull).map(Task::id).toList());
-  }
-
-  private <T extends @Nullable Object> T locked(Supplier<T> read) {
-    lock.lock();
-    try {
-      return read.get();
-    } finally {
-      lock.unlock();
-    }
+  public synchronized List<Long> ids(List<StorageTask> works) {
+    return works.stream().map(byWork::get).filter(Objects::nonNull).map(Task::id).toList();
   }
 
   public long runningCount() {
