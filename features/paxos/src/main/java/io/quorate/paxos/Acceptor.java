@@ -261,20 +261,13 @@ public final class Acceptor implements RegisterStore {
   /** Acts as a restart does. Afterwards, requests for damaged registers are refused. */
   @Override
   public void forgetRegisters(Runnable done) {
-    floor.forget(() -> forgetFrom(0, done));
+    floor.forget(() -> shards.onEach(this::forgetOn, done));
   }
 
-  private void forgetFrom(int shardIndex, Runnable done) {
-    if (shardIndex == parts.size()) {
-      done.run();
-      return;
-    }
-    OfShard part = parts.get(shardIndex);
-    part.shard.execute(() -> {
-      part.registers.forgetAll();
-      part.open.abandonAll(each -> !takesPart(each));
-      forgetFrom(shardIndex + 1, done);
-    });
+  private void forgetOn(Shard shard) {
+    OfShard part = parts.get(shard.index());
+    part.registers.forgetAll();
+    part.open.abandonAll(each -> !takesPart(each));
   }
 
   /**
