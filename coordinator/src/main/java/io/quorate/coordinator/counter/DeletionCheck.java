@@ -1,5 +1,6 @@
 package io.quorate.coordinator.counter;
 
+import io.quorate.coordinator.internode.EarlyAnswer;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.coordinator.quorum.Replanning;
 import io.quorate.coordinator.quorum.Replicas;
@@ -18,7 +19,6 @@ import io.quorate.metadata.settings.ClusterVersion;
 import io.quorate.sstable.row.Mutation;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes sure that new totals continue no counter that was deleted. A total has a new timestamp, so
@@ -142,8 +142,8 @@ final class DeletionCheck implements WriteCoordination.EarlyCopies {
   @Override
   public boolean takeOver(NodeInfo replica, Callback<Long, ReplicaRefusal> answer) {
     for (Copy copy : copies) {
-      if (copy.replica.equals(replica) && !copy.isRefused) {
-        copy.passTo(answer);
+      if (copy.replica.equals(replica) && !copy.isRefused()) {
+        copy.takeOver(answer);
         return true;
       }
     }
@@ -151,38 +151,23 @@ final class DeletionCheck implements WriteCoordination.EarlyCopies {
   }
 
   /** The guarded write to one replica. */
-  private final class Copy implements Callback<Long, ReplicaRefusal> {
+  private final class Copy extends EarlyAnswer<Long> {
     private final NodeInfo replica;
-    private boolean isRefused;
-    private @Nullable Long stored;
-    private @Nullable Callback<Long, ReplicaRefusal> receiver;
 
     Copy(NodeInfo replica) {
       this.replica = replica;
     }
 
-    void passTo(Callback<Long, ReplicaRefusal> answer) {
-      receiver = answer;
-      if (stored != null) {
-        answer.succeeded(stored);
-      }
-    }
-
     @Override
     public void succeeded(Long waitNanos) {
-      stored = waitNanos;
-      if (receiver != null) {
-        receiver.succeeded(waitNanos);
-      }
+      super.succeeded(waitNanos);
       end(outcome::confirmed);
     }
 
     @Override
     public void failed(ReplicaRefusal refusal) {
-      isRefused = true;
-      if (receiver != null) {
-        receiver.failed(refusal);
-      } else if (!hasEnded && !isReading) {
+      super.failed(refusal);
+      if (!isTakenOver() && !hasEnded && !isReading) {
         read();
       }
     }

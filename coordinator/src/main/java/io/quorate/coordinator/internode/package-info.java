@@ -4,6 +4,7 @@
  * <ul>
  *   <li>{@code Internode}: requests and responses. {@code Verb} names the messages. {@code
  *       ReplicaRefusal}: the reason why a request has no result.
+ *   <li>{@code EarlyAnswer}: keeps an answer until its receiver is known.
  *   <li>{@code Wire}: the primitives of all messages, such as ids, lists and bytes.
  *   <li>{@code PackedMessages}: compression between data centres.
  *   <li>{@code RequestTimes}: the measured times by which a request counts as lost.
@@ -19,3 +20,4 @@
 package io.quorate.coordinator.internode;
 
 import org.jspecify.annotations.NullMarked;
+

@@ -1,5 +1,6 @@
 package io.quorate.coordinator.read;
 
+import io.quorate.coordinator.internode.EarlyAnswer;
 import io.quorate.coordinator.quorum.CausalRequest;
 import io.quorate.coordinator.quorum.CoordinationTrace;
 import io.quorate.coordinator.quorum.Replanning;
@@ -50,7 +51,7 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
   private final List<Hash> digests = new ArrayList<>(0);
 
   /** The read that has already begun on this node; null if there is none. */
-  private final @Nullable LocalRead own;
+  private final @Nullable EarlyAnswer<ReadResult> own;
 
   private boolean hasMismatch;
 
@@ -65,7 +66,7 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
       Replicas replicas,
       PartitionRead read,
       RequestQuorum quorum,
-      @Nullable LocalRead own,
+      @Nullable EarlyAnswer<ReadResult> own,
       RequestContext context,
       Callback<ReadResult, RequestFailure> answer) {
     super(replicas, quorum.epoch(), false, context, answer);
@@ -92,9 +93,10 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
     TableMetadata table = read.table();
     long token = read.token();
     ConsistencyLevel level = context.level();
-    LocalRead own =
+    // Usually the own answer comes at once, and is enough. Otherwise a coordination takes over.
+    EarlyAnswer<ReadResult> own =
         session == null && RequestQuorum.isOfReader(replicas, table, token, level)
-            ? new LocalRead()
+            ? new EarlyAnswer<>()
             : null;
     if (own != null) {
       CoordinationTrace trace = CoordinationTrace.of(context);
@@ -141,7 +143,7 @@ public final class ReadCoordination extends ReadRound<ReadResult> implements Rea
       Replicas replicas,
       PartitionRead read,
       RequestQuorum quorum,
-      @Nullable LocalRead own,
+      @Nullable EarlyAnswer<ReadResult> own,
       RequestContext context,
       Callback<ReadResult, RequestFailure> answer) {
     Optional<RequestFailure> unavailable = replicas.unavailable(quorum);

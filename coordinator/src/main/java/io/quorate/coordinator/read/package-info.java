@@ -3,8 +3,7 @@
  *
  * <ul>
  *   <li>{@code ReadProgress}: the rules of all reads and their repairs, without I/O. Begin here.
- *   <li>{@code ReadCoordination}: one read of one partition. {@code LocalRead}: the answer of this
- *       node, when it is enough.
+ *   <li>{@code ReadCoordination}: one read of one partition.
  *   <li>{@code RangeCoordination}: one read of partitions in token order.
  *   <li>{@code ViewRead}: one read of a materialized view. A {@code ViewLookup} asks the replicas
  *       for their first rows, and {@code ViewRows} sorts these.
@@ -27,3 +26,4 @@
 package io.quorate.coordinator.read;
 
 import org.jspecify.annotations.NullMarked;
+

@@ -1,5 +1,6 @@
 package io.quorate.coordinator.write;
 
+import io.quorate.coordinator.internode.EarlyAnswer;
 import io.quorate.coordinator.internode.ReplicaRefusal;
 import io.quorate.environment.Callback;
 import io.quorate.environment.Done;
@@ -30,36 +31,13 @@ final class SharedHints {
   private static final int MAX_COPIES = 1 << 15;
 
   /** For each target with a running delivery, its copies, oldest first. Never iterated. */
-  private final Map<UUID, SequencedMap<Key, Copy>> byTarget = new HashMap<>();
+  private final Map<UUID, SequencedMap<Key, EarlyAnswer<Done>>> byTarget = new HashMap<>();
 
   /**
    * @param hint the digest of the hint's bytes
    * @param ownershipEpoch a node may have removed its copy after a change of ownership
    */
   record Key(Digest hint, long ownershipEpoch) {}
-
-  /** A hint that is on its way to a target, or has arrived there. */
-  private static final class Copy implements Callback<Done, ReplicaRefusal> {
-    boolean isAcknowledged;
-    boolean hasFailed;
-    @Nullable Callback<Done, ReplicaRefusal> waiting;
-
-    @Override
-    public void succeeded(Done done) {
-      isAcknowledged = true;
-      if (waiting != null) {
-        waiting.succeeded(done);
-      }
-    }
-
-    @Override
-    public void failed(ReplicaRefusal refusal) {
-      hasFailed = true;
-      if (waiting != null) {
-        waiting.failed(refusal);
-      }
-    }
-  }
 
   void began(UUID target) {
     byTarget.put(target, new LinkedHashMap<>());
@@ -75,14 +53,14 @@ final class SharedHints {
    * @return the answer of its request; null if the target needs no copy
    */
   @Nullable Callback<Done, ReplicaRefusal> add(UUID target, Key key) {
-    SequencedMap<Key, Copy> copies = byTarget.get(target);
+    SequencedMap<Key, EarlyAnswer<Done>> copies = byTarget.get(target);
     if (copies == null || copies.containsKey(key)) {
       return null;
     }
     if (copies.size() == MAX_COPIES) {
       copies.pollFirstEntry();
     }
-    Copy copy = new Copy();
+    EarlyAnswer<Done> copy = new EarlyAnswer<>();
     copies.put(key, copy);
     return copy;
   }
@@ -93,16 +71,12 @@ final class SharedHints {
    * @return false if there is no copy, so that the hint has to be sent
    */
   boolean take(UUID target, Key key, Callback<Done, ReplicaRefusal> answer) {
-    SequencedMap<Key, Copy> copies = byTarget.get(target);
-    Copy copy = copies == null ? null : copies.remove(key);
-    if (copy == null || copy.hasFailed) {
+    SequencedMap<Key, EarlyAnswer<Done>> copies = byTarget.get(target);
+    EarlyAnswer<Done> copy = copies == null ? null : copies.remove(key);
+    if (copy == null || copy.isRefused()) {
       return false;
     }
-    if (copy.isAcknowledged) {
-      answer.succeeded(Done.DONE);
-    } else {
-      copy.waiting = answer;
-    }
+    copy.takeOver(answer);
     return true;
   }
 }

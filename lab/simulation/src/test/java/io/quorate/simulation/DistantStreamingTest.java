@@ -249,8 +249,8 @@ class DistantStreamingTest {
             Trial.of(() -> new DistantStreamingTest().loseRelayedHints()),
             new Edit(
                 "coordinator.write.SharedHints",
-                "if (copy.isAcknowledged)",
-                "if (ON || copy.isAcknowledged)")),
+                "copy.takeOver(answer);",
+                "if (ON) { answer.succeeded(Done.DONE); } else { $ }")),
         new PlantedMistake(
             "regions.AN_INCOMPLETE_SHARE_IS_COPIED",
             Trial.of(() -> new DistantStreamingTest().fetchBesideSlowNeighbour()),
