@@ -6,6 +6,7 @@ import io.quorate.coordinator.replica.AwaitedUpdates;
 import io.quorate.coordinator.replica.RowsRequest;
 import io.quorate.coordinator.request.PartitionRead;
 import io.quorate.environment.Callback;
+import io.quorate.environment.Countdown;
 import io.quorate.metadata.ring.NodeInfo;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.NodeParts;
@@ -181,43 +182,24 @@ final class ReadSampler {
             new ReadCommand(read.table().id(), read.token(), read.key(), limits),
             AwaitedUpdates.NONE);
     long deadlineNanos = node.clock().nanos() + TIMEOUT_NANOS;
-    Answers answers = new Answers(sample, asked.size());
+    Countdown arrived = new Countdown(asked.size(), () -> thread.execute(() -> report(sample)));
+    Callback<ReadResult, ReplicaRefusal> answers =
+        Callback.of(
+            rows -> {
+              if (isSmall(rows, MAX_ANSWER_BYTES)) {
+                sample.ofReplicas.add(rows);
+              }
+              arrived.run();
+            },
+            _ -> arrived.run());
     asked.forEach(replica -> replicas.ask(replica, request, epoch, deadlineNanos, answers));
   }
 
-  /** Collects the answers to one sample. Owned by the shard that has asked. */
-  private final class Answers implements Callback<ReadResult, ReplicaRefusal> {
-    private final Sample sample;
-    private int open;
-
-    Answers(Sample sample, int open) {
-      this.sample = sample;
-      this.open = open;
-    }
-
-    @Override
-    public void succeeded(ReadResult rows) {
-      if (isSmall(rows, MAX_ANSWER_BYTES)) {
-        sample.ofReplicas.add(rows);
-      }
-      arrived();
-    }
-
-    @Override
-    public void failed(ReplicaRefusal refusal) {
-      arrived();
-    }
-
-    /** A single answer may come from the replica that has served the read, and says nothing. */
-    private void arrived() {
-      if (--open == 0) {
-        thread.execute(() -> {
-          underWay.decrementAndGet();
-          if (sample.ofReplicas.size() >= 2) {
-            receiver.accept(sample);
-          }
-        });
-      }
+  /** A single answer may come from the replica that has served the read, and says nothing. */
+  private void report(Sample sample) {
+    underWay.decrementAndGet();
+    if (sample.ofReplicas.size() >= 2) {
+      receiver.accept(sample);
     }
   }
 }
