@@ -26,12 +26,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Parses and plans statements. Stateless. */
-final class Planner {
+/** Parses and plans one statement. */
+record Planner(Schema schema, Markers markers, PlanSize size) {
   /** The protocol counts the values of a request in 16 bits. */
   private static final int MAX_MARKERS = 65_535;
-
-  private Planner() {}
 
   /**
    * Plans one of the statements of a request.
@@ -50,8 +48,9 @@ final class Planner {
     if (parsed.statement() instanceof ParsedStatement.SchemaStatement && parsed.markerCount() > 0) {
       throw RequestException.invalid("A change of the schema cannot have bind markers");
     }
-    Plan plan = plan(parsed.statement(), query, schema, markers, size);
-    TimeoutClauses timeouts = new TimeoutClauses(parsed.statement(), schema, markers, size);
+    Planner planner = new Planner(schema, markers, size);
+    Plan plan = planner.plan(parsed.statement(), query);
+    TimeoutClauses timeouts = new TimeoutClauses(parsed.statement(), planner);
     String keyspace = isQualified(parsed.statement()) ? null : schema.currentKeyspace();
     List<ColumnSpec> specs = markers.specs();
     return new PlannedStatement(
@@ -65,7 +64,7 @@ final class Planner {
         timeouts,
         PlannedStatement.userTypesOf(plan, schema.metadata()),
         specs.isEmpty() ? ResultMetadata.EMPTY : new ResultMetadata(specs),
-        partitionKeyIndexes(plan, markers),
+        planner.partitionKeyIndexes(plan),
         size.bytes() - bytesBefore,
         null);
   }
@@ -83,41 +82,34 @@ final class Planner {
     };
   }
 
-  private static List<Integer> partitionKeyIndexes(Plan plan, Markers markers) {
+  private List<Integer> partitionKeyIndexes(Plan plan) {
     return switch (plan) {
-      case Plan.Read read -> partitionKeyIndexes(read.select().table(), markers);
-      case Plan.Write write -> partitionKeyIndexes(write.modification().table(), markers);
+      case Plan.Read read -> partitionKeyIndexes(read.select().table());
+      case Plan.Write write -> partitionKeyIndexes(write.modification().table());
       case Plan.WriteBatch _, Plan.Transact _ ->
-          plan.tables().size() == 1
-              ? partitionKeyIndexes(plan.tables().get(0), markers)
-              : List.of();
-      case Plan.ReadVirtual _, Plan.Explained _ -> List.of();
-      case Plan.Direct direct -> List.of();
+          plan.tables().size() == 1 ? partitionKeyIndexes(plan.tables().get(0)) : List.of();
+      case Plan.ReadVirtual _, Plan.Explained _, Plan.Direct _ -> List.of();
     };
   }
 
-  private static List<Integer> partitionKeyIndexes(TableMetadata table, Markers markers) {
+  private List<Integer> partitionKeyIndexes(TableMetadata table) {
     return markers.partitionKeyIndexes(
         table.partitionKey().stream().map(ColumnMetadata::name).toList());
   }
 
-  private static Plan plan(
-      ParsedStatement statement, String query, Schema schema, Markers markers, PlanSize size) {
+  private Plan plan(ParsedStatement statement, String query) {
     return switch (statement) {
-      case ParsedStatement.Select select -> select(select, schema, markers, size);
+      case ParsedStatement.Select select -> select(select);
       case ParsedStatement.Explain explain -> {
-        if (!(select(explain.select(), schema, markers, size) instanceof Plan.Read read)) {
+        if (!(select(explain.select()) instanceof Plan.Read read)) {
           throw RequestException.invalid("A system table has no plan: the node computes its rows");
         }
         yield new Plan.Explained(read.select());
       }
-      case ParsedStatement.Modification modification ->
-          new Plan.Write(modification(modification, schema, markers, size));
-      case ParsedStatement.Batch batch -> batch(batch, schema, markers, size);
+      case ParsedStatement.Modification modification -> new Plan.Write(modification(modification));
+      case ParsedStatement.Batch batch -> batch(batch);
       case ParsedStatement.TransactionBlock block ->
-          new Plan.Transact(
-              new TransactionPlanner(schema, table -> expressions(table, schema, markers, size))
-                  .plan(block));
+          new Plan.Transact(new TransactionPlanner(schema, this::expressions).plan(block));
       case ParsedStatement.Unsupported unsupported ->
           throw RequestException.notPlanned(unsupported.what(), unsupported.instead());
       case ParsedStatement.Truncate _,
@@ -143,33 +135,26 @@ final class Planner {
     return isLong && CqlText.mayBePadded(query) ? CqlText.withoutSecrets(query) : query;
   }
 
-  private static ExpressionBuilder expressions(
-      TableMetadata table, Schema schema, Markers markers, PlanSize size) {
+  private ExpressionBuilder expressions(TableMetadata table) {
     return new ExpressionBuilder(markers, size, schema.userTypes(table.keyspace()), table);
   }
 
-  private static Plan select(
-      ParsedStatement.Select select, Schema schema, Markers markers, PlanSize size) {
+  private Plan select(ParsedStatement.Select select) {
     @Nullable VirtualTable virtual = schema.virtualTable(select.table());
     TableMetadata table = virtual != null ? virtual.metadata() : schema.table(select.table());
-    SelectPlan plan =
-        SelectPlanner.plan(
-            table, select, expressions(table, schema, markers, size), virtual != null);
+    SelectPlan plan = SelectPlanner.plan(table, select, expressions(table), virtual != null);
     return virtual != null ? new Plan.ReadVirtual(plan, virtual) : new Plan.Read(plan);
   }
 
-  private static ModificationPlan modification(
-      ParsedStatement.Modification modification, Schema schema, Markers markers, PlanSize size) {
+  private ModificationPlan modification(ParsedStatement.Modification modification) {
     TableMetadata table = schema.table(modification.table());
     if (table.isView()) {
       throw RequestException.invalid("Cannot directly modify a materialized view");
     }
-    return new ModificationPlanner(table, expressions(table, schema, markers, size))
-        .plan(modification);
+    return new ModificationPlanner(table, expressions(table)).plan(modification);
   }
 
-  private static Plan batch(
-      ParsedStatement.Batch batch, Schema schema, Markers markers, PlanSize size) {
+  private Plan batch(ParsedStatement.Batch batch) {
     if (batch.attributes().timeToLive() != null) {
       throw RequestException.invalid("Global TTL on the BATCH statement is not supported.");
     }
@@ -188,7 +173,7 @@ final class Planner {
     }
     List<ModificationPlan> plans = new ArrayList<>();
     for (ParsedStatement.Modification modification : batch.modifications()) {
-      ModificationPlan plan = modification(modification, schema, markers, size);
+      ModificationPlan plan = modification(modification);
       if (batch.attributes().timestamp() != null) {
         if (plan.table().isCounter()) {
           throw RequestException.invalid(
@@ -198,7 +183,7 @@ final class Planner {
           throw RequestException.invalid(
               "Timestamp must be set either on BATCH or individual statements");
         }
-        plan = plan.withTimestamp(timestamp(batch, plan.table(), schema, markers, size));
+        plan = plan.withTimestamp(timestamp(batch, plan.table()));
       }
       plans.add(plan);
     }
@@ -226,13 +211,8 @@ final class Planner {
     }
   }
 
-  private static Expression timestamp(
-      ParsedStatement.Batch batch,
-      TableMetadata table,
-      Schema schema,
-      Markers markers,
-      PlanSize size) {
-    return expressions(table, schema, markers, size)
+  private Expression timestamp(ParsedStatement.Batch batch, TableMetadata table) {
+    return expressions(table)
         .build(
             Objects.requireNonNull(batch.attributes().timestamp()),
             Schema.spec(table, "[timestamp]", Scalar.BIGINT));

@@ -2,8 +2,6 @@ package io.quorate.cql;
 
 import io.quorate.cql.expression.Expression;
 import io.quorate.cql.expression.ExpressionBuilder;
-import io.quorate.cql.expression.Markers;
-import io.quorate.cql.expression.PlanSize;
 import io.quorate.cql.parser.ParsedStatement;
 import io.quorate.cql.parser.QualifiedName;
 import io.quorate.cql.parser.Term;
@@ -30,25 +28,26 @@ final class TimeoutClauses {
 
   private final List<Expression> durations = new ArrayList<>(0);
 
-  TimeoutClauses(ParsedStatement statement, Schema schema, Markers markers, PlanSize size) {
-    add(statement, schema, markers, size);
+  TimeoutClauses(ParsedStatement statement, Planner planner) {
+    add(statement, planner);
   }
 
-  private void add(ParsedStatement statement, Schema schema, Markers markers, PlanSize size) {
+  private void add(ParsedStatement statement, Planner planner) {
     Term term = termOf(statement);
     if (term != null) {
       QualifiedName table = tableOf(statement);
+      Schema schema = planner.schema();
       String keyspace = schema.keyspaceOf(table);
       durations.add(
-          new ExpressionBuilder(markers, size, schema.userTypes(keyspace), null)
+          new ExpressionBuilder(planner.markers(), planner.size(), schema.userTypes(keyspace), null)
               .build(term, new ColumnSpec(keyspace, table.name(), "[timeout]", Scalar.DURATION)));
     }
     if (statement instanceof ParsedStatement.Explain explain) {
-      add(explain.select(), schema, markers, size);
+      add(explain.select(), planner);
     } else if (statement instanceof ParsedStatement.Batch batch) {
-      batch.modifications().forEach(each -> add(each, schema, markers, size));
+      batch.modifications().forEach(each -> add(each, planner));
     } else if (statement instanceof ParsedStatement.TransactionBlock block) {
-      block.statements().forEach(each -> add(each, schema, markers, size));
+      block.statements().forEach(each -> add(each, planner));
     }
   }
 
