@@ -20,4 +20,3 @@
 package io.quorate.coordinator.internode;
 
 import org.jspecify.annotations.NullMarked;
-

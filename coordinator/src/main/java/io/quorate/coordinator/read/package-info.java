@@ -26,4 +26,3 @@
 package io.quorate.coordinator.read;
 
 import org.jspecify.annotations.NullMarked;
-
