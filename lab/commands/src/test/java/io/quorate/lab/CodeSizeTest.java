@@ -34,7 +34,7 @@ class CodeSizeTest {
    * The budget for all main code. Only the fix of a loss or of a wrong answer may raise it. Any
    * other change takes something out first. Denser code and fewer comments do not count.
    */
-  private static final long MAX_TOTAL_LINES = 315_100;
+  private static final long MAX_TOTAL_LINES = 314_600;
 
   @Test
   void theMainCodeStaysWithinItsBudget() throws IOException {
