@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.environment.Callback;
 import io.quorate.environment.simulated.SimulatedHost;
+import io.quorate.metadata.ClusterMetadata;
 import io.quorate.metadata.schema.KeyspaceMetadata;
 import io.quorate.metadata.schema.TableMetadata;
 import io.quorate.node.RunningNode;
@@ -52,13 +53,17 @@ final class LossOperator {
   private void look() {
     for (SimulatedHost host : run.cluster.serving()) {
       RunningNode node = run.cluster.node(host);
+      ClusterMetadata metadata = node.core().metadata();
       for (String trouble : node.engine().repairState().refillTroubles()) {
-        for (KeyspaceMetadata keyspace : node.core().metadata().keyspaces()) {
+        for (KeyspaceMetadata keyspace : metadata.storedKeyspaces()) {
           for (TableMetadata table : keyspace.tables().values()) {
             String command = "'nodetool acceptloss " + keyspace.name();
-            if (trouble.contains(command + "'")
-                || (trouble.contains(command + " " + table.name() + "'")
-                    && !restore(host, table))) {
+            boolean hasLostRows =
+                trouble.contains("rows of " + table + " may be lost")
+                    && !node.engine().repairState().quarantinedFiles(table.id()).isEmpty();
+            boolean hasLostUpdates =
+                trouble.contains(command + "'") && metadata.retirementOf(table.id()) == null;
+            if (hasLostUpdates || (hasLostRows && !restore(host, table))) {
               run.story.tell("the operator accepts the loss of " + table + " on " + host.name());
               run.story.count("accepted_losses");
               node.parts().repair().damage().acceptLoss(table, () -> {});
