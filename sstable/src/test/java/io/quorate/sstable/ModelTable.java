@@ -68,7 +68,7 @@ final class ModelTable {
     FragmentWriter out = new FragmentWriter().begin();
     if (!in.partitionDeletion().isNone()) {
       out.partitionDeletion(
-          in.partitionDeletion().timestampMicros(), in.partitionDeletion().localSeconds());
+          in.partitionDeletion().timestampMicros(), in.partitionDeletion().date());
     }
     for (var entry = in.next(); entry != FragmentReader.Entry.END; entry = in.next()) {
       if (entry == FragmentReader.Entry.RANGE_TOMBSTONE) {

@@ -193,7 +193,7 @@ class FragmentMergerTest {
     FragmentWriter out = new FragmentWriter().begin();
     Deletion deletion = partition.keptDeletion();
     if (!deletion.isNone()) {
-      out.partitionDeletion(deletion.timestampMicros(), deletion.localSeconds());
+      out.partitionDeletion(deletion.timestampMicros(), deletion.date());
     }
     try {
       List<RangeTombstone> kept = new ArrayList<>();
