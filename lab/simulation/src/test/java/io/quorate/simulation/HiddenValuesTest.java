@@ -607,6 +607,7 @@ class HiddenValuesTest {
   /** The wider deletion replaces the tombstone that tells since when the row is gone. */
   @ParameterizedTest
   @CsvSource({"HINT,", "HINT, AND c > 3", "MESSAGE, AND c > 3", "PAXOS,", "BATCH, AND c > 3"})
+  @Tag("soak")
   void aFeedNamesNoRowWhoseInsertComesLate(Way way, @Nullable String range) {
     createWideTable("");
     FeedCluster.Gate insert = holdInsertAndGrant(way, 2, "");
@@ -654,6 +655,7 @@ class HiddenValuesTest {
 
   /** The first data centre has only the insert. A node without the deletions fetches it. */
   @Test
+  @Tag("soak")
   void aFeedNamesNoRowWhoseInsertIsStreamed() {
     nodes = FeedCopiesTest.twoDatacenters(3, false);
     SimulatedHost writer = nodes.cluster.hosts().get(3);
@@ -690,6 +692,7 @@ class HiddenValuesTest {
    */
   @ParameterizedTest
   @CsvSource({"2, '', complete", "7, '', complete", "7, AND TTL 9000, deleted before the GRANT"})
+  @Tag("soak")
   void aFeedNamesNoRowWhoseDeletionIsPurged(int k, String ttl, String outcome) {
     nodes =
         new FeedCluster(
@@ -826,6 +829,7 @@ class HiddenValuesTest {
         "DELETE FROM ks.w WHERE k = 2 AND c = 1",
         "INSERT INTO ks.w (k, c, v) VALUES (2, 1, 2) USING TTL 1"
       })
+  @Tag("soak")
   void aRowWhoseTombstoneIsPurgedIsNamed(String removal) {
     createWideTable(PURGED_SOON);
     grantWideTable();
